@@ -1,6 +1,6 @@
 package io.varve.spring;
 
-import io.varve.client.GroupSettings;
+import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventCodec;
@@ -12,30 +12,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 
 /** Runs a consumer for each group that has a {@link GroupHandler}, while the application runs. */
 final class GroupConsumers implements SmartLifecycle {
 
-  /** The properties under {@code varve.groups.NAME}. */
-  record Options(
-      @DefaultValue("true") boolean enabled,
-      @DefaultValue("true") boolean create,
-      @DefaultValue("1") int concurrency,
-      @DefaultValue("64") int batchEvents,
-      @Nullable String log,
-      @Nullable String logPrefix) {}
-
   private final VarveClient client;
   private final ConfigurableListableBeanFactory beans;
   private final Binder properties;
-  private final List<GroupConsumer> running = new CopyOnWriteArrayList<>();
+  private final List<ConsumerRunner> running = new CopyOnWriteArrayList<>();
   private final Map<String, String> ended = new ConcurrentSkipListMap<>();
 
   GroupConsumers(
@@ -50,10 +38,7 @@ final class GroupConsumers implements SmartLifecycle {
     ended.clear();
     Map<String, List<HandlerMethod>> handlers =
         HandlerMethod.of(beans).stream().collect(Collectors.groupingBy(HandlerMethod::group));
-    Map<String, Options> given =
-        properties
-            .bind("varve.groups", Bindable.mapOf(String.class, Options.class))
-            .orElse(Map.of());
+    Map<String, GroupProperties> given = GroupProperties.bind(properties);
     given.keySet().stream()
         .filter(group -> !handlers.containsKey(group))
         .findFirst()
@@ -66,7 +51,7 @@ final class GroupConsumers implements SmartLifecycle {
                       + group
                       + "\")");
             });
-    Options defaults = new Binder().bindOrCreate("defaults", Options.class);
+    GroupProperties defaults = GroupProperties.defaults();
     try {
       handlers.forEach(
           (group, methods) -> start(group, methods, given.getOrDefault(group, defaults)));
@@ -76,35 +61,32 @@ final class GroupConsumers implements SmartLifecycle {
     }
   }
 
-  private void start(String group, List<HandlerMethod> methods, Options options) {
+  private void start(String group, List<HandlerMethod> methods, GroupProperties options) {
     if (!options.enabled()) {
       return;
     }
     if (options.log() != null && options.logPrefix() != null) {
       throw new IllegalStateException("varve.groups." + group + " has log and log-prefix: set one");
     }
+    VarveClient log = options.log() == null ? client : client.log(options.log());
+    Groups groups =
+        options.logPrefix() == null ? log.groups() : log.groups().ofPrefix(options.logPrefix());
     GroupConsumer.Builder builder =
-        GroupConsumer.builder(options.log() == null ? client : client.log(options.log()), group)
+        GroupConsumer.builder(log, group)
             .codec(codec(methods))
             .concurrency(options.concurrency())
             .batchEvents(options.batchEvents());
     if (options.logPrefix() != null) {
-      builder.among(client.groups().ofPrefix(options.logPrefix()));
+      builder.among(groups);
     }
     if (options.create()) {
-      builder.createIfMissing(GroupSettings.defaults());
+      builder.createIfMissing(options.settings(), options.groupStart());
     }
     methods.forEach(method -> method.addTo(builder));
-    GroupConsumer consumer = builder.start();
-    running.add(consumer);
-    var unused =
-        consumer
-            .done()
-            .exceptionally(
-                failure -> {
-                  ended.put(group, String.valueOf(failure.getCause()));
-                  return null;
-                });
+    ConsumerRunner runner =
+        new ConsumerRunner(group, builder, () -> options.checkExisting(groups, group));
+    runner.start(error -> ended.put(group, error));
+    running.add(runner);
   }
 
   /**
@@ -133,7 +115,7 @@ final class GroupConsumers implements SmartLifecycle {
 
   @Override
   public void stop() {
-    running.forEach(GroupConsumer::close);
+    running.forEach(ConsumerRunner::close);
     running.clear();
   }
 

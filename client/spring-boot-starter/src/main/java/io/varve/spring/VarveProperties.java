@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param target Node addresses, each HOST:PORT. List all nodes so that the client can start while
  *     some are down. Default: those of 'varve demo'.
  * @param token Access token, sent with every call as 'authorization: Bearer TOKEN'.
+ * @param log The name of the client's log. Default: 'default'.
  * @param logIdentity Required log identity. Default: that of the first response.
  * @param deadline How long a call may take, retries included.
  * @param connectTimeout How long connecting to one node may take.
@@ -30,6 +31,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record VarveProperties(
     @DefaultValue({"127.0.0.1:4700", "127.0.0.1:4701", "127.0.0.1:4702"}) List<String> target,
     @Nullable String token,
+    @Nullable String log,
     @Nullable UUID logIdentity,
     @DefaultValue("10s") Duration deadline,
     @DefaultValue("2s") Duration connectTimeout,
@@ -37,6 +39,33 @@ public record VarveProperties(
     @DefaultValue Tls tls,
     @DefaultValue WarmUp warmUp,
     @DefaultValue Health health) {
+
+  @ConstructorBinding
+  public VarveProperties {}
+
+  /** Creates properties for the default log. */
+  public VarveProperties(
+      List<String> target,
+      @Nullable String token,
+      @Nullable UUID logIdentity,
+      Duration deadline,
+      Duration connectTimeout,
+      boolean learnAddresses,
+      Tls tls,
+      WarmUp warmUp,
+      Health health) {
+    this(
+        target,
+        token,
+        null,
+        logIdentity,
+        deadline,
+        connectTimeout,
+        learnAddresses,
+        tls,
+        warmUp,
+        health);
+  }
 
   /**
    * TLS settings. Files are in PEM format.
@@ -102,6 +131,9 @@ public record VarveProperties(
             .learnAddresses(learnAddresses);
     if (token != null) {
       builder.token(token);
+    }
+    if (log != null) {
+      builder.log(log);
     }
     if (logIdentity != null) {
       builder.logIdentity(logIdentity);

@@ -2,15 +2,31 @@ package io.varve.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.varve.client.Filter;
+import io.varve.client.FilterItem;
+import io.varve.client.Group;
+import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.Delivered;
 import io.varve.testing.Eventually;
+import io.varve.testing.processes.CuttingProxy;
 import io.varve.testkit.AwaitGroup;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -91,5 +107,157 @@ class GroupHandlerTest {
                 assertThat(context)
                     .getFailure()
                     .hasStackTraceContaining("varve.groups.reciepts is set, and no method"));
+  }
+
+  private static ApplicationContextRunner receipts(
+      EmbeddedVarve varve, String log, String properties) {
+    return application(varve, Receipts.class)
+        .withPropertyValues("varve.log=" + log)
+        .withPropertyValues(
+            Stream.of(properties.split(" "))
+                .map(one -> "varve.groups.receipts." + one)
+                .toArray(String[]::new));
+  }
+
+  private static VarveClient logWithOrders(EmbeddedVarve varve, String name) {
+    varve.client().logs().create(name);
+    VarveClient log = varve.client().log(name);
+    for (String source : List.of("eu/1", "eu/2", "us/1")) {
+      log.append(NewEvent.builder(source, "OrderPlaced").data("{\"total\":40}").build());
+    }
+    return log;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a, start=first, 3",
+    "b, start=head, 0",
+    "c, start=2, 2",
+    "d, start=2001-01-01T00:00:00+01:00, 3",
+    "e, filter.source-prefixes=eu/, 2",
+    "f, filter.source=us/1, 1",
+    "g, filter.except-types=OrderPlaced, 0"
+  })
+  void propertiesSelectTheLogAndItsEvents(
+      String name, String property, long handled, EmbeddedVarve varve) {
+    VarveClient log = logWithOrders(varve, name);
+    ApplicationContextRunner application = receipts(varve, name, property);
+    application.run(context -> AwaitGroup.done(log, "receipts"));
+    assertThat(log.version("receipts")).isEqualTo(handled);
+    application.run(restarted -> assertThat(restarted).hasNotFailed());
+  }
+
+  @Test
+  void existingGroupIsComparedWithTheProperties(EmbeddedVarve varve) {
+    VarveClient log = logWithOrders(varve, "existing");
+    String labels = " filter.tags=t filter.source-type=s filter.stream-type=u filter.stream-id=i";
+    receipts(varve, "existing", "attempts=3 filter.types=A,B" + labels)
+        .run(context -> AwaitGroup.done(log, "receipts"));
+
+    assertThat(warnings(receipts(varve, "existing", "attempts=3 filter.types=B,A" + labels)))
+        .isEmpty();
+    assertThat(warnings(receipts(varve, "existing", "attempts=5 strat=head")))
+        .contains(
+            "attempts is 5, but the group exists with 3",
+            "unknown property varve.groups.receipts.strat");
+    assertFails(receipts(varve, "existing", "filter.types=A" + labels), "A filter cannot change");
+    assertThat(log.groups().list())
+        .extracting(Group::settings)
+        .containsExactly(
+            GroupSettings.defaults()
+                .withAttempts(3)
+                .withFilter(
+                    Filter.anyOf(
+                        new FilterItem("", "s", "u", "i", List.of("A", "B"), List.of("t")))));
+  }
+
+  @Test
+  void prefixGroupIsNotMistakenForTheGroupOfALog(EmbeddedVarve varve) {
+    logWithOrders(varve, "tenant-1")
+        .groups()
+        .ofPrefix("tenant-")
+        .create("receipts", GroupSettings.defaults());
+    assertFails(
+        receipts(varve, "tenant-1", "log-prefix=tenant- filter.types=A"), "exists with no filter");
+    receipts(varve, "tenant-1", "filter.types=A")
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "attempts=0, attempts must be 1 to",
+    "start=0, start must be first",
+    "start=head create=false, create is false",
+    "start=2 log-prefix=t, cannot be a position",
+    "filter.type=A, filter.type] were left unbound",
+    "filter.types=, filter is empty"
+  })
+  void invalidPropertiesFailStartup(String properties, String error, EmbeddedVarve varve) {
+    assertFails(receipts(varve, "default", properties), error);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void filterIsCheckedOnceTheClusterIsAvailable(boolean same, EmbeddedVarve varve) {
+    String name = "late-" + same;
+    VarveClient log = logWithOrders(varve, name);
+    log.groups()
+        .create("receipts", GroupSettings.defaults().withFilter(Filter.types("OrderPlaced")));
+    try (CuttingProxy proxy = new CuttingProxy(0, URI.create("//" + varve.target()).getPort())) {
+      proxy.refuse();
+      receipts(varve, name, "filter.types=" + (same ? "OrderPlaced" : "Other"))
+          .withPropertyValues(
+              "varve.target=127.0.0.1:" + proxy.port(),
+              "varve.warm-up.timeout=0",
+              "varve.deadline=2s")
+          .run(
+              context -> {
+                GroupConsumers consumers = context.getBean(GroupConsumers.class);
+                proxy.forward();
+                if (same) {
+                  AwaitGroup.done(log, "receipts");
+                } else {
+                  Eventually.holds(
+                      () -> consumers.ended().toString().contains("A filter cannot change"));
+                }
+              });
+    }
+    assertThat(log.version("receipts")).isEqualTo(same ? 3 : 0);
+  }
+
+  @Test
+  void nonDaemonThreadRunsUntilTheContextCloses(EmbeddedVarve varve) {
+    VarveClient log = logWithOrders(varve, "worker");
+    receipts(varve, "worker", "enabled=true")
+        .run(
+            context -> {
+              AwaitGroup.done(log, "receipts");
+              assertThat(isKeptAlive()).isTrue();
+            });
+    Eventually.holds(() -> !isKeptAlive());
+  }
+
+  private static boolean isKeptAlive() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> !thread.isDaemon() && thread.getName().endsWith("-receipts"));
+  }
+
+  private static void assertFails(ApplicationContextRunner application, String error) {
+    application.run(context -> assertThat(context).getFailure().hasStackTraceContaining(error));
+  }
+
+  private static String warnings(ApplicationContextRunner application) {
+    Logger logger = (Logger) LoggerFactory.getLogger(GroupProperties.class);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      application.run(context -> assertThat(context).hasNotFailed());
+    } finally {
+      logger.detachAppender(logged);
+    }
+    return logged.list.stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .collect(Collectors.joining("\n"));
   }
 }

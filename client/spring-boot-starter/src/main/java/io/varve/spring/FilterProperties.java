@@ -1,0 +1,60 @@
+package io.varve.spring;
+
+import io.varve.client.Filter;
+import io.varve.client.FilterItem;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/** The properties under {@code varve.groups.NAME.filter}. An event must match all that are set. */
+record FilterProperties(
+    @DefaultValue("") String source,
+    @DefaultValue("") String sourceType,
+    @DefaultValue("") String streamType,
+    @DefaultValue("") String streamId,
+    @DefaultValue List<String> types,
+    @DefaultValue List<String> tags,
+    @DefaultValue List<String> exceptTypes,
+    @DefaultValue List<String> sourcePrefixes) {
+  FilterProperties {
+    if (Stream.of(source, sourceType, streamType, streamId).allMatch(String::isEmpty)
+        && Stream.of(types, tags, exceptTypes, sourcePrefixes).allMatch(List::isEmpty)) {
+      throw new IllegalArgumentException("filter is empty: remove it to receive all events");
+    }
+  }
+
+  Filter toFilter() {
+    FilterItem item = new FilterItem(source, sourceType, streamType, streamId, types, tags);
+    List<FilterItem> items = item.equals(FilterItem.builder().build()) ? List.of() : List.of(item);
+    return exceptTypes.isEmpty() && sourcePrefixes.isEmpty()
+        ? new Filter(items)
+        : new Filter(items, Optional.of(exceptTypes), sourcePrefixes);
+  }
+
+  /** Ignores the order within lists. */
+  boolean isSameAs(Filter other) {
+    return normalized(toFilter()).equals(normalized(other));
+  }
+
+  private static Filter normalized(Filter filter) {
+    return new Filter(
+        filter.anyOf().stream().map(FilterProperties::normalized).toList(),
+        Optional.of(sorted(filter.exceptTypes().orElse(List.of()))),
+        sorted(filter.sourcePrefixes()));
+  }
+
+  private static FilterItem normalized(FilterItem item) {
+    return new FilterItem(
+        item.source(),
+        item.sourceType(),
+        item.streamType(),
+        item.streamId(),
+        sorted(item.types()),
+        sorted(item.tags()));
+  }
+
+  private static List<String> sorted(List<String> names) {
+    return names.stream().distinct().sorted().toList();
+  }
+}
