@@ -9,6 +9,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Reaction;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Rejection;
+import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.json.Json;
 import io.varve.client.serialization.JsonEventSerializer;
 import io.varve.sources.Intents;
@@ -37,13 +38,13 @@ final class Verdicts {
 
   /** Finds the verdict for one of the client's intent ids; empty if absent, erased or expired. */
   Optional<Event> find(String id) {
-    return log
-        .readLatestPageAsync(
-            LatestOptions.builder(Intents.verdictSource(intent.source()))
-                .keyPrefix(id)
-                .pageSize(1)
-                .build())
-        .join()
+    return BlockingWait.await(
+            log.readLatestPageAsync(
+                LatestOptions.builder(Intents.verdictSource(intent.source()))
+                    .keyPrefix(id)
+                    .pageSize(1)
+                    .build()),
+            Long.MAX_VALUE)
         .events()
         .stream()
         .filter(verdict -> verdict.key().equals(id))

@@ -40,6 +40,9 @@ final class SkippedIntents {
             NewEvent.newBuilder()
                 .setSource(verdicts)
                 .setType(Intents.REFUSED)
+                // Erasing a user then finds the verdict too.
+                .addAllTags(
+                    intent.tags().stream().filter(tag -> tag.startsWith(Intents.USER_TAG)).toList())
                 .setKey(hasOwnId ? intent.id() : Intents.keyAt(intent.position()))
                 .setData(
                     ByteString.copyFromUtf8(

@@ -2,7 +2,13 @@ package io.varve.node.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.proto.v1.Append;
 import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.Intents;
+import io.varve.statemachine.StoredEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,5 +102,29 @@ class ParkedSourcesTest extends CoordinatorFixture {
     assertThat(drain(join(9, 1)))
         .extracting(event -> event.getSource() + event.getVersion())
         .containsExactly("b1", "a4", "a5");
+  }
+
+  @Test
+  void theVerdictOfASkippedIntentHasItsUsersTag() {
+    String source = Intents.SOURCES + "device";
+    create(
+        group ->
+            group
+                .setAttempts(1)
+                .setFilter(
+                    Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource(source))));
+    world.append(
+        "",
+        Append.newBuilder()
+            .addEvents(
+                NewEvent.newBuilder()
+                    .setSource(source)
+                    .setType("T")
+                    .addTags("other")
+                    .addTags(Intents.USER_TAG + "ada")));
+    refuseAll(join(1, 1));
+    node.changes.skip(whole(), source, 1);
+    assertThat(((StoredEvent) world.log("").event(2)).tags())
+        .containsExactly(Intents.USER_TAG + "ada");
   }
 }
