@@ -21,7 +21,7 @@ export interface ClientOptions {
   /** Whether to call the addresses that nodes name. Switch it off behind a load balancer. Default: true. */
   learnAddresses?: boolean;
   /**
-   * Hears of trouble that fails no call: a subscription or consumer that finds no node, a handler that is too slow.
+   * Hears of trouble that fails no call: a subscription or consumer that finds no node, a handler that fails or times out.
    * Must not throw. Default: `process.emitWarning`.
    */
   onWarning?: (warning: VarveError) => void;

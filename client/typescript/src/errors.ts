@@ -17,6 +17,8 @@ export type ErrorCode =
   /** The append id is so old that the log may have forgotten it. An earlier attempt may have landed. */
   | 'FATE_UNKNOWN'
   | 'GROUP_NOT_FOUND'
+  /** As a warning: a group's handler threw the `cause`. As an error: too many timed-out handlers are still running. */
+  | 'HANDLER_FAILED'
   /** A fault of Varve's own. */
   | 'INTERNAL'
   /** The request is malformed or over a limit; `field` says where. */

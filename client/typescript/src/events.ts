@@ -54,6 +54,9 @@ export interface RecordedEvent extends Readonly<EventFields> {
   readonly origin: { clientId: string; bufferId: string; sequence: bigint } | undefined;
   /** Parses the payload. Throws a `SyntaxError` if it is not JSON. */
   json(): unknown;
+  /** Parses the payload as a `T`. The type is not checked at run time: a schema can enforce it. */
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows the type
+  json<T>(): T;
 }
 
 /** The event types that are Varve's own. */
@@ -77,6 +80,14 @@ export interface ErasureNoticeData {
   readonly reason: string;
   /** The name of the token that was used; may be empty. */
   readonly by: string;
+}
+
+/** An event of the type `OwnType.ERASURE_NOTICE`, with the fields of its payload. */
+export interface ErasureNotice extends RecordedEvent, ErasureNoticeData {}
+
+/** @internal */
+export function toErasureNotice(event: RecordedEvent): ErasureNotice {
+  return Object.assign(event, event.json<ErasureNoticeData>());
 }
 
 /** @internal */

@@ -2,7 +2,14 @@ export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } fr
 export { VarveClient } from './client.js';
 export type { DecideOptions, Decider, Decision } from './decide.js';
 export { ConflictError, type ErrorCode, hasCode, OutcomeUnknownError, VarveError } from './errors.js';
-export { type ErasureNoticeData, type EventFields, type NewEvent, OwnType, type RecordedEvent } from './events.js';
+export {
+  type ErasureNotice,
+  type ErasureNoticeData,
+  type EventFields,
+  type NewEvent,
+  OwnType,
+  type RecordedEvent,
+} from './events.js';
 export type { Filter, FilterItem, Selection } from './filters.js';
 export type { Groups } from './groups/groups.js';
 export type * from './groups/types.js';

@@ -56,9 +56,12 @@ export function sleep(millis: number, signals: Signals): Promise<void> {
 export class Backoff {
   failures = 0;
 
+  /** @param maxRetryAfterMs caps the delay that a node asks for */
+  constructor(private readonly maxRetryAfterMs = Infinity) {}
+
   next(leastMs = 0): number {
     const longest = Math.min(500, 20 * 2 ** this.failures++);
-    return leastMs + longest * (0.5 + Math.random() / 2);
+    return Math.min(leastMs, this.maxRetryAfterMs) + longest * (0.5 + Math.random() / 2);
   }
 
   reset(): void {

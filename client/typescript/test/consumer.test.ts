@@ -1,84 +1,17 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
-import {
-  type Answer,
-  type ConsumeRequest,
-  ConsumeResponse,
-  type DeepPartial,
-  Verdict,
-} from '../src/generated/varve/v1/group_service.js';
 import { Prefetch } from '../src/groups/prefetch.js';
-import type { ConsumeOptions, Handler } from '../src/index.js';
-import { toDuration } from '../src/wire.js';
-import { type ConsumeCall, MockNode, until } from './mock-node.js';
+import { type Handler, OwnType, Refusal } from '../src/index.js';
+import { ACKNOWLEDGE, consume, gated, HAND_BACK, MORE_TIME, REFUSE, simulateTime } from './mock-group.js';
+import { until } from './mock-node.js';
 
-const {
-  VERDICT_ACKNOWLEDGE: ACKNOWLEDGE,
-  VERDICT_REFUSE: REFUSE,
-  VERDICT_HAND_BACK: HAND_BACK,
-  VERDICT_MORE_TIME: MORE_TIME,
-} = Verdict;
-const GROUP_ID = Buffer.alloc(16, 7);
 const EVENT = { source: 'out', type: 'T' };
 
-/** Starts a consumer, and waits until it has joined. The source of delivery N is "sN". */
-async function consume(
-  context: TestContext,
-  handler: Handler,
-  options: ConsumeOptions & { timeToAnswerMs?: number } = {},
-) {
-  const [node, client] = await MockNode.start(context);
-  const calls: ConsumeCall[] = [];
-  const requests: ConsumeRequest[] = [];
-  const answers: Answer[] = [];
-  const stop = new AbortController();
-  const say = (response: DeepPartial<ConsumeResponse>) => calls.at(-1)?.write(ConsumeResponse.create(response));
-  node.onConsume = (call) => {
-    calls.push(call);
-    call.on('data', (request: ConsumeRequest) => {
-      requests.push(request);
-      answers.push(...request.answers);
-    });
-    call.on('end', () => call.end());
-    say({ group: { timeToAnswer: toDuration(options.timeToAnswerMs ?? 600_000) } });
-  };
-  const done = client.groups.consume('g', handler, { signal: stop.signal, ...options });
-  // The end of the test closes the client, which ends the consumer.
-  const ended = done.catch(() => undefined);
-  context.after(() => ended);
-  await until(() => requests.length > 0);
-  const deliver = (numbers: number[], versions = [1n]) =>
-    say({
-      deliveries: numbers.map((number) => ({
-        number: BigInt(number),
-        groupId: GROUP_ID,
-        log: 'default',
-        attempt: 1,
-        events: versions.map((version) => ({ source: `s${number}`, version })),
-      })),
-    });
-  async function answered(count: number) {
-    await until(() => answers.length >= count);
-    return answers.map(({ delivery, verdict }) => [Number(delivery), verdict]);
-  }
-  return { node, calls, requests, answers, stop, done, say, deliver, answered };
-}
-
-/** A handler whose calls end when the test says so. */
-function gated() {
-  const started: string[] = [];
-  const finish: (() => void)[] = [];
-  const handler: Handler = ({ source }) => {
-    started.push(source);
-    return new Promise<void>((resolve) => finish.push(resolve));
-  };
-  return { started, finish, handler };
-}
-
 test('credit begins at the concurrency, and answers of one turn share a message', async (context) => {
+  simulateTime(context);
   const group = await consume(context, () => undefined, { concurrency: 3 });
   assert.equal(group.requests[0]?.credit, 3);
 
@@ -141,65 +74,92 @@ test('stopping lets handlers finish, hands the rest back, and closes the sending
   assert.deepEqual(started, ['s1']);
 });
 
-test('a delivery that runs out of time is not started, and a handler that does is told', async (context) => {
-  const started: string[] = [];
-  const handler: Handler = ({ source }, { signal }) => {
-    started.push(source);
-    return once(signal, 'abort');
-  };
-  const group = await consume(context, handler, { timeToAnswerMs: 1000 });
+for (const field of ['late', 'cancelled']) {
+  test(`${field} deliveries are cancelled or dropped, without an answer`, async (context) => {
+    const started: string[] = [];
+    const group = await consume(context, async ({ source }, { moreTime, signal }) => {
+      started.push(source);
+      if (source !== 's1') return;
+      moreTime();
+      await once(signal, 'abort');
+    });
+    group.deliver([1, 2, 3]);
+    await group.answered(1);
 
-  group.deliver([1, 2]);
+    group.say({ [field]: [1n, 2n] });
 
-  assert.deepEqual(await group.answered(2), [
-    [2, HAND_BACK],
-    [1, ACKNOWLEDGE],
-  ]);
-  assert.deepEqual(started, ['s1']);
-  assert.match(group.node.warnings[0]?.message ?? '', /has not finished s1 within 1000 ms/);
-});
-
-test('moreTime() asks the node, which may have taken the delivery back', async (context) => {
-  const group = await consume(context, (_event, { moreTime, signal }) => {
-    moreTime();
-    return once(signal, 'abort');
+    assert.deepEqual(await group.answered(2), [
+      [1, MORE_TIME],
+      [3, ACKNOWLEDGE],
+    ]);
+    assert.deepEqual(started, ['s1', 's3']);
   });
-  group.deliver([1]);
-  assert.deepEqual(await group.answered(1), [[1, MORE_TIME]]);
+}
 
-  group.say({ late: [1n] });
-
-  await group.answered(2);
-});
-
-test('after a lost stream its deliveries are neither started nor answered, and its handlers still count', async (context) => {
-  const { started, finish, handler } = gated();
-  const group = await consume(context, handler);
+test('the confirmation of a renewal is not that of the acknowledgement', async (context) => {
+  const confirmed: bigint[] = [];
+  const group = await consume(context, (_event, { moreTime }) => moreTime(), {
+    onConfirmed: (number) => confirmed.push(number),
+  });
   group.deliver([1, 2]);
-  await until(() => started.length === 1);
+  await group.answered(4);
 
-  group.calls[0]?.emit('error', { code: status.UNAVAILABLE });
-  await until(() => group.requests.length === 2);
-  assert.equal(group.requests[1]?.credit, 0);
-  finish[0]?.();
-  await until(() => group.requests.length === 3);
-  group.deliver([3]);
-  await until(() => started.length === 2);
-  finish[1]?.();
+  group.say({ confirmed: [1n, 2n, 2n] });
+  await until(() => confirmed.length > 0);
 
-  assert.deepEqual(await group.answered(1), [[3, ACKNOWLEDGE]]);
-  assert.deepEqual(started, ['s1', 's3']);
+  assert.deepEqual(confirmed, [2n]);
 });
 
-test('a consumer joins again when its node is silent', async (context) => {
-  context.mock.timers.enable({ apis: ['setInterval'] });
-  const group = await consume(context, () => undefined);
-  group.deliver([1]);
+test('a failure is reported with its causes, and a Refusal is not logged', async (context) => {
+  const error = new Error('fetch failed', { cause: new AggregateError([new Error('ECONNREFUSED')]) });
+  const cyclic = new Refusal('sold out');
+  cyclic.cause = cyclic;
+  const group = await consume(context, ({ source }) => Promise.reject(source === 's1' ? error : cyclic));
+
+  group.deliver([1, 2]);
+  await group.answered(2);
+
+  assert.deepEqual(
+    group.answers.map(({ error }) => error),
+    ['fetch failed: AggregateError: ECONNREFUSED', 'sold out'],
+  );
+  assert.deepEqual(
+    group.node.warnings.map(({ code, cause }) => [code, cause]),
+    [['HANDLER_FAILED', error]],
+  );
+  assert.match(String(group.node.warnings[0]), /group g for version 1 of s1 .* attempt 1: fetch failed/);
+});
+
+const NOTICE = { source: 'ada', type: OwnType.ERASURE_NOTICE, data: Buffer.from('{"versions":[4]}') };
+const MARKER = { source: 'ada', type: OwnType.MISSING };
+const WITH_NOTICES = { deliveries: [{ number: 1n, events: [NOTICE, MARKER, { source: 'ada', type: 'T' }, NOTICE] }] };
+
+test('onErased and onMissing keep notices from the handler', async (context) => {
+  const seen: unknown[] = [];
+  const group = await consume(context, ({ type }) => seen.push(type), {
+    onErased: ({ source, versions }) => seen.push([source, versions]),
+    onMissing: () => seen.push('gap'),
+  });
+
+  group.say(WITH_NOTICES);
+
+  assert.deepEqual(await group.answered(1), [[1, ACKNOWLEDGE]]);
+  assert.deepEqual(seen, [['ada', [4]], 'gap', 'T', ['ada', [4]]]);
+  assert.deepEqual(group.node.warnings, []);
+});
+
+test('without onErased and onMissing the handler gets notices, with one warning for each', async (context) => {
+  const seen: string[] = [];
+  const group = await consume(context, ({ type }) => seen.push(type));
+
+  group.say(WITH_NOTICES);
   await group.answered(1);
 
-  context.mock.timers.tick(10_000);
-
-  await until(() => group.calls.length === 2);
+  assert.deepEqual(seen, [NOTICE.type, MARKER.type, 'T', NOTICE.type]);
+  assert.deepEqual(
+    group.node.warnings.map(({ message }) => /has no (\w+)/.exec(message)?.[1]),
+    ['onErased', 'onMissing'],
+  );
 });
 
 test('a consumer ends when it is idle, if it is to, and when it is refused for good', async (context) => {
@@ -230,7 +190,12 @@ test('a reaction names its event, and a second one in the same log throws', asyn
     group.node.frames.map(({ log }) => log),
     ['default', 'other'],
   );
-  assert.deepEqual(group.node.appends[0]?.reaction, { groupId: GROUP_ID, log: 'default', source: 's1', version: 5n });
+  assert.deepEqual(group.node.appends[0]?.reaction, {
+    groupId: group.groupId,
+    log: 'default',
+    source: 's1',
+    version: 5n,
+  });
 });
 
 test('a reaction that the handler has not awaited still decides the answer', async (context) => {

@@ -1,6 +1,7 @@
 // A consumer for fault tests: node fault-consumer.js TARGETS GROUP REACTION_LOG
 // It reacts to each event once, prints one line for each fact, and stops in good order on SIGTERM.
 import { writeSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { VarveClient } from '../src/index.js';
 
 const [targets, group, log] = process.argv.slice(2);
@@ -19,10 +20,16 @@ process.once('SIGTERM', () => {
 const client = new VarveClient({ targets });
 await client.groups.consume(
   group,
-  async ({ source, version }, context) => {
-    print(`delivered ${context.delivery} ${source} ${version}`);
-    await context.append({ source, type: 'Reacted', data: `{"version":${version}}` }, { log });
-    print(`handled ${context.delivery} ${source} ${version}`);
+  async ({ source, version, type }, context) => {
+    print(`started ${source} ${process.hrtime.bigint() / 1000n}`);
+    try {
+      print(`delivered ${context.delivery} ${source} ${version}`);
+      if (type === 'Slow') await setTimeout(1500);
+      await context.append({ source, type: 'Reacted', data: `{"version":${version}}` }, { log });
+      print(`handled ${context.delivery} ${source} ${version}`);
+    } finally {
+      print(`ended ${source} ${process.hrtime.bigint() / 1000n}`);
+    }
   },
   {
     concurrency: 4,

@@ -3,10 +3,13 @@ import type { TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import * as grpc from '@grpc/grpc-js';
 import type { Append } from '../src/generated/varve/v1/append.js';
-import { RecordedEvent } from '../src/generated/varve/v1/event.js';
+import { ClusterServiceService, DescribeResponse } from '../src/generated/varve/v1/cluster_service.js';
+import type { RecordedEvent } from '../src/generated/varve/v1/event.js';
 import {
   type ConsumeRequest,
   type ConsumeResponse,
+  DescribeGroupResponse,
+  type Group,
   GroupServiceService,
 } from '../src/generated/varve/v1/group_service.js';
 import {
@@ -17,6 +20,8 @@ import {
   LogServiceService,
   type ReadRequest,
   ReadResponse,
+  type SubscribeRequest,
+  SubscribeResponse,
 } from '../src/generated/varve/v1/log_service.js';
 import { type ClientOptions, VarveClient, type VarveError } from '../src/index.js';
 
@@ -26,6 +31,10 @@ export type ConsumeCall = grpc.ServerDuplexStream<ConsumeRequest, ConsumeRespons
 export class MockNode {
   address = '';
   head = 0n;
+  formatLevel = 5;
+  description: DeepPartial<DescribeGroupResponse> = {};
+  /** From the requests to create or update a group. */
+  readonly groups: Group[] = [];
   readonly frames: AppendStreamRequest[] = [];
   readonly appends: Append[] = [];
   readonly reads: ReadRequest[] = [];
@@ -35,6 +44,7 @@ export class MockNode {
     appended: { firstPosition: ++this.head, lastPosition: this.head },
   });
   onRead: (request: ReadRequest) => DeepPartial<RecordedEvent>[] = () => [];
+  onSubscribe: (request: SubscribeRequest) => DeepPartial<RecordedEvent>[] = () => [{ position: 1n }];
   onConsume: (call: ConsumeCall) => void = () => undefined;
 
   /** Starts a node and a client of it, which both end with the test. */
@@ -66,11 +76,25 @@ export class MockNode {
         call.write(ReadResponse.create({ head: this.head, events: this.onRead(call.request) }));
         call.end();
       },
-      subscribe: (call: grpc.ServerWritableStream<unknown, unknown>) => {
-        call.write({ logIdentity: Buffer.alloc(0), batch: { events: [RecordedEvent.create({ position: 1n })] } });
+      subscribe: (call: grpc.ServerWritableStream<SubscribeRequest, SubscribeResponse>) => {
+        call.write(SubscribeResponse.create({ batch: { events: this.onSubscribe(call.request) } }));
       },
     });
-    server.addService(GroupServiceService, { consume: (call: ConsumeCall) => this.onConsume(call) });
+    const storeGroup: grpc.handleUnaryCall<{ group: Group }, object> = ({ request: { group } }, answer) => {
+      this.groups.push(group);
+      answer(null, { group, created: false });
+    };
+    server.addService(GroupServiceService, {
+      consume: (call: ConsumeCall) => this.onConsume(call),
+      createGroup: storeGroup,
+      updateGroup: storeGroup,
+      describeGroup: (_call: unknown, answer: grpc.sendUnaryData<DescribeGroupResponse>) =>
+        answer(null, DescribeGroupResponse.create(this.description)),
+    });
+    server.addService(ClusterServiceService, {
+      describe: (_call: unknown, answer: grpc.sendUnaryData<DescribeResponse>) =>
+        answer(null, DescribeResponse.create({ formatLevel: this.formatLevel })),
+    });
     return server;
   }
 
@@ -88,9 +112,9 @@ export class MockNode {
 
 /** Waits for a condition, for a minute at most. */
 export async function until(holds: () => unknown): Promise<void> {
-  const deadline = performance.now() + 60_000;
+  const deadline = Date.now() + 60_000;
   while (!holds()) {
-    if (performance.now() > deadline) throw new Error(`waited in vain for ${holds.toString()}`);
+    if (Date.now() > deadline) throw new Error(`waited in vain for ${holds.toString()}`);
     await setTimeout(2);
   }
 }

@@ -137,6 +137,7 @@ test('a group parks, resumes, skips and rewinds, and its reactions land once', a
 
   assert.deepEqual(await all(client.groups.list({ log: 'work' })), [group]);
   assert.deepEqual(await client.groups.create(group, group), group);
+  assert.deepEqual(await client.groups.update(group, { retryParkedMs: 5000 }), { ...group, retryParkedMs: 5000 });
   assert.equal(await client.groups.delete(group), true);
   await assert.rejects(client.groups.consume(group, handler), { code: 'GROUP_NOT_FOUND' });
 });

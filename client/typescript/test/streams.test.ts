@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { type ConsumeRequest, ConsumeResponse } from '../src/generated/varve/v1/group_service.js';
+import { OwnType } from '../src/index.js';
 import { MockNode } from './mock-node.js';
 
 /** Runs a program with a `client` of these targets. It fails unless the process ends by itself. */
@@ -24,6 +29,44 @@ test('a signal ends a subscription that waits', async (context) => {
   abort.abort(new Error('enough'));
 
   await assert.rejects(waiting, { code: 'ABORTED', message: /enough/ });
+});
+
+test('a subscription requests notices for onErased and onMissing, and keeps them from the loop', async (context) => {
+  const [node, client] = await MockNode.start(context);
+  const seen: unknown[] = [];
+  node.onSubscribe = ({ tellErasures, tellMissing }) => [
+    { position: 1n, type: tellMissing ? OwnType.MISSING : 'T' },
+    { position: 2n, type: tellErasures ? OwnType.ERASURE_NOTICE : 'T', data: Buffer.from('{"reason":"asked"}') },
+    { position: 3n, type: 'T' },
+  ];
+
+  const { value } = await client
+    .subscribe({ onErased: ({ reason }) => seen.push(reason), onMissing: ({ position }) => seen.push(position) })
+    .next();
+
+  assert.deepEqual([...seen, value?.position], [1n, 'asked', 3n]);
+});
+
+test('an acknowledgement is sent before the next handler blocks the process', async (context) => {
+  const [node] = await MockNode.start(context);
+  const gate = mkdtempSync(join(tmpdir(), 'varve-gate-'));
+  node.onConsume = (call) => {
+    const deliveries = [1n, 2n].map((number) => ({ number, events: [{ source: `s${number}` }] }));
+    call.write(ConsumeResponse.create({ group: { timeToAnswer: { seconds: 600n } }, deliveries }));
+    call.on('data', ({ answers }: ConsumeRequest) => {
+      if (answers.length > 0) rmSync(gate, { recursive: true });
+    });
+  };
+
+  await run(
+    node.address,
+    `import { existsSync } from 'node:fs';
+     await client.groups.consume('g', ({ source }) => {
+       if (source === 's1') return;
+       while (existsSync(${JSON.stringify(gate)}));
+       process.exit();
+     });`,
+  );
 });
 
 test('more subscriptions than a node takes on one connection all begin', async (context) => {

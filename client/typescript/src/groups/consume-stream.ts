@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { type ClientDuplexStream, status as Status, type StatusObject } from '@grpc/grpc-js';
 import type { VarveError } from '../errors.js';
 import {
@@ -6,7 +7,6 @@ import {
   type ConsumeResponse,
   GroupServiceService,
   type Join,
-  Verdict,
 } from '../generated/varve/v1/group_service.js';
 import type { Cluster } from '../transport/cluster.js';
 import { fromStatus, unavailable } from '../transport/failure.js';
@@ -24,8 +24,7 @@ export class ConsumeStream {
   /** Why it is over; undefined if the node has ended it in good order after `leave`. */
   failure: VarveError | undefined;
   private answers: Answer[] = [];
-  /** The deliveries whose acknowledgements are neither confirmed nor late yet. */
-  private readonly acknowledged = new Set<bigint>();
+  private admitted = false;
   private left = false;
   /** Counted by a timer's ticks, so that a handler which blocks the process does not look like a silent node. */
   private silentSeconds = 0;
@@ -33,7 +32,7 @@ export class ConsumeStream {
 
   /**
    * @param join goes with the first message
-   * @param heard takes each message, whose `confirmed` lists only acknowledgements
+   * @param heard takes each message
    */
   constructor(
     cluster: Cluster,
@@ -44,16 +43,15 @@ export class ConsumeStream {
   ) {
     this.call = cluster.stream(address, GroupServiceService.consume, cluster.signals());
     const timer = setInterval(() => {
-      if (++this.silentSeconds >= SILENT_SECONDS)
-        this.end(unavailable(`${address} has been silent for ${SILENT_SECONDS} s`));
+      this.silentSeconds++;
+      if (this.silent) this.end(unavailable(`${address} has been silent for ${SILENT_SECONDS} s`));
     }, 1000);
     this.call.on('data', (response: ConsumeResponse) => {
       if (this.ended) return;
       this.silentSeconds = 0;
       this.credit -= response.deliveries.length;
-      const confirmed = response.confirmed.filter((number) => this.acknowledged.delete(number));
-      for (const number of response.late) this.acknowledged.delete(number);
-      heard({ ...response, confirmed });
+      this.admitted ||= response.group !== undefined;
+      heard(response);
       changed();
     });
     this.call.on('status', (status: StatusObject) => {
@@ -62,23 +60,33 @@ export class ConsumeStream {
     });
   }
 
-  /** Keeps an answer for the next `flush`. */
-  readonly answer = (answer: Answer): void => {
-    if (this.ended || this.left) return;
-    if (answer.verdict === Verdict.VERDICT_ACKNOWLEDGE) this.acknowledged.add(answer.delivery);
+  get silent(): boolean {
+    return this.silentSeconds >= SILENT_SECONDS;
+  }
+
+  isJoined(): boolean {
+    return this.admitted && !this.ended;
+  }
+
+  /** Keeps an answer for the next `flush`, or drops it if the stream is not joined. */
+  answer(answer: Answer): void {
+    if (!this.isJoined() || this.left) return;
     this.answers.push(answer);
     this.changed();
-  };
+  }
 
-  /** Sends the answers, and raises the node's credit to `wanted`. */
-  flush(wanted: number): void {
+  /** Sends the answers, and raises the node's credit to `wanted`. Waits until the answers are written. */
+  async flush(wanted: number): Promise<void> {
+    const hadAnswers = this.answers.length > 0;
     let credit = Math.max(0, wanted - this.credit);
     this.credit += credit;
-    while (!this.left && (this.join || credit > 0 || this.answers.length > 0)) {
+    while (!this.left && !this.ended && (this.join || credit > 0 || this.answers.length > 0)) {
       this.call.write({ join: this.join, credit, answers: this.answers.splice(0, MAX_ANSWERS) });
       this.join = undefined;
       credit = 0;
     }
+    // The callback of write() comes too early. HTTP/2 writes to the socket within two turns of the event loop.
+    if (hadAnswers) await setImmediate().then(() => setImmediate());
   }
 
   /** Closes the sending side: the node confirms what it has, takes all other deliveries back, and ends the call. */

@@ -1,66 +1,78 @@
 import { hostname } from 'node:os';
-import { format } from 'node:util';
+import { setImmediate } from 'node:timers/promises';
 import { integer, invalid, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
 import { toRecordedEvent } from '../events.js';
-import { type ConsumeResponse, type GroupName, type Join, Verdict } from '../generated/varve/v1/group_service.js';
+import type { ConsumeResponse, GroupName, Join } from '../generated/varve/v1/group_service.js';
 import { isRetriable } from '../transport/failure.js';
 import { Backoff, Bell, onAbort, throwIfAborted } from '../waiting.js';
 import { toMillis } from '../wire.js';
 import { ConsumeStream } from './consume-stream.js';
-import { EventContext } from './event-context.js';
-import { OpenDelivery } from './open-delivery.js';
-import { Prefetch } from './prefetch.js';
+import { HandlerDispatch } from './handler-dispatch.js';
+import { HandlerPool, TIME_SLICE_MS } from './handler-pool.js';
+import { OpenDeliveries } from './open-deliveries.js';
+import type { OpenDelivery } from './open-delivery.js';
 import type { ConsumeOptions, Handler } from './types.js';
 
-/** Nodes keep 400 bytes of an error. */
-const MAX_ERROR_LENGTH = 400;
+/** How long the leader holds the deliveries of a disconnected consumer. */
+const GRACE_MS = 5_000;
+/** With the backoff, this keeps attempts to rejoin within a second of each other. */
+const MAX_RETRY_AFTER_MS = 500;
+const MAX_CLAIMS = 8192;
+/** How many timed-out handlers may still run, beyond the concurrency. */
+const MAX_EXTRA_ABANDONED = 64;
 
-/** Runs a handler for the deliveries of a group, over one stream after the other. */
+/** Consumes a group over one stream after the other, and keeps its deliveries across them. */
 export class Consumer {
-  private readonly join: Join;
-  private readonly concurrency: number;
-  private readonly prefetch: Prefetch;
-  private queued: OpenDelivery[] = [];
-  /** Those of lost streams too: their handlers still count towards the concurrency. */
-  private readonly running = new Set<OpenDelivery>();
-  private stopping: boolean;
-  private timeToAnswerMs = 0;
-  /** Lets the loop look at the time of the deliveries. */
-  private clock: NodeJS.Timeout | undefined;
-  private readonly backoff = new Backoff();
+  private readonly join: Omit<Join, 'claims'>;
+  private readonly dispatch: HandlerDispatch;
+  private readonly pool: HandlerPool;
+  private readonly deliveries = new OpenDeliveries((answer) => this.stream?.answer(answer));
+  private stream: ConsumeStream | undefined;
+  /** The group's ack timeout. */
+  private timeoutMs = 0;
+  /** While disconnected: from when the leader may give the deliveries to others. */
+  private graceDeadline = Infinity;
+  /** While stopping: when running handlers are abandoned. */
+  private stopDeadline = Infinity;
+  /** Thrown after a graceful stop. */
+  private failure: VarveError | undefined;
+  private timer: NodeJS.Timeout | undefined;
+  private readonly backoff = new Backoff(MAX_RETRY_AFTER_MS);
   private readonly bell = new Bell();
 
   constructor(
     private readonly client: ClientContext,
     private readonly group: GroupName,
-    private readonly handler: Handler,
+    handler: Handler,
     private readonly options: ConsumeOptions,
   ) {
     if (typeof handler !== 'function') throw invalid('handler', 'must be a function');
-    this.concurrency = integer('concurrency', options.concurrency ?? 1, 1, 1024);
-    this.prefetch = new Prefetch(this.concurrency);
+    this.dispatch = new HandlerDispatch(client, group.name, handler, options);
+    this.pool = new HandlerPool(integer('concurrency', options.concurrency ?? 1, 1, 1024), {
+      handle: (delivery) => this.handle(delivery),
+      timedOut: (delivery) => this.dispatch.reportTimeout(delivery, this.timeoutMs),
+      wake: this.bell.ring,
+    });
     this.join = {
       group,
       consumer: text('consumer', options.consumer ?? `${hostname().slice(0, 100)}:${process.pid}`),
       batchEvents: integer('batchEvents', options.batchEvents ?? 1, 1, 1000),
+      resumable: true,
     };
-    this.stopping = options.signal?.aborted ?? false;
   }
 
-  /** Ends, in whatever way, only when no handler runs any more. */
+  /** Settles only when every handler has ended or was abandoned. */
   async run(): Promise<void> {
     const { cluster } = this.client;
-    const unlisten = onAbort([this.options.signal], () => {
-      this.stopping = true;
-      this.bell.ring();
-    });
+    if (this.options.signal?.aborted) return;
+    const unlisten = onAbort([this.options.signal], () => this.stop());
     try {
-      while (!this.stopping) {
+      while (this.needsStream()) {
         const { address, failure } = await this.useStream();
         throwIfAborted(cluster.signals());
-        if (!failure) return;
+        if (!failure) break;
         if (!isRetriable(failure)) throw failure;
         cluster.blame(address, failure);
         await cluster.pauseEndless(
@@ -70,119 +82,122 @@ export class Consumer {
           cluster.signals(),
         );
       }
+      if (this.failure) throw this.failure;
     } finally {
       unlisten();
-      while (this.running.size > 0) await this.bell.rung();
+      this.pool.cancelRunning('the consumer has ended');
+      while (this.pool.running.size > 0) await this.bell.rung();
+      clearInterval(this.timer);
     }
+  }
+
+  private get stopping(): boolean {
+    return this.stopDeadline < Infinity;
+  }
+
+  private stop(failure?: VarveError): void {
+    this.failure ??= failure;
+    this.stopDeadline = Math.min(this.stopDeadline, performance.now() + this.timeoutMs);
+    this.bell.ring();
+  }
+
+  /** A stopping consumer rejoins only while its answers can still take effect. */
+  private needsStream(): boolean {
+    if (!this.stopping) return true;
+    return this.deliveries.size > 0 && performance.now() < Math.min(this.graceDeadline, this.stopDeadline);
+  }
+
+  private mayStartHandlers(): boolean {
+    return this.stream?.isJoined() === true && !this.stopping;
   }
 
   private async useStream(): Promise<ConsumeStream> {
     const { cluster } = this.client;
-    const heard = (response: ConsumeResponse) => {
-      this.receive(stream, response);
-    };
-    const stream: ConsumeStream = new ConsumeStream(
+    const join = { ...this.join, claims: this.deliveries.claims() };
+    const stream = new ConsumeStream(
       cluster,
       cluster.nodes.leaderOrAny(),
-      this.join,
-      heard,
+      join,
+      (response) => this.receive(response),
       this.bell.ring,
     );
+    this.stream = stream;
     while (!stream.ended) {
-      this.checkTimes();
-      this.startHandlers(stream);
-      stream.flush(this.stopping ? 0 : this.concurrency + this.prefetch.size - this.running.size - this.queued.length);
-      if (this.stopping && this.running.size === 0) stream.leave();
-      await this.bell.rung();
+      const changed = this.bell.rung();
+      const drained = stream.isJoined() && this.stopping && this.pool.running.size === 0;
+      const freeSlots = this.pool.concurrency - this.pool.running.size;
+      // A synchronous handler would hold up whatever is not written before it starts.
+      await this.flush();
+      if (this.mayStartHandlers()) this.pool.start(freeSlots);
+      else if (drained) stream.leave();
+      else if (!stream.isJoined() && !this.needsStream()) stream.end(undefined);
+      await changed;
     }
-    clearInterval(this.clock);
-    this.queued = [];
-    for (const delivery of this.running) delivery.lose('its stream has ended');
+    this.graceDeadline = Math.min(this.graceDeadline, performance.now() + (stream.silent ? 0 : GRACE_MS));
+    this.checkDeadlines();
     return stream;
   }
 
-  private receive(stream: ConsumeStream, { group, deliveries, confirmed, late, idle }: ConsumeResponse): void {
+  /** Sends answers, renewals and credit. */
+  private async flush(): Promise<void> {
+    if (this.stream?.isJoined()) this.deliveries.renew(this.timeoutMs);
+    this.pool.handBack((delivery) => this.stopping || delivery.isCancelled());
+    await this.stream?.flush(this.stopping ? 0 : Math.min(this.pool.demand, MAX_CLAIMS - this.deliveries.size));
+  }
+
+  private receive({ group, kept, deliveries, confirmed, late, cancelled, idle }: ConsumeResponse): void {
     if (group) {
-      this.timeToAnswerMs = toMillis(group.timeToAnswer);
-      clearInterval(this.clock);
-      this.clock = setInterval(this.bell.ring, Math.min(250, this.timeToAnswerMs / 4));
+      this.timeoutMs = toMillis(group.timeToAnswer);
+      this.graceDeadline = Infinity;
+      this.deliveries.rejoined(new Set(kept));
+      clearInterval(this.timer);
+      this.timer = setInterval(() => this.checkDeadlines(), Math.min(100, this.timeoutMs / 10));
     } else {
-      // A node that lets the consumer join and fails at once must not reset the pauses.
+      // A node that lets the consumer join and fails at once must not reset the backoff.
       this.backoff.reset();
     }
-    for (const number of confirmed) this.options.onConfirmed?.(number);
-    for (const delivery of this.running)
-      if (late.includes(delivery.message.number)) delivery.lose('the node has taken it back');
     try {
       for (const delivery of deliveries) {
         // Reactions to the events of a replaced log would all fail, and park every source.
         this.client.log(delivery.log).state.learn(delivery.logIdentity, delivery.events.at(-1)?.position ?? 0n);
-        this.queued.push(new OpenDelivery(delivery, this.timeToAnswerMs, stream.answer));
+        this.pool.add(this.deliveries.add(delivery));
       }
     } catch (mismatch) {
-      stream.end(mismatch as VarveError);
+      this.stream?.end(mismatch as VarveError);
     }
-    if (idle && this.options.untilIdle) this.stopping = true;
+    for (const number of confirmed) if (this.deliveries.confirm(number)) this.options.onConfirmed?.(number);
+    for (const number of [...late, ...cancelled]) this.deliveries.close(number);
+    if (idle && this.options.untilIdle) this.stop();
   }
 
-  private checkTimes(): void {
-    // A delivery that timed out in the queue would count as a failure of its event, so it goes back at half time.
-    while (this.queued[0] && (this.stopping || this.queued[0].timeLeft < 0.5))
-      this.queued.shift()?.answer(Verdict.VERDICT_HAND_BACK);
-    for (const delivery of this.running) {
-      if (delivery.timeLeft > 0 || delivery.signal.aborted) continue;
-      delivery.lose('its time to answer has passed');
-      const what = `a handler of the group ${this.group.name} has not finished ${delivery.message.events[0]?.source ?? ''}`;
-      this.client.cluster.warn(
-        new VarveError(
-          'DEADLINE_EXCEEDED',
-          `${what} within ${this.timeToAnswerMs} ms; call moreTime(), or raise timeToAnswerMs`,
-        ),
-      );
+  private checkDeadlines(): void {
+    const { pool } = this;
+    const now = performance.now();
+    if (now >= this.graceDeadline) pool.cancelRunning('the consumer is disconnected');
+    pool.checkTimeouts(this.timeoutMs);
+    if (!this.stopping && pool.abandoned > pool.concurrency + MAX_EXTRA_ABANDONED) {
+      const message = `${pool.abandoned} handlers of the group ${this.group.name} have timed out and are still running`;
+      this.stop(new VarveError('HANDLER_FAILED', `${message}; end them when context.signal aborts`));
     }
-  }
-
-  private startHandlers(stream: ConsumeStream): void {
-    while (!stream.ended && !this.stopping && this.running.size < this.concurrency) {
-      const delivery = this.queued.shift();
-      if (!delivery) return;
-      if (delivery.timeLeft < 0.5) delivery.answer(Verdict.VERDICT_HAND_BACK);
-      else void this.work(stream, delivery);
-    }
-  }
-
-  private async work(stream: ConsumeStream, delivery: OpenDelivery): Promise<void> {
-    const began = performance.now();
-    this.running.add(delivery);
-    await this.handle(delivery);
-    this.running.delete(delivery);
-    this.prefetch.handled(performance.now() - began);
-    this.startHandlers(stream);
+    if (now >= this.stopDeadline)
+      for (const delivery of pool.running) pool.abandon(delivery, 'the consumer has stopped');
     this.bell.ring();
   }
 
   private async handle(delivery: OpenDelivery): Promise<void> {
-    const { events, attempt } = delivery.message;
-    for (const [handled, message] of events.entries()) {
-      // The rest of a batch goes back in time, so that what was handled of it stays acknowledged.
-      if (handled > 0 && (this.stopping || delivery.timeLeft < 0.5)) {
-        delivery.answer(Verdict.VERDICT_HAND_BACK, handled);
-        return;
+    let sliceEnd = performance.now() + TIME_SLICE_MS;
+    for (const event of delivery.message.events) {
+      if (delivery.handled > 0 && performance.now() > sliceEnd) {
+        // Timers and I/O must run during a batch of synchronous handlers. The pause counts for no handler.
+        delivery.timedFrom = Infinity;
+        await setImmediate();
+        await this.flush();
+        sliceEnd = performance.now() + TIME_SLICE_MS;
       }
-      const event = toRecordedEvent(message);
-      const context = new EventContext(this.client, delivery, event, handled === 0 ? attempt : 1);
-      try {
-        try {
-          await this.handler(event, context);
-        } finally {
-          await context.finish();
-        }
-      } catch (error) {
-        const why = error instanceof Error ? error.message || error.name : format('%s', error);
-        delivery.answer(Verdict.VERDICT_REFUSE, handled, why.slice(0, MAX_ERROR_LENGTH));
-        return;
-      }
+      if (delivery.finalAnswer || delivery.isCancelled() || !this.mayStartHandlers()) break;
+      delivery.timedFrom = performance.now();
+      await this.dispatch.handle(delivery, toRecordedEvent(event));
     }
-    delivery.answer(Verdict.VERDICT_ACKNOWLEDGE);
+    delivery.finish();
   }
 }

@@ -1,5 +1,7 @@
 import { integer, MAX_UINT32, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
+import { VarveError } from '../errors.js';
+import { ClusterServiceService } from '../generated/varve/v1/cluster_service.js';
 import { GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { CallOptions } from '../options.js';
 import { toDate } from '../wire.js';
@@ -13,7 +15,10 @@ import type {
   GroupName,
   GroupStart,
   Handler,
+  UpdateGroupOptions,
 } from './types.js';
+
+const RETRY_PARKED_LEVEL = 5;
 
 /** The consumer groups of a cluster. A call about a group that does not exist is `GROUP_NOT_FOUND`. */
 export class Groups {
@@ -27,13 +32,22 @@ export class Groups {
       start: toGroupStart(options.start ?? 'first'),
       update: options.update ?? false,
     };
+    await this.checkFormatLevel(options);
     return fromGroup((await this.client.cluster.call(Service.createGroup, request, options)).group);
+  }
+
+  /** Changes the given settings, and keeps the others. Running consumers adopt them. `UNIMPLEMENTED` on older nodes. */
+  async update(group: GroupName, options: UpdateGroupOptions): Promise<Group> {
+    const request = { group: toGroup(this.named(group), options) };
+    await this.checkFormatLevel(options);
+    return fromGroup((await this.client.cluster.call(Service.updateGroup, request, options)).group);
   }
 
   /**
    * Hands the group's events to a handler until the options' signal aborts or, with `untilIdle`, none is left. Each
    * source's events come in order, one at a time, and at least once. The consumer outlasts any outage; it rejects if
-   * the group is deleted, its rights end, its log is replaced, or the client is closed.
+   * the group is deleted, its rights end, its log is replaced, the client is closed, or more than `concurrency` + 64
+   * timed-out handlers are still running.
    */
   async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
     await new Consumer(this.client, this.named(group), handler, options).run();
@@ -50,7 +64,7 @@ export class Groups {
     } while (after);
   }
 
-  /** How far a group is behind, who consumes, and what is parked. `parkedOffset` leaves out the first parked sources. */
+  /** How far a group is behind, who consumes, and what fails or is parked. `parkedOffset` leaves out the first parked sources. */
   async describe(group: GroupName, options: CallOptions & { parkedOffset?: number } = {}): Promise<GroupDescription> {
     const request = {
       group: this.named(group),
@@ -62,10 +76,21 @@ export class Groups {
       group: fromGroup(answer.group),
       oldest: toDate(answer.oldest),
       parked: answer.parked.map((parked) => ({ ...parked, since: toDate(parked.since) })),
+      failing: answer.failing.map(({ log, source, version, position, attempts, error }) => ({
+        log,
+        source,
+        version,
+        position,
+        attempts,
+        error,
+      })),
     };
   }
 
-  /** Lets a group go on from an earlier or a later place. Nothing stays parked. */
+  /**
+   * Moves a group to an earlier or a later start, and unparks all sources. Its marks stay: a reaction to a version at
+   * or below the last one reacted to in that source does not land (`doneBefore`). Use a new group for a backfill.
+   */
   async rewind(group: GroupName, start: GroupStart, options: CallOptions = {}): Promise<void> {
     await this.client.cluster.call(
       Service.rewindGroup,
@@ -94,6 +119,18 @@ export class Groups {
   /** Removes a group with its progress and its memory of reactions. Returns whether it existed. */
   async delete(group: GroupName, options: CallOptions = {}): Promise<boolean> {
     return (await this.client.cluster.call(Service.deleteGroup, { group: this.named(group) }, options)).deleted;
+  }
+
+  /** An older leader would store `retryParkedMs` and ignore it. */
+  private async checkFormatLevel(options: UpdateGroupOptions): Promise<void> {
+    if (!options.retryParkedMs) return;
+    const { formatLevel } = await this.client.cluster.call(ClusterServiceService.describe, {}, options);
+    if (formatLevel >= RETRY_PARKED_LEVEL) return;
+    throw new VarveError(
+      'FAILED_PRECONDITION',
+      `retryParkedMs requires format level ${RETRY_PARKED_LEVEL}, but the cluster is at ${formatLevel || 1}; upgrade all nodes and run 'varve cluster activate'`,
+      { field: 'retryParkedMs' },
+    );
   }
 
   private named(group: GroupName) {

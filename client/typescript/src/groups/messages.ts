@@ -25,7 +25,7 @@ export function toGroupStart(start: GroupStart): pb.GroupStart {
 }
 
 export function toGroup(name: pb.GroupName, settings: Partial<GroupSettings>): pb.Group {
-  const duration = (field: 'timeToAnswerMs' | 'backoffMs' | 'maxBackoffMs', min: number) =>
+  const duration = (field: 'timeToAnswerMs' | 'backoffMs' | 'maxBackoffMs' | 'retryParkedMs', min: number) =>
     settings[field] === undefined ? undefined : toDuration(integer(field, settings[field], min, DAY_MS));
   const count = (field: 'attempts' | 'maxBehind', max: number) =>
     settings[field] === undefined ? 0 : integer(field, settings[field], 1, max);
@@ -37,6 +37,7 @@ export function toGroup(name: pb.GroupName, settings: Partial<GroupSettings>): p
     backoff: duration('backoffMs', 0),
     maxBackoff: duration('maxBackoffMs', 0),
     maxBehind: count('maxBehind', 4096),
+    retryParked: duration('retryParkedMs', settings.retryParkedMs === 0 ? 0 : 1000),
     id: NO_BYTES,
   };
 }
@@ -54,5 +55,6 @@ export function fromGroup(group: pb.Group | undefined): Group {
     backoffMs: toMillis(group.backoff),
     maxBackoffMs: toMillis(group.maxBackoff),
     maxBehind: group.maxBehind,
+    retryParkedMs: toMillis(group.retryParked),
   };
 }

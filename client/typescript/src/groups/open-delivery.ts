@@ -1,45 +1,84 @@
-import { type Answer, type Delivery, Verdict } from '../generated/varve/v1/group_service.js';
+import { type Answer, type Claim, type Delivery, Verdict } from '../generated/varve/v1/group_service.js';
+import { asBuffer } from '../wire.js';
 
-/** A delivery that this consumer has received and not answered yet. */
+/** A delivery from its arrival until its final answer is confirmed. Times are by `performance.now()`. */
 export class OpenDelivery {
-  /** By `performance.now()`. The node's own deadline is a little earlier. */
-  private deadline: number;
-  private lostFor: string | undefined;
+  /** Identifies its source among all groups and logs. */
+  readonly sourceKey: string;
+  /** When the node's ack timeout last restarted. */
+  renewedAt = performance.now();
+  /** When the client's timeout last restarted: for the current event's handler, or for the wait for its source. */
+  timedFrom = this.renewedAt;
+  /** How many of its events were handled successfully. */
+  handled = 0;
+  /** The node confirms these before the final answer. */
+  unconfirmedRenewals = 0;
+  finalAnswer: Answer | undefined;
+  private cancelReason: string | undefined;
   private controller: AbortController | undefined;
 
-  /** @param send passes an answer to the stream that brought the delivery */
   constructor(
     readonly message: Delivery,
-    private readonly timeToAnswerMs: number,
     private readonly send: (answer: Answer) => void,
   ) {
-    this.deadline = performance.now() + timeToAnswerMs;
+    this.sourceKey = `${asBuffer(message.groupId).toString('hex')}/${message.log}/${message.events[0]?.source ?? ''}`;
   }
 
-  /** Made when it is first asked for, since most handlers never do and it costs more than the rest of a delivery. */
+  /** Created lazily: most handlers never use it, and it costs more than the rest of a delivery. */
   get signal(): AbortSignal {
     this.controller ??= new AbortController();
-    if (this.lostFor !== undefined) this.lose(this.lostFor);
+    if (this.cancelReason !== undefined) this.cancel(this.cancelReason);
     return this.controller.signal;
   }
 
-  /** The part of its time that is left, from 0 to 1. It is 0 if an answer would be late. */
-  get timeLeft(): number {
-    return this.lostFor === undefined ? Math.max(0, this.deadline - performance.now()) / this.timeToAnswerMs : 0;
+  get claim(): Claim {
+    const { number, log, events } = this.message;
+    return { delivery: number, log, versions: events.map((event) => (event.source ? event.version : event.position)) };
   }
 
-  lose(why: string): void {
-    this.lostFor ??= why;
-    this.controller?.abort(new Error(`the delivery ${this.message.number} is lost: ${this.lostFor}`));
+  isCancelled(): boolean {
+    return this.cancelReason !== undefined;
+  }
+
+  cancel(reason: string): void {
+    this.cancelReason ??= reason;
+    this.controller?.abort(new Error(`the delivery ${this.message.number} is lost: ${this.cancelReason}`));
   }
 
   moreTime(): void {
-    if (this.timeLeft === 0) return;
-    this.deadline = performance.now() + this.timeToAnswerMs;
-    this.answer(Verdict.VERDICT_MORE_TIME);
+    if (this.isCancelled()) return;
+    this.timedFrom = performance.now();
+    this.renew();
   }
 
-  answer(verdict: Verdict, handled = 0, error = ''): void {
-    this.send({ delivery: this.message.number, verdict, handled, error });
+  renew(): void {
+    this.renewedAt = performance.now();
+    this.unconfirmedRenewals++;
+    this.send({ delivery: this.message.number, verdict: Verdict.VERDICT_MORE_TIME, handled: 0, error: '' });
+  }
+
+  /** Acknowledges the handled events, and hands back the others. */
+  finish(): void {
+    if (this.handled === this.message.events.length) this.answer(Verdict.VERDICT_ACKNOWLEDGE, 0);
+    else this.answer(Verdict.VERDICT_HAND_BACK, this.handled);
+  }
+
+  /** Refuses the current event, unless its handler was cancelled: that is not the event's fault. */
+  refuse(error: string): void {
+    if (this.isCancelled()) this.finish();
+    else this.answer(Verdict.VERDICT_REFUSE, this.handled, error);
+  }
+
+  /** Continues on a new stream, whose node has kept the delivery. */
+  resume(): void {
+    this.renewedAt = performance.now();
+    this.unconfirmedRenewals = 0;
+    if (this.finalAnswer) this.send(this.finalAnswer);
+  }
+
+  private answer(verdict: Verdict, handled: number, error = ''): void {
+    if (this.finalAnswer) return;
+    this.finalAnswer = { delivery: this.message.number, verdict, handled, error };
+    this.send(this.finalAnswer);
   }
 }

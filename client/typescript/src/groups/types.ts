@@ -1,6 +1,6 @@
 import type { Appended, AppendOptions } from '../append/types.js';
 import type { DecideOptions, Decider } from '../decide.js';
-import type { NewEvent, RecordedEvent } from '../events.js';
+import type { ErasureNotice, NewEvent, RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
 import type { CallOptions } from '../options.js';
 
@@ -20,7 +20,7 @@ export type GroupName =
 export interface GroupSettings {
   /** Which events. Default: all. It never changes. */
   filter: Filter | undefined;
-  /** How long a delivery stays open, 100 ms to a day. Default: 30,000. */
+  /** The ack timeout: how long a handler may take for one event, 100 ms to a day. Default: 30,000. */
   timeToAnswerMs: number;
   /** After so many failures of one event its source is parked, 1 to 1,000,000. Default: 10. */
   attempts: number;
@@ -30,6 +30,11 @@ export interface GroupSettings {
   maxBackoffMs: number;
   /** How many sources of one log may be delivered, pausing or parked at a time, 1 to 4,096. Default: 4,096. */
   maxBehind: number;
+  /**
+   * How long after its last failure a parked source gets one more attempt, 1,000 ms to a day. Default: 0, which means
+   * never. Any other value is `FAILED_PRECONDITION` below format level 5.
+   */
+  retryParkedMs?: number;
 }
 
 /** A group that exists. It can be given as a `GroupName`. */
@@ -45,9 +50,12 @@ export type GroupStart = 'first' | 'head' | bigint | Date;
 export interface CreateGroupOptions extends Partial<GroupSettings>, CallOptions {
   /** Default: `'first'`. */
   start?: GroupStart;
-  /** Whether a group that exists takes these settings. */
+  /** Whether a group that exists takes these settings, and the defaults for all others. See also `Groups.update`. */
   update?: boolean;
 }
+
+/** The settings to change. Omitted ones keep their values. */
+export interface UpdateGroupOptions extends Partial<Omit<GroupSettings, 'filter'>>, CallOptions {}
 
 /** How a group stands. */
 export interface GroupDescription {
@@ -69,7 +77,14 @@ export interface GroupDescription {
   parked: ParkedSource[];
   /** Logs in which `maxBehind` sources are parked, so that nothing is delivered. */
   stalledLogs: string[];
+  /** How many sources have failed and have attempts left. Older leaders report none. */
+  failingSources: bigint;
+  /** At most 100 of them. */
+  failing: FailingSource[];
 }
+
+/** A source whose event has failed and will be retried. */
+export type FailingSource = Omit<ParkedSource, 'since' | 'events'>;
 
 /** A source whose event has failed too often. `version` and `position` are that event's. */
 export interface ParkedSource {
@@ -86,7 +101,7 @@ export interface ParkedSource {
   events: bigint;
 }
 
-/** Handles one event. Returning acknowledges it; throwing refuses it, and operators see the error's message. */
+/** Handles one event. Returning acknowledges it; throwing refuses it, and operators see the error and its causes. */
 export type Handler = (event: RecordedEvent, context: HandlerContext) => unknown;
 
 /** Where a reaction goes. */
@@ -106,9 +121,12 @@ export interface HandlerContext {
   readonly delivery: bigint;
   /** 1 more than how often this event has failed. */
   readonly attempt: number;
-  /** Aborts when the delivery is lost: its time has passed, or its stream has ended. The event comes again then. */
+  /**
+   * Aborts when the handler times out, the leader takes the delivery back, or the consumer is disconnected for 5 s.
+   * The handler's result is then ignored. Its source stays blocked in this process until it returns.
+   */
   readonly signal: AbortSignal;
-  /** Keeps the delivery open for the group's `timeToAnswerMs` from now. */
+  /** Gives the handler the group's `timeToAnswerMs` from now. */
   readonly moreTime: () => void;
   /** Reacts as `Log.append` does. */
   readonly append: (
@@ -125,14 +143,18 @@ export interface HandlerContext {
 export interface ConsumeOptions {
   /** How many handlers run at a time, each for another source; 1 to 1,024. Default: 1. */
   concurrency?: number;
-  /** How many events of one source a delivery may have, 1 to 1,000. They share its time to answer. Default: 1. */
+  /** How many events of one source a delivery may have, 1 to 1,000. Each has its own ack timeout. Default: 1. */
   batchEvents?: number;
   /** What operators see of this consumer, at most 128 bytes. Default: the host's name and the process id. */
   consumer?: string;
   /** Whether to stop once all events are acknowledged or parked. */
   untilIdle?: boolean;
-  /** Stops the consumer: running handlers finish and are answered, and all other deliveries are handed back. */
+  /** Stops the consumer: running handlers get one ack timeout at most, and all other deliveries are handed back. */
   signal?: AbortSignal;
+  /** Handles erasure notices, which pass every filter. Default: the main handler gets them, with one warning. */
+  onErased?: (notice: ErasureNotice, context: HandlerContext) => unknown;
+  /** Handles gap markers for events that expired unacknowledged. Default: the main handler gets them, with one warning. */
+  onMissing?: Handler;
   /** Hears the number of each delivery whose acknowledgement is durable: its events never come again. Must not throw. */
   onConfirmed?: (delivery: bigint) => void;
 }

@@ -1,6 +1,6 @@
 import { atMostOne, optionalPosition } from '../checks.js';
 import { VarveError } from '../errors.js';
-import { type RecordedEvent, toRecordedEvent } from '../events.js';
+import { type ErasureNotice, OwnType, type RecordedEvent, toErasureNotice, toRecordedEvent } from '../events.js';
 import { toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
 import { GetHeadRequest, LogServiceService, SubscribeRequest } from '../generated/varve/v1/log_service.js';
@@ -26,6 +26,10 @@ export interface SubscribeOptions extends Selection {
    * after. `caughtUp` says that it was the head. The subscription waits for a promise that this returns.
    */
   onProgress?: (progress: { position: bigint; caughtUp: boolean }) => unknown;
+  /** Gets erasure notices instead of the loop, and implies `tellErasures`. The subscription awaits its result. */
+  onErased?: (notice: ErasureNotice) => unknown;
+  /** Gets gap markers instead of the loop, and implies `tellMissing`. The subscription awaits its result. */
+  onMissing?: (marker: RecordedEvent) => unknown;
   /** Ends the subscription with `ABORTED`. */
   signal?: AbortSignal;
 }
@@ -42,6 +46,8 @@ export async function* subscribe(
 ): AsyncGenerator<RecordedEvent, void> {
   atMostOne(options, 'afterPosition', 'afterVersion');
   const selection = toSelection(options);
+  if (options.onErased) selection.tellErasures = true;
+  if (options.onMissing) selection.tellMissing = true;
   let afterVersion = optionalPosition('afterVersion', options.afterVersion);
   let reached = optionalPosition('afterPosition', options.afterPosition) ?? 0n;
   const over = new AbortController();
@@ -79,7 +85,7 @@ export async function* subscribe(
       );
       try {
         for (;;) {
-          // Only what the nodes throw is caught: an error of onProgress belongs to the caller.
+          // Only what the nodes throw is caught: an error of a callback belongs to the caller.
           const next = await answers.next().catch((error: unknown) => {
             if (!mayResume(error, reached, log.knownHead)) throw error;
             return { done: true as const, value: error };
@@ -99,7 +105,11 @@ export async function* subscribe(
             checkOrder(options, reached, event, 1n);
             reached = event.position;
             if (options.source !== undefined) afterVersion = event.version;
-            yield toRecordedEvent(event);
+            const recorded = toRecordedEvent(event);
+            if (options.onErased && event.type === OwnType.ERASURE_NOTICE)
+              await options.onErased(toErasureNotice(recorded));
+            else if (options.onMissing && event.type === OwnType.MISSING) await options.onMissing(recorded);
+            else yield recorded;
           }
           if (position > reached) reached = position;
           if (caughtUp ?? checkpoint)

@@ -1,0 +1,86 @@
+import { format } from 'node:util';
+import type { ClientContext } from '../client-context.js';
+import { VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
+import { EventContext } from './event-context.js';
+import type { OpenDelivery } from './open-delivery.js';
+import type { ConsumeOptions, Handler } from './types.js';
+
+/** Nodes keep 400 bytes of an error. */
+const MAX_ERROR_LENGTH = 400;
+/** Causes can form a cycle. */
+const MAX_CAUSES = 8;
+
+/** Passes each event to the application's handler for it, and reports failures. */
+export class HandlerDispatch {
+  private readonly warnedOptions = new Set<string>();
+
+  constructor(
+    private readonly client: ClientContext,
+    private readonly group: string,
+    private readonly handler: Handler,
+    private readonly options: ConsumeOptions,
+  ) {}
+
+  /** Handles a delivery's current event. Counts it as handled or refuses it, unless the handler was cancelled. */
+  async handle(delivery: OpenDelivery, event: RecordedEvent): Promise<void> {
+    const attempt = delivery.handled === 0 ? delivery.message.attempt : 1;
+    const context = new EventContext(this.client, delivery, event, attempt);
+    try {
+      try {
+        await this.call(event, context);
+      } finally {
+        await context.finish();
+      }
+      if (!delivery.isCancelled()) delivery.handled++;
+    } catch (cause) {
+      if (delivery.isCancelled()) return;
+      const reason = withCauses(cause);
+      delivery.refuse(reason.slice(0, MAX_ERROR_LENGTH).toWellFormed());
+      const error = cause instanceof Error ? cause : undefined;
+      if (error?.name === 'Refusal') return;
+      const message = `${this.describe(delivery)} failed in attempt ${attempt}: ${reason}`;
+      // process.emitWarning prints `detail`, but no cause.
+      this.client.cluster.warn(
+        Object.assign(new VarveError('HANDLER_FAILED', message, { cause }), { detail: error?.stack }),
+      );
+    }
+  }
+
+  reportTimeout(delivery: OpenDelivery, timeoutMs: number): void {
+    const message = `${this.describe(delivery)} did not finish within ${timeoutMs} ms; call moreTime(), or raise timeToAnswerMs`;
+    this.client.cluster.warn(new VarveError('DEADLINE_EXCEEDED', message));
+  }
+
+  private call(event: RecordedEvent, context: EventContext): unknown {
+    if (event.type === OwnType.ERASURE_NOTICE) {
+      if (this.options.onErased) return this.options.onErased(toErasureNotice(event), context);
+      this.warnOnce('onErased', event);
+    } else if (event.type === OwnType.MISSING) {
+      if (this.options.onMissing) return this.options.onMissing(event, context);
+      this.warnOnce('onMissing', event);
+    }
+    return this.handler(event, context);
+  }
+
+  private warnOnce(option: string, { type }: RecordedEvent): void {
+    if (this.warnedOptions.has(option)) return;
+    this.warnedOptions.add(option);
+    const message = `a consumer of the group ${this.group} has no ${option}, so its handler gets ${type} events`;
+    this.client.cluster.warn(new VarveError('EVENTS_GONE', message));
+  }
+
+  private describe({ message: { events, log }, handled }: OpenDelivery): string {
+    const { source = '', version = 0n } = events[handled] ?? {};
+    return `the handler of the group ${this.group} for version ${version} of ${source} in the log ${log || 'default'}`;
+  }
+}
+
+function withCauses(error: unknown, depth = 0): string {
+  if (!(error instanceof Error)) return format('%s', error);
+  const message = format('%s', error.message || error.name);
+  // Node.js reports a failed connection to a host with several addresses as an AggregateError without a message.
+  const cause: unknown = error.cause ?? (error instanceof AggregateError ? error.errors[0] : undefined);
+  const causes = cause === undefined || depth === MAX_CAUSES ? '' : withCauses(cause, depth + 1);
+  return message.includes(causes) ? message : `${message}: ${causes}`;
+}
