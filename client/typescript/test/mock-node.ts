@@ -48,11 +48,15 @@ export class MockNode {
   onConsume: (call: ConsumeCall) => void = () => undefined;
 
   /** Starts a node and a client of it, which both end with the test. */
-  static async start(context: TestContext, options: Partial<ClientOptions> = {}): Promise<[MockNode, VarveClient]> {
+  static async start(
+    context: TestContext,
+    options: Partial<ClientOptions> = {},
+    credentials = grpc.ServerCredentials.createInsecure(),
+  ): Promise<[MockNode, VarveClient]> {
     const node = new MockNode();
     const server = node.server();
     const port = await new Promise<number>((resolve) => {
-      server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (_error, bound) => resolve(bound));
+      server.bindAsync('127.0.0.1:0', credentials, (_error, bound) => resolve(bound));
     });
     node.address = `127.0.0.1:${port}`;
     const onWarning = (warning: VarveError) => node.warnings.push(warning);

@@ -1,4 +1,6 @@
-import { type ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
+import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
+import { type ChannelCredentials, Client, connectivityState, credentials, type VerifyOptions } from '@grpc/grpc-js';
 import { invalid } from '../checks.js';
 import type { TlsOptions } from '../client-options.js';
 
@@ -16,13 +18,13 @@ const CHANNEL_OPTIONS = {
   'grpc-node.flow_control_window': 1 << 20,
 };
 
-function credentialsOf({ ca, cert, key }: TlsOptions): ChannelCredentials {
+function credentialsOf({ ca, cert, key }: TlsOptions, verify?: VerifyOptions): ChannelCredentials {
   const bytes = (pem: string | Buffer | undefined) => (pem === undefined ? null : Buffer.from(pem));
   for (const [name, pem] of Object.entries({ ca, cert, key })) {
     if (pem?.includes('-----BEGIN') === false) throw invalid(`tls.${name}`, 'must be the contents of a PEM file');
   }
   try {
-    return credentials.createSsl(bytes(ca), bytes(key), bytes(cert));
+    return credentials.createSsl(bytes(ca), bytes(key), bytes(cert), verify);
   } catch (error) {
     throw invalid('tls', String(error));
   }
@@ -30,12 +32,24 @@ function credentialsOf({ ca, cert, key }: TlsOptions): ChannelCredentials {
 
 /** Nodes limit the calls of one connection, and gRPC would let further ones wait in silence. */
 const CALLS_PER_CONNECTION = 100;
+/** gRPC has no limit of its own. This one allows for a DNS query that is repeated after 5 s. */
+const CONNECT_TIMEOUT_MS = 7_000;
 
 /** A connection, and how many calls it has. */
 export interface Connection {
   readonly address: string;
   readonly client: Client;
   calls: number;
+  /** When it was created or last seen ready, by `performance.now()`. */
+  healthyAt: number;
+}
+
+/** Whether to replace a connection. gRPC's own backoff would keep a restarted or moved node unused for minutes. */
+function checkBroken(connection: Connection): boolean {
+  const state = connection.client.getChannel().getConnectivityState(false);
+  const now = performance.now();
+  if (state === connectivityState.READY) connection.healthyAt = now;
+  return state === connectivityState.TRANSIENT_FAILURE || now - connection.healthyAt > CONNECT_TIMEOUT_MS;
 }
 
 /** The connections to the nodes. Streams share them: in Node.js, one that is not read holds up no other. */
@@ -43,24 +57,33 @@ export class Connections {
   private readonly credentials: ChannelCredentials;
   private readonly open = new Set<Connection>();
 
-  constructor(tls: TlsOptions | undefined) {
+  constructor(private readonly tls: TlsOptions | undefined) {
     this.credentials = tls ? credentialsOf(tls) : credentials.createInsecure();
   }
 
   /** Counts a call on a connection that has room. The caller counts it off when it ends. */
   take(address: string): Connection {
-    // A broken connection is replaced, since gRPC's own back-off would keep a restarted node unused for minutes.
-    this.closeIf(
-      ({ client }) => client.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE,
-    );
+    this.closeIf(checkBroken);
     const connection = [...this.open].find((one) => one.address === address && one.calls < CALLS_PER_CONNECTION) ?? {
       address,
-      client: new Client(`dns:${address}`, this.credentials, CHANNEL_OPTIONS),
+      client: this.connect(address),
+      healthyAt: performance.now(),
       calls: 0,
     };
     this.open.add(connection);
     connection.calls++;
     return connection;
+  }
+
+  private connect(address: string): Client {
+    const host = address.replace(/^\[|]?:\d+$/g, '');
+    if (!this.tls || !isIP(host)) return new Client(`dns:${address}`, this.credentials, CHANNEL_OPTIONS);
+    // gRPC always sends a server name (SNI), and Node.js 25 rejects an IP address there. The certificate must still name it.
+    return new Client(
+      `dns:${address}`,
+      credentialsOf(this.tls, { checkServerIdentity: (_name, certificate) => checkServerIdentity(host, certificate) }),
+      { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': 'varve.invalid' },
+    );
   }
 
   /** Calls that are under way on a closed connection go on. */

@@ -39,6 +39,10 @@ const BY_STATUS: Partial<Record<Status, ErrorCode>> = {
   [Status.DATA_LOSS]: 'INTERNAL',
 };
 
+/** How gRPC reports a peer that accepts a connection and closes it before the HTTP/2 handshake. */
+const HANDSHAKE_FAILURE = /Last error: (Failed to connect|Protocol error|Connection closed|read ECONNRESET|write E)/;
+const TLS_HINT = 'the node closed the connection; if it uses TLS, check that the option tls is set: ';
+
 const RETRIABLE: readonly ErrorCode[] = ['OVERLOADED', 'UNAVAILABLE', 'OUTCOME_UNKNOWN', 'DEADLINE_EXCEEDED'];
 
 export function isRetriable(error: unknown): boolean {
@@ -62,9 +66,10 @@ export function fromStatus(address: string, status: StatusObject): VarveError {
   if (status.code === Status.OK) return unavailable(`${address} ended the stream`);
   const detail = detailOf(status);
   if (detail) return fromDetail(detail);
+  const hint = HANDSHAKE_FAILURE.test(status.details) ? TLS_HINT : '';
   return new VarveError(
     BY_STATUS[status.code] ?? 'UNAVAILABLE',
-    `${address}: ${Status[status.code]}: ${status.details}`,
+    `${address}: ${Status[status.code]}: ${hint}${status.details}`,
   );
 }
 
