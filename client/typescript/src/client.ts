@@ -4,6 +4,7 @@ import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
 import type { ClientOptions } from './client-options.js';
+import { checkShape, SHAPES } from './shapes.js';
 import { Cluster } from './transport/cluster.js';
 import { LogState } from './transport/log-state.js';
 
@@ -20,6 +21,7 @@ export class VarveClient extends Log {
 
   /** @throws VarveError `INVALID_ARGUMENT`, naming the option */
   constructor(options: ClientOptions) {
+    checkShape('options', options, SHAPES.client);
     const identity = options.logIdentity === undefined ? undefined : uuid('logIdentity', options.logIdentity);
     super(new Cluster(options), new LogState(logName('log', options.log ?? ''), identity));
     this.handles.set(this.name, this);

@@ -1,10 +1,11 @@
 import type { Appended, AppendId, AppendOptions, Condition } from './append/types.js';
-import { integer, invalid } from './checks.js';
+import { atMostOne, integer, invalid } from './checks.js';
 import { ConflictError, hasCode, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
-import type { Filter } from './filters.js';
+import type { Filter, Selection } from './filters.js';
 import type { CallOptions } from './options.js';
 import type { Read, ReadOptions } from './read/read.js';
+import { checkShape, SHAPES } from './shapes.js';
 import { Backoff, type Signals, sleep } from './waiting.js';
 
 /** Reads for one attempt of a decision. All that it reads becomes a condition of the append. */
@@ -57,6 +58,8 @@ class Attempt implements Decision {
 
   read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
     return this.track(async () => {
+      checkShape('what', what, SHAPES.decisionRead);
+      atMostOne(what as Selection, 'source', 'filter');
       const selection = 'filter' in what ? { filter: what.filter } : { source: what.source };
       if (!selection.filter && !selection.source) throw invalid('source', 'a decision reads a source or a filter');
       const { signal, timeoutMs, includeGone } = this.options;

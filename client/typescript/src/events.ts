@@ -1,5 +1,7 @@
 import { atMostOne, invalid, list, text } from './checks.js';
 import type * as pb from './generated/varve/v1/event.js';
+import { bytesToJson, integerToJson, toJson } from './json.js';
+import { checkShape, SHAPES } from './shapes.js';
 import { asBuffer, NO_BYTES, toDate, toMillis, toTimestamp } from './wire.js';
 
 /** What events to append and recorded events share. Names have at most 512 bytes; an empty one is not set. */
@@ -34,13 +36,16 @@ export interface NewEvent extends Partial<EventFields> {
   type: string;
   /** The payload, at most 1 MiB. */
   data?: Uint8Array | string;
-  /** Instead of `data`: a value for `JSON.stringify`. */
+  /** Instead of `data`: a value for `JSON.stringify`. What that would lose, such as `NaN` or a `Map`, is refused. */
   json?: unknown;
   /** At most 16 KiB; by convention a JSON object. */
   metadata?: Uint8Array | string;
 }
 
-/** An event as the log holds it. */
+/**
+ * An event as the log holds it. `JSON.stringify` writes its bigints as numbers (as strings from 2^53), and `data` and
+ * `metadata` as JSON if that preserves their bytes, otherwise as `dataBase64` and `metadataBase64`.
+ */
 export interface RecordedEvent extends Readonly<EventFields> {
   /** Its place in the log, from 1. */
   readonly position: bigint;
@@ -92,6 +97,8 @@ export function toErasureNotice(event: RecordedEvent): ErasureNotice {
 
 /** @internal */
 export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
+  checkShape(field, event, SHAPES.event);
+  checkNoStrayPayload(field, event);
   atMostOne(event, 'data', 'json');
   const label = (name: keyof NewEvent) => (event[name] === undefined ? '' : text(`${field}.${name}`, event[name]));
   return {
@@ -119,12 +126,26 @@ function copy(field: string, value: unknown): Buffer {
   throw invalid(field, `must be a Uint8Array or a string, but is of the type ${typeof value}`);
 }
 
-function toJson(field: string, value: unknown): Buffer {
-  try {
-    return Buffer.from(JSON.stringify(value));
-  } catch (error) {
-    throw invalid(field, `cannot be written as JSON: ${String(error)}`);
+/** Without a payload, an unknown property is taken to be a misplaced one, unless it comes from a result of this client. */
+function checkNoStrayPayload(field: string, event: NewEvent): void {
+  if (event.data !== undefined || event.json !== undefined || event.tombstone) return;
+  for (const [name, value] of Object.entries(event)) {
+    if (value === undefined || typeof value === 'function' || SHAPES.event.known.includes(name)) continue;
+    if (!['position', 'lastPosition', 'version', 'recorded', 'origin'].includes(name))
+      throw invalid(`${field}.${name}`, 'would be ignored; pass the payload as json or data');
   }
+}
+
+function toJSON(this: RecordedEvent): object {
+  const { position, version, origin, data, metadata, ...fields } = this;
+  return {
+    position: integerToJson(position),
+    version: integerToJson(version),
+    ...fields,
+    origin: origin && { ...origin, sequence: integerToJson(origin.sequence) },
+    ...bytesToJson('data', data),
+    ...bytesToJson('metadata', metadata),
+  };
 }
 
 function json(this: RecordedEvent): unknown {
@@ -134,7 +155,7 @@ function json(this: RecordedEvent): unknown {
 /** @internal */
 export function toRecordedEvent(event: pb.RecordedEvent): RecordedEvent {
   const { clientId, bufferId, clientSequence: sequence, ...fields } = event;
-  return {
+  const recorded = {
     ...fields,
     data: asBuffer(event.data),
     metadata: asBuffer(event.metadata),
@@ -143,4 +164,6 @@ export function toRecordedEvent(event: pb.RecordedEvent): RecordedEvent {
     origin: sequence === 0n ? undefined : { clientId, bufferId, sequence },
     json,
   };
+  // Not enumerable: a copy may have fields of other types.
+  return Object.defineProperty(recorded, 'toJSON', { value: toJSON, writable: true });
 }

@@ -1,6 +1,7 @@
 import { atMostOne, invalid, list, text } from './checks.js';
 import type { Filter, FilterItem, Selection } from './filters.js';
 import type * as pb from './generated/varve/v1/event.js';
+import { checkShape, SHAPES } from './shapes.js';
 
 /** @internal */
 export function toSelection(selection: Selection) {
@@ -14,7 +15,9 @@ export function toSelection(selection: Selection) {
 }
 
 /** @internal */
-export function toFilter(field: string, { anyOf, exceptTypes, sourcePrefixes }: Filter): pb.Filter {
+export function toFilter(field: string, filter: Filter): pb.Filter {
+  checkShape(field, filter, SHAPES.filter);
+  const { anyOf, exceptTypes, sourcePrefixes } = filter;
   const items = alternatives(`${field}.anyOf`, anyOf, toItem);
   if (!exceptTypes && !sourcePrefixes) return { anyOf: items };
   const broad = { anyOf: items, exceptTypes: list(`${field}.exceptTypes`, exceptTypes ?? [], text) };
@@ -23,6 +26,7 @@ export function toFilter(field: string, { anyOf, exceptTypes, sourcePrefixes }: 
 }
 
 function toItem(field: string, item: FilterItem): pb.FilterItem {
+  checkShape(field, item, SHAPES.filterItem);
   const label = (name: keyof FilterItem) => text(`${field}.${name}`, item[name] ?? '');
   return {
     source: label('source'),

@@ -12,6 +12,7 @@ import { LogServiceService as Service } from './generated/varve/v1/log_service.j
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
+import { checkShape, SHAPES } from './shapes.js';
 import type { Cluster, Method } from './transport/cluster.js';
 import type { LogState } from './transport/log-state.js';
 import { formatUuid } from './wire.js';
@@ -64,7 +65,8 @@ export class Log {
    * @throws ConflictError if a condition does not hold
    * @throws OutcomeUnknownError if the append may have landed
    */
-  append(events: NewEvent | readonly NewEvent[], options: AppendOptions = {}): Promise<Appended> {
+  async append(events: NewEvent | readonly NewEvent[], options: AppendOptions = {}): Promise<Appended> {
+    checkShape('options', options, SHAPES.append, { log: this.name });
     return this.appendFor(undefined, events, options);
   }
 
@@ -72,7 +74,8 @@ export class Log {
    * Runs the decider, and appends its events under the conditions of all that it has read. After a conflict it runs the
    * decider again. Returns undefined if the decider returns no event, and throws what the decider throws.
    */
-  decide(decider: Decider, options: DecideOptions = {}): Promise<Appended | undefined> {
+  async decide(decider: Decider, options: DecideOptions = {}): Promise<Appended | undefined> {
+    checkShape('options', options, SHAPES.decide, { log: this.name });
     return this.decideFor(undefined, decider, options);
   }
 
@@ -83,12 +86,14 @@ export class Log {
 
   /** The answer of the append with this id, or undefined if it has not landed so far. */
   async getAppend(id: AppendId, options: CallOptions = {}): Promise<Appended | undefined> {
+    checkShape('options', options, SHAPES.logCall, { log: this.name });
     const { appended } = await this.call(Service.getAppend, { ...this.state.named, appendId: toAppendId(id) }, options);
     return appended && toAppended(appended);
   }
 
   /** The events that exist when the iteration begins. If a node is lost, the read goes on with another. */
   async *read(options: ReadOptions = {}): AsyncGenerator<RecordedEvent, void> {
+    checkShape('options', options, SHAPES.read, { log: this.name });
     yield* new Read(this.cluster, this.state, options).events();
   }
 
@@ -102,11 +107,13 @@ export class Log {
 
   /** The position of the newest event; `0n` if the log is empty. */
   async head(options: FreshnessOptions = {}): Promise<bigint> {
+    checkShape('options', options, SHAPES.fresh, { log: this.name });
     return (await this.call(Service.getHead, this.fresh(options), options)).head;
   }
 
   /** How far a source has come. */
   async source(source: string, options: FreshnessOptions = {}): Promise<SourceState> {
+    checkShape('options', options, SHAPES.fresh, { log: this.name });
     const request = { ...this.fresh(options), source: text('source', source) };
     const { version, lastPosition } = await this.call(Service.getSource, request, options);
     return { source, version, lastPosition };
@@ -114,6 +121,7 @@ export class Log {
 
   /** The sources whose names begin with `prefix`, by name. */
   async *listSources(options: FreshnessOptions & { prefix?: string } = {}): AsyncGenerator<SourceState, void> {
+    checkShape('options', options, SHAPES.listSources, { log: this.name });
     const prefix = text('prefix', options.prefix ?? '');
     for (let afterSource = '', more = true; more;) {
       const page = await this.call(
@@ -135,6 +143,7 @@ export class Log {
     source: string,
     options: FreshnessOptions & { keyPrefix?: string } = {},
   ): AsyncGenerator<RecordedEvent, void> {
+    checkShape('options', options, SHAPES.readLatest, { log: this.name });
     const asked = {
       source: text('source', source),
       keyPrefix: text('keyPrefix', options.keyPrefix ?? ''),
@@ -163,21 +172,25 @@ export class Log {
       } catch (error) {
         if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
       }
-      const conditions = await narrowScopes(this, options.conditions ?? [], options);
+      const conditions = await narrowScopes(this, options.conditions ?? [], {
+        signal: options.signal,
+        timeoutMs: options.timeoutMs,
+      });
       append.conditions = toAppend([], { conditions }).conditions;
     }
   }
 
   /** @internal */
   decideFor(reaction: Reaction | undefined, decider: Decider, options: DecideOptions): Promise<Appended | undefined> {
+    const call = { signal: options.signal, timeoutMs: options.timeoutMs };
     return decide(
       {
         signals: this.cluster.signals(options),
         reacts: reaction !== undefined,
         read: (what) => new Read(this.cluster, this.state, what),
-        version: async (source) => (await this.source(source, options)).version,
+        version: async (source) => (await this.source(source, call)).version,
         append: (events, how) => this.appendFor(reaction, events, how),
-        getAppend: (id) => this.getAppend(id, options),
+        getAppend: (id) => this.getAppend(id, call),
       },
       decider,
       options,

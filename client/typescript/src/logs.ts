@@ -2,6 +2,7 @@ import { list, text } from './checks.js';
 import { ClusterServiceService } from './generated/varve/v1/cluster_service.js';
 import { LogServiceService } from './generated/varve/v1/log_service.js';
 import type { CallOptions } from './options.js';
+import { checkShape, SHAPES } from './shapes.js';
 import type { Cluster } from './transport/cluster.js';
 import { formatUuid, toDate } from './wire.js';
 
@@ -31,6 +32,7 @@ export class Logs {
    * with `_`. Returns the names that were new to the attempt that was answered.
    */
   async create(names: string | readonly string[], options: CallOptions = {}): Promise<string[]> {
+    checkShape('options', options, SHAPES.call);
     const left = list('names', [names].flat(), text);
     const created = [];
     while (left.length > 0) {
@@ -42,6 +44,7 @@ export class Logs {
 
   /** The logs that the caller may use and whose names begin with `prefix`, by name. */
   async *list(options: CallOptions & { prefix?: string } = {}): AsyncGenerator<LogDescription, void> {
+    checkShape('options', options, SHAPES.listLogs);
     const prefix = text('prefix', options.prefix ?? '');
     for (let afterLog = '', more = true; more;) {
       const page = await this.cluster.call(LogServiceService.listLogs, { prefix, afterLog, limit: 0 }, options);
@@ -55,6 +58,7 @@ export class Logs {
 
   /** Destroys a log with all its events. Its name is never used again. */
   async drop(name: string, options: CallOptions = {}): Promise<void> {
+    checkShape('options', options, SHAPES.call);
     await this.cluster.call(ClusterServiceService.dropLog, { name: text('name', name) }, options);
   }
 }

@@ -5,6 +5,7 @@ import { type NewEvent, toNewEvent } from '../events.js';
 import { toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/append.js';
 import { type Condition as WireCondition, Existence } from '../generated/varve/v1/event.js';
+import { checkShape, SHAPES } from '../shapes.js';
 import { toMillis } from '../wire.js';
 import type { Appended, AppendId, AppendOptions, Condition } from './types.js';
 
@@ -26,6 +27,7 @@ export function toAppendId({ id, knownPosition }: AppendId): pb.AppendId {
 }
 
 function toCondition(field: string, condition: Condition): WireCondition {
+  checkShape(field, condition, 'filter' in Object(condition) ? SHAPES.scopeCondition : SHAPES.versionCondition);
   atMostOne(condition as Record<string, unknown>, 'version', 'exists', 'filter');
   if ('filter' in condition) {
     const filter = toFilter(`${field}.filter`, condition.filter);

@@ -11,6 +11,7 @@ import { toMillis } from '../wire.js';
 import { ConsumeStream } from './consume-stream.js';
 import { HandlerDispatch } from './handler-dispatch.js';
 import { HandlerPool, TIME_SLICE_MS } from './handler-pool.js';
+import { unappliedSettings } from './messages.js';
 import { OpenDeliveries } from './open-deliveries.js';
 import type { OpenDelivery } from './open-delivery.js';
 import type { ConsumeOptions, Handler } from './types.js';
@@ -157,6 +158,10 @@ export class Consumer {
       this.backoff.reset();
     }
     try {
+      for (const setting of group ? unappliedSettings(this.options, group) : [])
+        this.client.cluster.warn(
+          invalid(setting, `is ignored by consume, and the group ${this.group.name} has another value`),
+        );
       for (const delivery of deliveries) {
         // Reactions to the events of a replaced log would all fail, and park every source.
         this.client.log(delivery.log).state.learn(delivery.logIdentity, delivery.events.at(-1)?.position ?? 0n);

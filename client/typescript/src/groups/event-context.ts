@@ -3,8 +3,9 @@ import { hasCode, VarveError } from '../errors.js';
 import type { RecordedEvent } from '../events.js';
 import type { Reaction } from '../generated/varve/v1/append.js';
 import type { Log } from '../log.js';
+import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import type { OpenDelivery } from './open-delivery.js';
-import type { HandlerContext } from './types.js';
+import type { HandlerContext, ReactionOptions } from './types.js';
 
 /** The context of one call of a handler. Its functions are bound, so that handlers can destructure it. */
 export class EventContext implements HandlerContext {
@@ -34,10 +35,10 @@ export class EventContext implements HandlerContext {
   };
 
   readonly append: HandlerContext['append'] = (events, options = {}) =>
-    this.react(options.log, (log, reaction) => log.appendFor(reaction, events, options));
+    this.react(options, SHAPES.append, (log, reaction) => log.appendFor(reaction, events, options));
 
   readonly decide: HandlerContext['decide'] = (decider, options = {}) =>
-    this.react(options.log, (log, reaction) => log.decideFor(reaction, decider, options));
+    this.react(options, SHAPES.decide, (log, reaction) => log.decideFor(reaction, decider, options));
 
   /** Waits for reactions that the handler has not awaited, and throws if one fails: the event must come again then. */
   async finish(): Promise<void> {
@@ -46,8 +47,13 @@ export class EventContext implements HandlerContext {
       if (outcome.status === 'rejected') throw outcome.reason;
   }
 
-  private async react<T>(name: string | undefined, act: (log: Log, reaction: Reaction) => Promise<T>): Promise<T> {
-    const log = this.client.log(name ?? this.log);
+  private async react<T>(
+    options: ReactionOptions,
+    shape: Shape,
+    act: (log: Log, reaction: Reaction) => Promise<T>,
+  ): Promise<T> {
+    checkShape('options', options, shape, { log: options.log });
+    const log = this.client.log(options.log ?? this.log);
     const { source, version } = this.event;
     if (this.over || this.reactedIn.has(log)) {
       const why = this.over

@@ -4,6 +4,7 @@ import { VarveError } from '../errors.js';
 import { ClusterServiceService } from '../generated/varve/v1/cluster_service.js';
 import { GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { CallOptions } from '../options.js';
+import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import { toDate } from '../wire.js';
 import { Consumer } from './consumer.js';
 import { fromGroup, toGroup, toGroupName, toGroupStart } from './messages.js';
@@ -28,7 +29,7 @@ export class Groups {
   /** Makes a group. Nothing changes if it exists with the same filter and settings. */
   async create(group: GroupName, options: CreateGroupOptions = {}): Promise<Group> {
     const request = {
-      group: toGroup(this.named(group), options),
+      group: toGroup(this.named(group, options, SHAPES.createGroup), options),
       start: toGroupStart(options.start ?? 'first'),
       update: options.update ?? false,
     };
@@ -38,7 +39,7 @@ export class Groups {
 
   /** Changes the given settings, and keeps the others. Running consumers adopt them. `UNIMPLEMENTED` on older nodes. */
   async update(group: GroupName, options: UpdateGroupOptions): Promise<Group> {
-    const request = { group: toGroup(this.named(group), options) };
+    const request = { group: toGroup(this.named(group, options, SHAPES.updateGroup), options) };
     await this.checkFormatLevel(options);
     return fromGroup((await this.client.cluster.call(Service.updateGroup, request, options)).group);
   }
@@ -50,11 +51,12 @@ export class Groups {
    * timed-out handlers are still running.
    */
   async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
-    await new Consumer(this.client, this.named(group), handler, options).run();
+    await new Consumer(this.client, this.named(group, options, SHAPES.consume), handler, options).run();
   }
 
   /** The groups that deliver the events of `log`, or without it all that the caller may use. */
   async *list(options: CallOptions & { log?: string } = {}): AsyncGenerator<Group, void> {
+    checkShape('options', options, SHAPES.listGroups);
     const ofLog = text('log', options.log ?? '');
     let after = '';
     do {
@@ -67,7 +69,7 @@ export class Groups {
   /** How far a group is behind, who consumes, and what fails or is parked. `parkedOffset` leaves out the first parked sources. */
   async describe(group: GroupName, options: CallOptions & { parkedOffset?: number } = {}): Promise<GroupDescription> {
     const request = {
-      group: this.named(group),
+      group: this.named(group, options, SHAPES.describeGroup),
       parkedOffset: integer('parkedOffset', options.parkedOffset ?? 0, 0, MAX_UINT32),
     };
     const answer = await this.client.cluster.call(Service.describeGroup, request, options);
@@ -94,7 +96,7 @@ export class Groups {
   async rewind(group: GroupName, start: GroupStart, options: CallOptions = {}): Promise<void> {
     await this.client.cluster.call(
       Service.rewindGroup,
-      { group: this.named(group), start: toGroupStart(start) },
+      { group: this.named(group, options, SHAPES.groupCall), start: toGroupStart(start) },
       options,
     );
   }
@@ -102,23 +104,35 @@ export class Groups {
   /** Delivers the parked `source`, or without it all parked sources, again. Returns how many were parked. */
   async resume(group: GroupName, options: CallOptions & { source?: string } = {}): Promise<bigint> {
     const source = options.source === undefined ? undefined : text('source', options.source);
-    return (await this.client.cluster.call(Service.resumeSources, { group: this.named(group), source }, options))
-      .resumed;
+    return (
+      await this.client.cluster.call(
+        Service.resumeSources,
+        { group: this.named(group, options, SHAPES.resume), source },
+        options,
+      )
+    ).resumed;
   }
 
   /** Gives up a parked source's events up to a version. Returns false if it is not parked at or below that version. */
   async skip(group: GroupName, upTo: { source: string; version: bigint }, options: CallOptions = {}): Promise<boolean> {
     const request = {
-      group: this.named(group),
+      group: this.named(group, options, SHAPES.groupCall),
       source: text('source', upTo.source),
       upToVersion: position('version', upTo.version),
     };
+    checkShape('upTo', upTo, SHAPES.skip, { log: request.group.log || 'default' });
     return (await this.client.cluster.call(Service.skipEvents, request, options)).skipped;
   }
 
   /** Removes a group with its progress and its memory of reactions. Returns whether it existed. */
   async delete(group: GroupName, options: CallOptions = {}): Promise<boolean> {
-    return (await this.client.cluster.call(Service.deleteGroup, { group: this.named(group) }, options)).deleted;
+    return (
+      await this.client.cluster.call(
+        Service.deleteGroup,
+        { group: this.named(group, options, SHAPES.groupCall) },
+        options,
+      )
+    ).deleted;
   }
 
   /** An older leader would store `retryParkedMs` and ignore it. */
@@ -133,7 +147,13 @@ export class Groups {
     );
   }
 
-  private named(group: GroupName) {
-    return toGroupName(group, this.client.name);
+  /** Converts a group's name, and checks the options of a call about it. */
+  private named(group: GroupName, options: object, shape: Shape) {
+    const name = toGroupName(group, this.client.name);
+    checkShape('options', options, shape, {
+      log: name.log || (name.logPrefix ? '' : 'default'),
+      logPrefix: name.logPrefix,
+    });
+    return name;
   }
 }

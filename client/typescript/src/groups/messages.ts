@@ -1,12 +1,15 @@
 // Converts groups to and from the wire.
+import { isDeepStrictEqual } from 'node:util';
 import { DAY_MS, integer, invalid, position, text } from '../checks.js';
 import { VarveError } from '../errors.js';
 import { fromFilter, toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/group_service.js';
+import { checkShape, SHAPES } from '../shapes.js';
 import { NO_BYTES, toDuration, toMillis, toTimestamp } from '../wire.js';
 import type { Group, GroupName, GroupSettings, GroupStart } from './types.js';
 
 export function toGroupName(group: GroupName, ownLog: string): pb.GroupName {
+  if (typeof group !== 'string') checkShape('group', group, SHAPES.groupName);
   const { name, log, logPrefix } =
     typeof group === 'string' ? { name: group, log: undefined, logPrefix: undefined } : group;
   return {
@@ -57,4 +60,14 @@ export function fromGroup(group: pb.Group | undefined): Group {
     maxBehind: group.maxBehind,
     retryParkedMs: toMillis(group.retryParked),
   };
+}
+
+/** Callers may share one object between `create` and `consume`, but `consume` alone applies no group setting. */
+export function unappliedSettings(options: object, group: pb.Group): string[] {
+  const { filter, ...given } = options as Partial<GroupSettings>;
+  if (filter && !group.filter) throw invalid('filter', 'would be ignored; pass it to groups.create');
+  const settings = ['timeToAnswerMs', 'attempts', 'backoffMs', 'maxBackoffMs', 'maxBehind', 'retryParkedMs'] as const;
+  const differing = settings.filter((name) => given[name] !== undefined && given[name] !== fromGroup(group)[name]);
+  const sameFilter = !filter || isDeepStrictEqual(fromFilter(toFilter('filter', filter)), fromGroup(group).filter);
+  return sameFilter ? differing : ['filter', ...differing];
 }

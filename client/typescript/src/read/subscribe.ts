@@ -4,6 +4,7 @@ import { type ErasureNotice, OwnType, type RecordedEvent, toErasureNotice, toRec
 import { toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
 import { GetHeadRequest, LogServiceService, SubscribeRequest } from '../generated/varve/v1/log_service.js';
+import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import { isRetriable, unavailable } from '../transport/failure.js';
 import type { LogState } from '../transport/log-state.js';
@@ -44,6 +45,7 @@ export async function* subscribe(
   log: LogState,
   options: SubscribeOptions,
 ): AsyncGenerator<RecordedEvent, void> {
+  checkShape('options', options, SHAPES.subscribe, { log: log.name });
   atMostOne(options, 'afterPosition', 'afterVersion');
   const selection = toSelection(options);
   if (options.onErased) selection.tellErasures = true;

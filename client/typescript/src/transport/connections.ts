@@ -3,6 +3,7 @@ import { checkServerIdentity } from 'node:tls';
 import { type ChannelCredentials, Client, connectivityState, credentials, type VerifyOptions } from '@grpc/grpc-js';
 import { invalid } from '../checks.js';
 import type { TlsOptions } from '../client-options.js';
+import { checkShape, SHAPES } from '../shapes.js';
 
 const CHANNEL_OPTIONS = {
   // Only this client knows which calls may be sent again.
@@ -58,6 +59,8 @@ export class Connections {
   private readonly open = new Set<Connection>();
 
   constructor(private readonly tls: TlsOptions | undefined) {
+    // In JavaScript, `tls: true` means the same as `{}`.
+    if (tls && (tls as unknown) !== true) checkShape('tls', tls, SHAPES.tls);
     this.credentials = tls ? credentialsOf(tls) : credentials.createInsecure();
   }
 

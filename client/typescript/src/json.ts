@@ -1,0 +1,46 @@
+// Writes payloads and recorded events as JSON without losing data.
+import { types } from 'node:util';
+import { invalid } from './checks.js';
+
+/** The kinds of object whose content JSON.stringify drops. */
+const OPAQUE =
+  /^(Map|Set|WeakMap|WeakSet|RegExp|Error|Promise|ArrayBuffer|DataView|Blob|File|URLSearchParams|Headers|FormData|.*Iterator|.*Generator)$/;
+
+export function toJson(field: string, value: unknown): Buffer {
+  try {
+    return Buffer.from(JSON.stringify(value, refuseLoss));
+  } catch (error) {
+    throw invalid(field, `cannot be written as JSON: ${String(error)}`);
+  }
+}
+
+/** A replacer. It gets `value` after any `toJSON()`. */
+function refuseLoss(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const lost = value === null && types.isDate(this[key]) ? 'invalid Date' : lossIn(value);
+  if (lost) throw new TypeError(`the ${lost}${key && ` at "${key}"`} would be lost`);
+  return value;
+}
+
+function lossIn(value: unknown): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : `number ${value}`;
+  if (typeof value === 'symbol') return 'symbol';
+  if (typeof value !== 'object') return undefined;
+  return OPAQUE.exec(Object.prototype.toString.call(value).slice('[object '.length, -1))?.[0];
+}
+
+/** A number, or a decimal string where a number would be rounded. */
+export function integerToJson(value: bigint): number | string {
+  return value <= Number.MAX_SAFE_INTEGER ? Number(value) : String(value);
+}
+
+/** The property `name` if parsing and writing the bytes gives them back, and otherwise `nameBase64`. */
+export function bytesToJson(name: string, bytes: Buffer): object {
+  if (bytes.length === 0) return {};
+  try {
+    const value: unknown = JSON.parse(bytes.toString());
+    if (bytes.equals(Buffer.from(JSON.stringify(value)))) return { [name]: value };
+  } catch {
+    // The bytes are not JSON.
+  }
+  return { [`${name}Base64`]: bytes.toString('base64') };
+}

@@ -1,0 +1,191 @@
+// Refuses properties that a call would ignore although the caller relies on them. Other extra properties are accepted.
+import { invalid } from './checks.js';
+
+/** The properties of one kind of argument. */
+export interface Shape {
+  readonly known: readonly string[];
+  /** Names from other calls and libraries, each with advice. */
+  readonly mistaken: ReadonlyMap<string, string>;
+}
+
+/** @param mistaken advice by lists of names; all lists are separated by spaces */
+function shape(known: string, mistaken: Record<string, string> = {}): Shape {
+  const advice = Object.entries(mistaken).flatMap(([names, text]) =>
+    names.split(' ').map((name) => [stem(name), text] as const),
+  );
+  return { known: known.split(' '), mistaken: new Map(advice) };
+}
+
+function call(known: string, mistaken: Record<string, string> = {}): Shape {
+  return shape(`signal timeoutMs ${known}`.trim(), {
+    abortSignal: 'use signal',
+    deadline: 'use timeoutMs',
+    ...mistaken,
+  });
+}
+
+const LABELS = 'sourceType streamType streamId types eventTypes tags';
+const FILTER = 'anyOf exceptTypes sourcePrefixes';
+const CONDITIONS =
+  'expectedVersion expectedRevision expectVersion expected expect version exists after scope concurrencyScope';
+const STARTS = 'from after start since position version fromPosition fromVersion afterPosition afterVersion';
+const SELECTION = 'source filter tellMissing tellErasures';
+const SETTINGS = 'timeToAnswerMs attempts backoffMs maxBackoffMs maxBehind retryParkedMs';
+const OF_LOG = { log: 'use client.log(name)' };
+const OF_GROUP = { 'log logPrefix': 'name the group as { name, log } or { name, logPrefix }' };
+const IN_FILTER = { [`source prefix ${LABELS} ${FILTER}`]: 'use filter' };
+const IN_LOOP = { 'limit maxCount to until toPosition toVersion key': 'select or break in the loop' };
+const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ackTimeoutMs: 'use timeToAnswerMs' };
+
+export const SHAPES = {
+  client: shape('targets log logIdentity tls token timeoutMs appendWindow appendQueue learnAddresses onWarning', {
+    'ssl ca cert': 'use tls',
+    logName: 'use log',
+  }),
+  tls: shape('ca cert key', { 'caFile certFile keyFile': 'pass the contents as ca, cert and key' }),
+  event: shape(
+    'source type sourceType streamType streamId tags key tombstone contentType occurred id data json metadata',
+    {
+      'conditions expectedVersion expectedRevision appendId': 'pass conditions and appendId in the second argument',
+      meta: 'use metadata',
+    },
+  ),
+  versionCondition: shape('source version exists', { [`after ${LABELS}`]: 'use { filter, after }' }),
+  scopeCondition: shape('filter after', IN_FILTER),
+  filter: shape(FILTER, {
+    [`source allOf ${LABELS}`]: 'use anyOf',
+    'prefix sourcePrefix': 'use sourcePrefixes',
+    'excludeTypes except not': 'use exceptTypes',
+  }),
+  filterItem: shape('source sourceType streamType streamId types tags', {
+    eventTypes: 'use types',
+    'exceptTypes sourcePrefixes sourcePrefix prefix': 'set exceptTypes and sourcePrefixes next to anyOf',
+    key: 'filters cannot select by key',
+  }),
+  call: call(''),
+  logCall: call('', OF_LOG),
+  fresh: call('local atLeast', OF_LOG),
+  append: call('conditions appendId', {
+    ...OF_LOG,
+    [CONDITIONS]: 'use conditions',
+    'idempotencyKey knownPosition': 'use appendId',
+    'type tags metadata json data': 'pass all events with their fields as the first argument',
+  }),
+  decide: call('attempts includeGone appendId', {
+    ...OF_LOG,
+    [`conditions ${CONDITIONS}`]: "a decision's conditions are what it reads",
+    'idempotencyKey knownPosition': 'use appendId',
+    'maxAttempts retries maxRetries': 'use attempts',
+  }),
+  decisionRead: shape('source filter', {
+    ...OF_LOG,
+    'fromPosition fromVersion afterPosition afterVersion backward limit': 'a decision reads all matching events',
+    ...IN_FILTER,
+  }),
+  read: call(`${SELECTION} local atLeast fromPosition fromVersion backward limit`, {
+    ...OF_LOG,
+    ...IN_FILTER,
+    ...IN_LOOP,
+    [STARTS]: 'use fromPosition or fromVersion',
+    'reverse direction descending': 'use backward',
+    'onErased onMissing': 'use tellErasures and tellMissing',
+  }),
+  subscribe: call(`${SELECTION} afterPosition afterVersion onProgress onErased onMissing`, {
+    ...OF_LOG,
+    ...IN_FILTER,
+    ...IN_LOOP,
+    [STARTS]: 'use afterPosition or afterVersion',
+    backward: 'use read()',
+  }),
+  listSources: call('local atLeast prefix', { ...OF_LOG, ...IN_LOOP, 'sourcePrefix filter': 'use prefix' }),
+  readLatest: call('local atLeast keyPrefix', { ...OF_LOG, ...IN_LOOP, 'prefix filter': 'use keyPrefix' }),
+  listLogs: call('prefix', { ...IN_LOOP, logPrefix: 'use prefix' }),
+  groupName: shape('name log logPrefix', { prefix: 'use logPrefix', logName: 'use log' }),
+  groupCall: call('', { ...OF_GROUP, source: 'this call cannot be restricted by an option' }),
+  createGroup: call(`filter start update ${SETTINGS}`, {
+    ...OF_GROUP,
+    ...IN_FILTER,
+    ...SETTING_SYNONYMS,
+    [STARTS]: 'use start',
+  }),
+  updateGroup: call(SETTINGS, {
+    ...OF_GROUP,
+    ...SETTING_SYNONYMS,
+    filter: "a group's filter cannot change",
+    start: 'use rewind()',
+  }),
+  listGroups: call('log', { 'prefix logPrefix': 'use log' }),
+  describeGroup: call('parkedOffset', { ...OF_GROUP, offset: 'use parkedOffset' }),
+  resume: call('source', { 'prefix sourcePrefix filter': 'use source', ...OF_GROUP }),
+  skip: shape('source version', OF_GROUP),
+  consume: call('concurrency batchEvents consumer untilIdle onConfirmed onErased onMissing', {
+    ...OF_GROUP,
+    [`source ${LABELS} ${FILTER}`]: 'pass a filter to groups.create',
+    'batch batchSize': 'use batchEvents',
+    onErasure: 'use onErased',
+  }),
+} as const;
+
+const FLAGS = new Set(
+  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses'.split(' '),
+);
+
+/**
+ * Checks an argument's properties.
+ *
+ * @param field the argument's name; the properties of `options` are reported without it
+ * @param implied properties that are harmless if they have these values, such as the log that the call is about anyway
+ */
+export function checkShape(field: string, given: unknown, { known, mistaken }: Shape, implied: object = {}): void {
+  if (
+    typeof given !== 'object' ||
+    given === null ||
+    Symbol.iterator in given ||
+    given instanceof Promise ||
+    given instanceof AbortSignal
+  )
+    throw invalid(field, `must be an object with properties among ${known.join(', ')}`);
+  const values = given as Record<string, unknown>;
+  for (const name of Object.keys(values)) {
+    const value = values[name];
+    if (value === undefined || value === null) continue;
+    let problem;
+    if (known.includes(name)) {
+      problem = wrongType(name, value);
+    } else if (value !== (implied as typeof values)[name] && !isBorrowed(given)) {
+      const meant = known.find((other) => values[other] === undefined && resembles(stem(name), stem(other)));
+      const advice = meant ? `use ${meant}` : mistaken.get(stem(name));
+      problem = advice && `would be ignored; ${advice}`;
+    }
+    if (problem) throw invalid(field === 'options' ? name : `${field}.${name}`, problem);
+  }
+}
+
+/** A handler's context can be passed for its signal, and a recorded event or a source's state for its source. */
+function isBorrowed(given: object): boolean {
+  return 'moreTime' in given || 'recorded' in given || 'lastPosition' in given;
+}
+
+function wrongType(name: string, value: unknown): string | undefined {
+  if (name === 'signal' && !('aborted' in Object(value))) return 'must be an AbortSignal';
+  if (name.startsWith('on') && typeof value !== 'function') return 'must be a function';
+  if (FLAGS.has(name) && typeof value === 'string' && /^(false|no|off|0)$/i.test(value))
+    return `must be a boolean, but is the string "${value}"`;
+  return undefined;
+}
+
+/** Drops case, separators, and a plural or a unit. */
+function stem(name: string): string {
+  return name.toLowerCase().replace(/[_-]|(millis|seconds|ms|s)$/g, '');
+}
+
+/** Allows one typo, except in short names, where that makes another word: data and date, local and locale. */
+function resembles(given: string, known: string): boolean {
+  if (given === known || known.length < 6) return given === known;
+  let common = 0;
+  while (given[common] === known[common]) common++;
+  const [a, b] = [given.slice(common), known.slice(common)];
+  return (
+    a.slice(1) === b || a === b.slice(1) || a.slice(1) === b.slice(1) || a.charAt(1) + a.charAt(0) + a.slice(2) === b
+  );
+}
