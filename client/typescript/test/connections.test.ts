@@ -48,6 +48,7 @@ test('a connection that never becomes ready is replaced, and a ready one is kept
     socket.on('error', () => undefined);
     if (sockets.push(socket) === 1) return;
     const upstream = connect(Number(node.address.split(':')[1]), '127.0.0.1').on('error', () => undefined);
+    socket.on('close', () => upstream.destroy());
     socket.pipe(upstream).pipe(socket);
   }).listen(0, '127.0.0.1');
   await once(proxy, 'listening');
