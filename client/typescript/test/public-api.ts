@@ -84,7 +84,8 @@ export function publicApi(directory: string): string[] {
     // The compiler counts JSDoc types as exports, but users cannot import them.
     const symbols = checker
       .getExportsOfModule(module)
-      .filter(({ declarations }) => !declarations?.some(ts.isJSDocTypedefTag));
+      .filter(({ declarations }) => !declarations?.some(ts.isJSDocTypedefTag))
+      .filter(({ name }) => name !== '__esModule');
     return [...symbols.map(({ name }) => `${label} exports ${name}`), ...reachable(checker, symbols).flatMap(describe)];
   });
   return [...new Set(lines)].sort();
