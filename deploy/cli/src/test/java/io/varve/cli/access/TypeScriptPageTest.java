@@ -61,7 +61,6 @@ class TypeScriptPageTest {
               "SECURED_TARGET=" + secured.nodes.addresses(),
               "VARVE_TOKEN=" + token,
               "node",
-              "--disable-warning=DEP0123",
               "page.mjs");
 
       assertThat(printed)
