@@ -1,15 +1,19 @@
-import { invalid } from './checks.js';
+import { integer, invalid } from './checks.js';
 import type { ClientContext } from './client-context.js';
-import type { Decision } from './decide.js';
-import { hasCode } from './errors.js';
-import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
+import type { Decider, Decision } from './decide.js';
+import { hasCode, VarveError } from './errors.js';
+import { type NewEvent, OwnType, type RecordedEvent, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';
-import type { ConsumeOptions, GroupName } from './groups/types.js';
+import type { ConsumeOptions, GroupName, HandlerContext } from './groups/types.js';
+import { MAX_GENERATION, readData, readMetadata } from './intent-json.js';
 import type { Log } from './log.js';
+import { isRetriable } from './transport/failure.js';
+import { Backoff } from './waiting.js';
 
 const INTENTS = '_varve/intents/';
 const VERDICTS = '_varve/verdicts/';
 const ACCEPTED = 'IntentAccepted';
+const REFUSED = 'IntentRefused';
 /** Stands for the group's id in a verdict's reaction, so that an intent has one verdict whichever group delivers it. */
 const MARK = Buffer.from('00000000000000000000000000000001', 'hex');
 
@@ -17,7 +21,7 @@ const MARK = Buffer.from('00000000000000000000000000000001', 'hex');
 export interface Intent {
   /** The device's name for it. */
   readonly id: string;
-  /** Its payload, parsed as JSON. Check its shape, unless a schema is enforced. */
+  /** Its payload, parsed as JSON. Check its shape with `typedDecider`, unless a schema is enforced. */
   readonly data: unknown;
   /** The id of the client that wrote it. */
   readonly client: string;
@@ -50,14 +54,35 @@ export type IntentDecider = (
   decision: Decision,
 ) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
 
+/**
+ * Returns a decider whose `intent.data` is the result of `parse`, such as a Zod schema's. If the payload is `null` or
+ * `parse` throws, the intent is refused as unreadable, so a malformed payload does not park its device.
+ */
+export function typedDecider<T>(
+  parse: (data: unknown) => T | Promise<T>,
+  decider: (intent: Intent & { readonly data: T }, decision: Decision) => ReturnType<IntentDecider>,
+): IntentDecider {
+  return async (intent, decision) => {
+    if (intent.data === null) throw new Refusal(unreadable(intent.event));
+    let data;
+    try {
+      data = await parse(intent.data);
+    } catch {
+      throw new Refusal(unreadable(intent.event));
+    }
+    return decider({ ...intent, data }, decision);
+  };
+}
+
+/** Without `onErased` and `onMissing`, erasure notices and gap markers are acknowledged silently. */
 export interface IntentOptions extends ConsumeOptions {
   /** As in `DecideOptions`. */
   includeGone?: boolean;
-}
-
-interface IntentMetadata {
-  buildsOn?: string;
-  _varve: { user?: string; read: string[]; append: string[] };
+  /**
+   * By type, the newest generation (`eventGeneration` in the metadata, from 1) that its decider reads. A newer intent
+   * gets no verdict and parks its device. The decider of an unlisted type gets all generations, with one warning.
+   */
+  generations?: Readonly<Record<string, number>>;
 }
 
 /** Decides what offline devices want. */
@@ -69,113 +94,169 @@ export class Intents {
   ) {}
 
   /**
-   * Decides intents by their types as a consumer of a group, which it makes if need be; see `Groups.consume`. The decided
-   * events and the verdict land in one append, under the conditions of what the decider has read, and once. An intent
-   * whose decider throws anything but a `Refusal`, or whose type has none, comes again, and then parks its device.
+   * Decides intents by type as a consumer of a group, which it creates if necessary; see `Groups.consume`. The decided
+   * events and the verdict land once, in one append, under the conditions of what the decider has read.
+   *
+   * An intent is refused without running a decider if it was erased, repeats an id, builds on one that was not accepted,
+   * or is not JSON. If its decider is missing or throws anything but a `Refusal`, or the log rejects the decided events,
+   * it is redelivered and finally parks its device.
    */
   async decide(
     group: GroupName,
     deciders: Readonly<Record<string, IntentDecider>>,
     options: IntentOptions = {},
   ): Promise<void> {
-    const byType = new Map(Object.entries(deciders));
-    if (byType.size === 0) throw invalid('deciders', 'must have a function for at least one type');
-    const { groups } = this;
-    await groups.describe(group).catch((error: unknown) => {
-      if (!hasCode(error, 'GROUP_NOT_FOUND')) throw error;
-      return groups.create(group, { filter: { sourcePrefixes: [INTENTS] } });
-    });
-    await groups.consume(
-      group,
-      async (event, context) => {
-        // What has expired had its verdict.
-        const isIntent = event.type !== OwnType.MISSING && event.type !== OwnType.ERASURE_NOTICE;
-        if (isIntent && event.source.startsWith(INTENTS))
-          await new Hearing(this.client.log(context.log), event).hold(byType.get(event.type), options);
-      },
-      options,
+    const handler = new IntentHandler(this.client, deciders, options);
+    // An intent expires only after its verdict, so gaps can be ignored.
+    const { signal, onErased = () => undefined, onMissing = () => undefined } = options;
+    try {
+      await this.createIfMissing(group, signal);
+    } catch (error) {
+      if (hasCode(error, 'ABORTED')) return;
+      throw error;
+    }
+    await this.groups.consume(group, handler.handle, { ...options, onErased, onMissing });
+  }
+
+  /** Outlasts any outage, as the consumer does. */
+  private async createIfMissing(group: GroupName, signal: AbortSignal | undefined): Promise<void> {
+    const { cluster } = this.client;
+    const backoff = new Backoff();
+    for (;;) {
+      try {
+        await this.groups.describe(group, { signal }).catch((error: unknown) => {
+          if (!hasCode(error, 'GROUP_NOT_FOUND')) throw error;
+          return this.groups.create(group, { filter: { sourcePrefixes: [INTENTS] }, signal });
+        });
+        return;
+      } catch (error) {
+        if (!isRetriable(error)) throw error;
+        await cluster.pauseEndless('a consumer of intents', backoff, error as VarveError, cluster.signals({ signal }));
+      }
+    }
+  }
+}
+
+/** Gives each delivered intent its verdict. */
+class IntentHandler {
+  private readonly deciders: Map<string, IntentDecider>;
+  private readonly generations: Map<string, number>;
+  private readonly warnedTypes = new Set<string>();
+
+  constructor(
+    private readonly client: ClientContext,
+    deciders: Readonly<Record<string, IntentDecider>>,
+    private readonly options: IntentOptions,
+  ) {
+    this.deciders = new Map(Object.entries(deciders));
+    if (this.deciders.size === 0) throw invalid('deciders', 'must have a function for at least one type');
+    this.generations = new Map(Object.entries(options.generations ?? {}));
+    for (const [type, newest] of this.generations) {
+      if (!this.deciders.has(type)) throw invalid(`generations.${type}`, 'this type has no decider');
+      integer(`generations.${type}`, newest, 1, MAX_GENERATION);
+    }
+  }
+
+  readonly handle = async (event: RecordedEvent, context: HandlerContext): Promise<void> => {
+    if (!event.source.startsWith(INTENTS)) return;
+    const verdicts = new Verdicts(this.client.log(context.log), event, context.signal);
+    const positionKey = `@${event.position}`;
+    if (event.type === OwnType.ERASED) return verdicts.refuse('erased', positionKey);
+    // Either this is a redelivery and the refusal is deduplicated, or the device reused the id.
+    if (await verdicts.find(event.id)) return verdicts.refuse('repeats an earlier intent', positionKey);
+    const { generation, buildsOn, user, rights } = readMetadata(event);
+    if (buildsOn !== undefined && (await verdicts.find(buildsOn))?.type !== ACCEPTED)
+      return verdicts.refuse('builds on an intent that was not accepted');
+    const decider = this.deciders.get(event.type);
+    // Outside a decider this refuses the delivery, not the intent.
+    if (!decider) throw new Refusal(`no handler takes intents of the type ${event.type}`);
+    if (generation === undefined) return verdicts.refuse(unreadable(event));
+    // Before the payload, because a newer generation may have another format.
+    this.checkGeneration(event, generation);
+    const data = readData(event);
+    if (data === undefined) return verdicts.refuse(unreadable(event));
+    const client = event.source.slice(INTENTS.length);
+    const intent = { id: event.id, data, client, user, rights, buildsOn, log: context.log, event };
+    await verdicts.decide((decision) => decider(intent, decision), this.options);
+  };
+
+  private checkGeneration({ type, position }: RecordedEvent, generation: number): void {
+    const newest = this.generations.get(type);
+    if (generation <= (newest ?? 1) || this.warnedTypes.has(type)) return;
+    const found = `event type '${type}' has generation ${generation} at position ${position}`;
+    if (newest !== undefined)
+      throw new VarveError('FAILED_PRECONDITION', `${found}, and the newest that this program knows is ${newest}`);
+    this.warnedTypes.add(type);
+    this.client.cluster.warn(
+      new VarveError('FAILED_PRECONDITION', `${found}, which its decider may misread; set generations.${type}`),
     );
   }
 }
 
-/** Gives one intent its verdict. */
-class Hearing {
-  private readonly verdicts: string;
+/** Looks up a client's verdicts, and appends the verdict of one intent. */
+class Verdicts {
+  private readonly source: string;
   private readonly reaction;
 
   constructor(
     private readonly log: Log,
     private readonly event: RecordedEvent,
+    private readonly signal: AbortSignal,
   ) {
-    this.verdicts = VERDICTS + event.source.slice(INTENTS.length);
+    this.source = VERDICTS + event.source.slice(INTENTS.length);
     this.reaction = { groupId: MARK, log: '', source: event.source, version: event.version };
   }
 
-  async hold(decider: IntentDecider | undefined, { includeGone }: IntentOptions): Promise<void> {
-    const { event } = this;
-    const nameless = `@${event.position}`;
-    if (event.type === OwnType.ERASED) return this.refuse('erased', nameless);
-    // Either its own verdict, and then this does not land; or the device has sent it twice.
-    if (await this.find(event.id)) return this.refuse('repeats an earlier intent', nameless);
-    const { buildsOn, _varve: asker } = JSON.parse(event.metadata.toString()) as IntentMetadata;
-    if (buildsOn !== undefined && (await this.find(buildsOn))?.type !== ACCEPTED)
-      return this.refuse('builds on an intent that was not accepted');
-    if (!decider) throw new Error(`no handler takes intents of the type ${event.type}`);
-    let data: unknown;
-    try {
-      data = event.json();
-    } catch {
-      return this.refuse(`its data cannot be read as ${event.type}`);
-    }
-    const intent = {
-      id: event.id,
-      data,
-      client: event.source.slice(INTENTS.length),
-      user: asker.user,
-      rights: { read: asker.read, append: asker.append },
-      buildsOn,
-      log: this.log.name,
-      event,
-    };
-    await this.log.decideFor(this.reaction, (decision) => this.conclude(decider, intent, decision), { includeGone });
-  }
-
-  private async conclude(decider: IntentDecider, intent: Intent, decision: Decision): Promise<NewEvent[]> {
-    let decided;
-    try {
-      decided = [await decider(intent, decision)].flat();
-    } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      return [this.refusal(error, intent.id)];
-    }
-    return [
-      ...decided.map((event) => ({ ...event, tags: [...(event.tags ?? []), `_varve/intent:${intent.id}`] })),
-      this.verdict(ACCEPTED, intent.id, { events: decided.length }),
-    ];
-  }
-
-  private async find(id: string): Promise<RecordedEvent | undefined> {
-    const first = await this.log.readLatest(this.verdicts, { keyPrefix: id }).next();
+  async find(id: string): Promise<RecordedEvent | undefined> {
+    const first = await this.log.readLatest(this.source, { keyPrefix: id, signal: this.signal }).next();
     return first.value?.key === id ? first.value : undefined;
   }
 
-  private async refuse(reason: string, key = this.event.id): Promise<void> {
-    await this.log.appendFor(this.reaction, this.refusal(new Refusal(reason), key), {});
+  async refuse(reason: string, key = this.event.id): Promise<void> {
+    await this.log.appendFor(this.reaction, this.verdict(REFUSED, key, { reason }), { signal: this.signal });
   }
 
-  private refusal({ reason, details }: Refusal, key: string): NewEvent {
-    return this.verdict('IntentRefused', key, { reason, details });
+  async decide(decider: Decider, { includeGone }: IntentOptions): Promise<void> {
+    const options = { includeGone, signal: this.signal };
+    await this.log.decideFor(this.reaction, (decision) => this.conclude(decider, decision), options);
+  }
+
+  private async conclude(decider: Decider, decision: Decision): Promise<NewEvent[]> {
+    const { id } = this.event;
+    try {
+      const decided = [await decider(decision)].flat().map((event, index) => this.tagged(event, index));
+      return [...decided, this.verdict(ACCEPTED, id, { events: decided.length })];
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      return [this.verdict(REFUSED, id, { reason: error.reason, details: error.details })];
+    }
+  }
+
+  private tagged(event: NewEvent | undefined, index: number): NewEvent {
+    if (event instanceof Refusal) throw event;
+    if (!event) throw invalid('decider', `returned ${String(event)}; return [] to accept without events`);
+    // Validate first: the added tag would hide a misspelled or malformed `tags`.
+    const { tags } = toNewEvent(`append.events[${index}]`, { ...event, tags: event.tags ?? undefined });
+    return { ...event, tags: [...tags, `_varve/intent:${this.event.id}`] };
   }
 
   private verdict(type: string, key: string, fields: object): NewEvent {
     return {
-      source: this.verdicts,
+      source: this.source,
       type,
       key,
       // Erasing a user then finds the verdict too.
       tags: this.event.tags.filter((tag) => tag.startsWith('_varve/user:')),
-      // JSON.stringify takes no bigint.
-      data: `{"intentPosition":${this.event.position},${JSON.stringify(fields).slice(1)}`,
+      data: JSON.stringify({ intentPosition: Number(this.event.position), ...fields }, bigintAsNumber),
     };
   }
+}
+
+/** Lets details hold versions and positions. A bigint that would be rounded still fails. */
+function bigintAsNumber(_name: string, value: unknown): unknown {
+  return typeof value === 'bigint' && Number.isSafeInteger(Number(value)) ? Number(value) : value;
+}
+
+function unreadable({ type }: RecordedEvent): string {
+  return `its data cannot be read as ${type}`;
 }

@@ -1,0 +1,103 @@
+// What only this client has. ../../scenarios/intents.yaml covers the behaviour that all clients share.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientContext } from '../src/client-context.js';
+import type {
+  Decider,
+  DecideOptions,
+  Decision,
+  Groups,
+  Handler,
+  HandlerContext,
+  NewEvent,
+  RecordedEvent,
+} from '../src/index.js';
+import { readData } from '../src/intent-json.js';
+import { type IntentDecider, type IntentOptions, Intents, Refusal } from '../src/intents.js';
+
+const context = { log: 'default', signal: new AbortController().signal } as HandlerContext;
+
+function intent(data = '{}', metadata = ''): RecordedEvent {
+  const fields: Partial<RecordedEvent> = { source: '_varve/intents/d', type: 'Wish', id: 'i', position: 1n, tags: [] };
+  return { ...fields, contentType: '', data: Buffer.from(data), metadata: Buffer.from(metadata) } as RecordedEvent;
+}
+
+/** Decides intents without a node. */
+async function decide(Wish: () => unknown, events = [intent()], options: IntentOptions = {}) {
+  const appended: NewEvent[] = [];
+  const warnings: string[] = [];
+  const signals: unknown[] = [];
+  const log = {
+    readLatest: () => [].values(),
+    async decideFor(_reaction: unknown, decider: Decider, { signal }: DecideOptions) {
+      signals.push(signal);
+      appended.push(...[await decider({} as Decision)].flat());
+    },
+  };
+  const client = { log: () => log, cluster: { warn: ({ message }: Error) => warnings.push(message) } };
+  const groups = {
+    describe: () => Promise.resolve(),
+    async consume(_group: unknown, handler: Handler) {
+      for (const event of events) await handler(event, context);
+    },
+  };
+  const intents = new Intents(client as unknown as ClientContext, groups as unknown as Groups);
+  await intents.decide('g', { Wish: Wish as IntentDecider }, options);
+  return { payloads: appended.map(({ data }) => data), warnings, signals };
+}
+
+const ACCEPTED = '{"intentPosition":1,"events":0}';
+
+test('an untyped decider gets any JSON value', async () => {
+  assert.deepEqual((await decide(() => [], [intent('null'), intent('0')])).payloads, [ACCEPTED, ACCEPTED]);
+});
+
+test('later generations are decided with one warning, or none if they are declared', async () => {
+  const events = [2, 3].map((generation) => intent('{}', `{"eventGeneration":${generation}}`));
+
+  const undeclared = await decide(() => [], events);
+  const declared = await decide(() => [], events, { generations: { Wish: 3 } });
+
+  assert.deepEqual([...undeclared.payloads, ...declared.payloads], Array(4).fill(ACCEPTED));
+  assert.deepEqual(undeclared.warnings, [
+    "event type 'Wish' has generation 2 at position 1, which its decider may misread; set generations.Wish",
+  ]);
+  assert.deepEqual(declared.warnings, []);
+});
+
+test('generations are validated', async () => {
+  for (const [type, newest] of Object.entries({ Wish: 0, Wihs: 1 }))
+    await assert.rejects(
+      decide(() => [], [], { generations: { [type]: newest } }),
+      { field: `generations.${type}` },
+    );
+});
+
+test('a returned refusal discards the events beside it', async () => {
+  const { payloads } = await decide(() => [{ source: 's', type: 'T' }, new Refusal('no')]);
+
+  assert.deepEqual(payloads, ['{"intentPosition":1,"reason":"no"}']);
+});
+
+test('a result that would lose its meaning gives no verdict', async () => {
+  for (const [result, message] of [
+    [undefined, /returned undefined; return \[\]/],
+    [{ source: 's', type: 'T', tags: 'one' }, /tags: must be an array/],
+    [{ source: 's', type: 'T', tag: 'one' }, /use tags/],
+    [new Refusal('no', 2n ** 53n + 1n), /BigInt/],
+  ] as const)
+    await assert.rejects(
+      decide(() => result),
+      message,
+    );
+});
+
+test("a decision is aborted by its delivery's signal", async () => {
+  assert.equal((await decide(() => [])).signals[0], context.signal);
+});
+
+test('the largest payload is read, however many escapes it has', () => {
+  const text = '"'.repeat(2 ** 19 - 1);
+
+  assert.equal(readData(intent(JSON.stringify(text))), text);
+});
