@@ -8,9 +8,21 @@ import {
   VarveClient,
   VarveError,
 } from '../src/index.js';
+import { ScenarioWorker, type WorkerCall } from './scenario-worker.js';
 
-interface Call {
-  call: 'connect' | 'append' | 'head' | 'read' | 'subscribe' | 'take';
+interface Call extends WorkerCall {
+  call:
+    | 'connect'
+    | 'append'
+    | 'head'
+    | 'read'
+    | 'subscribe'
+    | 'take'
+    | 'consume'
+    | 'decide'
+    | 'finish'
+    | 'stop'
+    | 'reports';
   targets: string;
   data: string[];
   count: number;
@@ -23,6 +35,7 @@ interface Call {
   limit?: number;
 }
 
+const worker = new ScenarioWorker(codeOf);
 let client: VarveClient | undefined;
 let subscription: AsyncIterator<RecordedEvent, void> | undefined;
 let unknownId: AppendId | undefined;
@@ -50,6 +63,7 @@ async function perform(call: Call, results: string[]): Promise<void> {
   if (call.call === 'append') results.push(...(await Promise.all(call.data.map((data) => append(log, data, call)))));
   if (call.call === 'head') results.push(String(await log.head()));
   if (call.call === 'subscribe') subscription = log.subscribe(selectionOf(call));
+  worker.perform(log, call, results);
   if (call.call === 'read') {
     const events = log.read({ ...selectionOf(call), backward: call.backward, limit: call.limit });
     for await (const event of events) results.push(String(event.position));
@@ -63,4 +77,5 @@ for await (const line of createInterface({ input: process.stdin })) {
   await perform(JSON.parse(line) as Call, results).catch((error: unknown) => results.push(codeOf(error)));
   console.log(JSON.stringify(results));
 }
+worker.close();
 client?.close();

@@ -14,6 +14,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.proto.v1.Reaction;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SourceVersion;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class FakeLog {
   private final Map<ByteString, Remembered> appends = new HashMap<>();
   private final Map<String, Long> origins = new HashMap<>();
   private final Map<String, Long> byOrigin = new HashMap<>();
+  private final Map<Reaction, Long> marks = new HashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   private record Remembered(Append append, Appended answer) {}
@@ -181,7 +183,11 @@ final class FakeLog {
         return answer.setError(error(ErrorCode.ERROR_CODE_FATE_UNKNOWN, "too old")).build();
       }
     }
-    if (append.getEventsCount() == 0) {
+    Reaction mark = append.getReaction().toBuilder().clearVersion().build();
+    if (append.hasReaction() && append.getReaction().getVersion() <= marks.getOrDefault(mark, 0L)) {
+      return answer.setAppended(Appended.newBuilder().setDoneBefore(true)).build();
+    }
+    if (append.getEventsCount() == 0 && !append.hasReaction()) {
       return answer
           .setError(
               Error.newBuilder()
@@ -210,6 +216,9 @@ final class FakeLog {
     }
     if (conflict.getFailedCount() > 0) {
       return answer.setConflict(conflict).build();
+    }
+    if (append.hasReaction() && append.getEventsCount() > 0) {
+      marks.put(mark, append.getReaction().getVersion());
     }
     Appended.Builder appended =
         Appended.newBuilder()

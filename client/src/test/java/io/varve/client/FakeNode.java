@@ -2,6 +2,7 @@ package io.varve.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
@@ -10,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -74,6 +76,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +122,10 @@ final class FakeNode implements AutoCloseable {
     STORAGE_FULL,
     /** Refuses: no majority. */
     UNAVAILABLE,
+    /** Refuses: an event breaks a limit or a schema. */
+    INVALID_ARGUMENT,
+    /** Adds an event to the source of the first expected version, then decides and answers. */
+    OVERTAKE,
     /** Decides but never answers. */
     APPLY_AND_STALL,
     /** Neither decides nor answers. */
@@ -194,14 +201,16 @@ final class FakeNode implements AutoCloseable {
 
   private final AtomicInteger appends = new AtomicInteger();
   private final ServerCredentials credentials;
+  private final List<ServerServiceDefinition> services;
   private final int port = Ports.reserve();
   private @Nullable Server server;
 
-  FakeNode(String name, FakeLog log) {
-    this(name, log, InsecureServerCredentials.create());
+  FakeNode(String name, FakeLog log, BindableService... services) {
+    this(name, log, InsecureServerCredentials.create(), services);
   }
 
-  FakeNode(String name, FakeLog log, ServerCredentials credentials) {
+  FakeNode(String name, FakeLog log, ServerCredentials credentials, BindableService... services) {
+    this.services = Stream.of(services).map(BindableService::bindService).toList();
     this.name = name;
     this.log = log;
     this.credentials = credentials;
@@ -218,6 +227,7 @@ final class FakeNode implements AutoCloseable {
               .intercept(new NameLeader())
               .addService(new Log())
               .addService(new Cluster())
+              .addServices(services)
               .build()
               .start();
     } catch (IOException e) {
@@ -255,7 +265,7 @@ final class FakeNode implements AutoCloseable {
     return Math.min(applied, log.head());
   }
 
-  private static StatusRuntimeException status(Error error) {
+  static StatusRuntimeException status(Error error) {
     Status.Code code =
         switch (error.getCode()) {
           case ERROR_CODE_INVALID_ARGUMENT -> Status.Code.INVALID_ARGUMENT;
@@ -402,8 +412,8 @@ final class FakeNode implements AutoCloseable {
         }
       }
       newest.values().removeIf(RecordedEvent::getTombstone);
-      List<RecordedEvent> page =
-          newest.values().stream().limit(Math.min(batch, request.getLimit())).toList();
+      int limit = request.getLimit() == 0 ? batch : Math.min(batch, request.getLimit());
+      List<RecordedEvent> page = newest.values().stream().limit(limit).toList();
       ReadLatestResponse.Builder response =
           ReadLatestResponse.newBuilder()
               .setLogIdentity(log.identity)
@@ -633,6 +643,11 @@ final class FakeNode implements AutoCloseable {
         case STORAGE_FULL ->
             refuse(ErrorCode.ERROR_CODE_OVERLOADED, ErrorCode.ERROR_CODE_STORAGE_FULL);
         case UNAVAILABLE -> refuse(ErrorCode.ERROR_CODE_UNAVAILABLE);
+        case INVALID_ARGUMENT -> refuse(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
+        case OVERTAKE -> {
+          log.fill(request.getAppend().getConditions(0).getExpectedVersion().getSource(), 1);
+          answer(log.decide(request.getAppend()));
+        }
         case INTERNAL -> refuse(ErrorCode.ERROR_CODE_INTERNAL);
         case APPLY_AND_FAIL -> {
           log.decide(request.getAppend());

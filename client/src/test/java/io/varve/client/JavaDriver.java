@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the calls of a {@link Scenario} with the Java client. */
 final class JavaDriver implements Scenario.Driver, AutoCloseable {
   private final UnaryOperator<VarveClient.Builder> settings;
+  private final ScenarioWorker worker = new ScenarioWorker(this::codeOf);
   private @Nullable VarveClient client;
   private @Nullable SubscriptionStream subscription;
   private @Nullable AppendId unknownId;
@@ -34,7 +35,7 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
         case "read" -> read(call, results);
         case "subscribe" -> subscribe(call);
         case "take" -> take(call.get("count").asInt(), results);
-        default -> throw new IllegalArgumentException("no such call: " + call);
+        default -> worker.perform(client(), call, results);
       }
     } catch (VarveException failure) {
       results.add(codeOf(failure));
@@ -135,6 +136,7 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
 
   @Override
   public void close() {
+    worker.close();
     if (client != null) {
       client.close();
     }

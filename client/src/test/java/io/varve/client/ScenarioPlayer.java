@@ -34,9 +34,11 @@ final class ScenarioPlayer {
   private final Map<String, FakeNode> nodes = new LinkedHashMap<>();
   private final List<Attempt> attempts = new CopyOnWriteArrayList<>();
   private final Scenario.Driver driver;
+  private final GroupSteps groupSteps;
 
   private ScenarioPlayer(Scenario.Driver driver) {
     this.driver = driver;
+    this.groupSteps = new GroupSteps(log, driver);
   }
 
   static void play(Scenario scenario, Scenario.Driver driver) throws Exception {
@@ -46,6 +48,7 @@ final class ScenarioPlayer {
       for (JsonNode step : scenario.steps()) {
         player.step(step);
       }
+      player.groupSteps.checkNothingElse();
       if (!scenario.renames()) {
         player.checkAppendIds();
       }
@@ -56,7 +59,8 @@ final class ScenarioPlayer {
 
   private void begin(long timeoutMs) throws Exception {
     for (String name : List.of("a", "b", "c", "x")) {
-      FakeNode node = new FakeNode(name, name.equals("x") ? new FakeLog("another") : log);
+      FakeNode node =
+          new FakeNode(name, name.equals("x") ? new FakeLog("another") : log, groupSteps.group);
       nodes.put(name, node);
       node.batch = 2;
       node.leader = node("a")::address;
@@ -90,6 +94,8 @@ final class ScenarioPlayer {
         log.window = value.asLong();
       }
       case "appendUntil" -> appendUntil(node(value.asText()));
+      case "awaitAppend" ->
+          Eventually.holds(step.toString(), () -> !node(value.asText()).received.isEmpty());
       case "log" ->
           assertThat(log.events().stream().map(event -> event.getData().toStringUtf8()))
               .as("the log")
@@ -101,7 +107,7 @@ final class ScenarioPlayer {
             .as("the pause")
             .isGreaterThanOrEqualTo(Duration.ofMillis(value.asLong()));
       }
-      default -> throw new IllegalArgumentException("no step begins with '" + kind + "': " + step);
+      default -> groupSteps.step(kind, step);
     }
   }
 
@@ -158,6 +164,7 @@ final class ScenarioPlayer {
   private void checkAppendIds() {
     attempts.stream()
         .map(Attempt::append)
+        .filter(append -> !append.hasReaction())
         .collect(
             groupingBy(
                 append -> append.getEvents(0).getData().toStringUtf8(),
@@ -174,7 +181,7 @@ final class ScenarioPlayer {
     return Objects.requireNonNull(nodes.get(name), () -> "there is no node '" + name + "'");
   }
 
-  private static ObjectNode call(String name) {
+  static ObjectNode call(String name) {
     return JsonNodeFactory.instance.objectNode().put("call", name);
   }
 }

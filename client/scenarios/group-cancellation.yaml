@@ -1,0 +1,87 @@
+- name: cancelled and late deliveries are neither answered nor claimed
+  steps:
+    - { fill: 1 }
+    - { fill: 1, source: t }
+    - { call: consume, concurrency: 2 }
+    - { join: [] }
+    - { deliver: 1, positions: [1] }
+    - { reports: [started 1/1] }
+    - { deliver: 2, positions: [2] }
+    - { reports: [started 2/2] }
+    - { cancel: [1] }
+    - { late: [2] }
+    - { reports: [cancelled 1/1, cancelled 2/2] }
+    - { call: finish, handler: 1/1 }
+    - { call: finish, handler: 2/2, by: failing }
+    - { deliver: 3, positions: [1] }
+    - { reports: [started 3/1] }
+    - { deliver: 4, positions: [2] }
+    - { reports: [started 4/2] }
+    - { call: finish, handler: 3/1 }
+    - { answer: 3 ACKNOWLEDGE }
+    - { cut: UNAVAILABLE }
+    - { claims: [3, 4] }
+
+- name: a cancelled delivery that waits for its source never starts
+  steps:
+    - { fill: 1 }
+    - { add: { source: t, type: Quick } }
+    - { call: consume, concurrency: 2 }
+    - { join: [] }
+    - { deliver: 1, positions: [1] }
+    - { reports: [started 1/1] }
+    - { cancel: [1] }
+    - { deliver: 2, positions: [1] }
+    - { cancel: [2] }
+    - { deliver: 3, positions: [2] }
+    - { answer: 3 ACKNOWLEDGE }
+    - { reports: [cancelled 1/1] }
+    - { call: finish, handler: 1/1 }
+    - { deliver: 4, positions: [1] }
+    - { reports: [started 4/1] }
+
+- name: two consumers in one process never overlap in a source
+  steps:
+    - { fill: 1 }
+    - { add: { source: t, type: Quick } }
+    - { call: consume }
+    - { join: [] }
+    - { deliver: 1, positions: [1] }
+    - { reports: [started 1/1] }
+    - { cancel: [1] }
+    - { reports: [cancelled 1/1] }
+    - { call: consume }
+    - { join: [] }
+    - { deliver: 2, positions: [1] }
+    - { deliver: 3, positions: [2] }
+    - { answer: 3 ACKNOWLEDGE }
+    - { reports: [] }
+    - { call: finish, handler: 1/1 }
+    - { reports: [started 2/1] }
+    - { call: finish, handler: 2/1 }
+    - { answer: 2 ACKNOWLEDGE }
+
+- name: a hung handler is refused, frees its slot and holds its source
+  steps:
+    - { group: { ackTimeoutMs: 3000 } }
+    - { fill: 1 }
+    - { add: { source: t, type: Quick } }
+    - { call: consume }
+    - { join: [] }
+    - { deliver: 1, positions: [1] }
+    - { renewed: 1 }
+    - { answer: 1 REFUSE 0 the handler did not finish within 3000 ms }
+    - { reports: [started 1/1, cancelled 1/1] }
+    - { deliver: 2, positions: [2] }
+    - { answer: 2 ACKNOWLEDGE }
+    - { deliver: 3, positions: [1] }
+    - { renewed: 3 }
+    - { answer: 3 REFUSE 0 an earlier handler of this source is still running }
+    # The confirmations of the renewals were not final.
+    - { cut: UNAVAILABLE }
+    - { claims: [1, 2, 3] }
+    - { join: [] }
+    - { deliver: 4, positions: [2] }
+    - { answer: 4 ACKNOWLEDGE }
+    - { call: stop }
+    - { reports: [stopped] }

@@ -1,0 +1,178 @@
+package io.varve.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Rejection;
+import io.varve.client.groups.Delivered;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
+import io.varve.client.intents.Intent;
+import io.varve.client.intents.IntentHandlers;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
+
+/** The group and intent handlers that {@code client/scenarios/README.md} specifies. */
+final class ScenarioWorker implements AutoCloseable {
+  private static final EventSourceId SEAT = EventSourceId.of("seat");
+
+  private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
+  private final Map<String, BlockingQueue<String>> waiting = new ConcurrentHashMap<>();
+  private final List<GroupConsumer> consumers = new ArrayList<>();
+  private final Function<Throwable, String> codeOf;
+
+  ScenarioWorker(Function<Throwable, String> codeOf) {
+    this.codeOf = codeOf;
+  }
+
+  void perform(VarveClient client, JsonNode call, List<String> results) {
+    switch (call.get("call").asText()) {
+      case "consume" -> consume(client, call);
+      case "decide" ->
+          start(
+              IntentHandlers.builder(EventTypes.of(Wish.class, Taken.class))
+                  .on(Wish.class, (wish, intent) -> new Decide(SEAT, wish.action(), intent))
+                  .build()
+                  .consumer(client, "g"));
+      case "finish" ->
+          Objects.requireNonNull(waiting.remove(call.get("handler").asText()))
+              .add(call.path("by").asText());
+      case "stop" -> consumers.forEach(ScenarioWorker::stop);
+      case "reports" -> reports.drainTo(results);
+      default -> throw new IllegalArgumentException("no such call: " + call);
+    }
+  }
+
+  private void consume(VarveClient client, JsonNode call) {
+    GroupConsumer.Builder consumer =
+        GroupConsumer.builder(client, "g")
+            .concurrency(call.path("concurrency").asInt(1))
+            .batchEvents(10)
+            .otherwise(this::handle)
+            .onReceipt(
+                receipt ->
+                    receipt.confirmed().forEach(number -> reports.add("confirmed " + number)));
+    if (call.has("notices")) {
+      consumer
+          .onErased(
+              (notice, delivered) ->
+                  reports.add("erased " + notice.source() + " " + notice.reason()))
+          .onMissing(delivered -> reports.add("missing " + delivered.event().position()));
+    }
+    start(consumer);
+  }
+
+  private void start(GroupConsumer.Builder builder) {
+    GroupConsumer consumer = builder.start();
+    consumers.add(consumer);
+    var unused =
+        consumer
+            .done()
+            .handle(
+                (none, failure) ->
+                    reports.add(
+                        failure == null
+                            ? "stopped"
+                            : codeOf.apply(Objects.requireNonNull(failure.getCause()))));
+  }
+
+  /** Returns once the consumer is stopping, without waiting for its handlers. */
+  private static void stop(GroupConsumer consumer) {
+    Thread closer = new Thread(consumer::close);
+    closer.setDaemon(true);
+    closer.start();
+    Eventually.holds(() -> closer.getState() == Thread.State.WAITING || !closer.isAlive());
+  }
+
+  private void handle(Delivered delivered) {
+    if (delivered.event().type().equals("Quick")) {
+      return;
+    }
+    switch (awaitFinish(delivered)) {
+      case "failing" -> throw failure();
+      case "refusing" -> throw new Refusal("not now");
+      case "reacting" -> {
+        var unused = delivered.append(NewEvent.builder("out", "Reacted").build());
+      }
+      default -> {}
+    }
+  }
+
+  private String awaitFinish(Delivered delivered) {
+    String name = delivered.delivery().number() + "/" + delivered.event().position();
+    BlockingQueue<String> outcome = new LinkedBlockingQueue<>();
+    waiting.put(name, outcome);
+    reports.add("started " + name);
+    while (true) {
+      try {
+        return outcome.take();
+      } catch (InterruptedException e) {
+        reports.add((delivered.isCancelled() ? "cancelled " : "interrupted ") + name);
+      }
+    }
+  }
+
+  private static RuntimeException failure() {
+    return new IllegalStateException("no mail", new IOException("no route"));
+  }
+
+  @Override
+  public void close() {
+    waiting.values().forEach(outcome -> outcome.add(""));
+  }
+
+  @EventType("Wish")
+  record Wish(String action) {}
+
+  @EventType("Taken")
+  record Taken(String by) {}
+
+  record Occupied(long version) implements Rejection {}
+
+  record Asker(
+      String id,
+      String client,
+      Optional<String> user,
+      Intent.Rights rights,
+      Optional<String> buildsOn,
+      String log)
+      implements Rejection {}
+
+  @Command
+  record Decide(EventSourceId seat, String action, Intent intent) {
+    Object handle(Decision decision) {
+      return switch (action) {
+        case "take" -> {
+          int version = decision.events(seat).size();
+          yield version > 0
+              ? new Occupied(version)
+              : EventWith.of(new Taken(intent.client())).tags("own");
+        }
+        case "echo" ->
+            new Asker(
+                intent.id(),
+                intent.client(),
+                intent.user(),
+                intent.rights(),
+                intent.buildsOn(),
+                intent.log());
+        case "refuse" -> Rejection.because("sold out");
+        case "fail" -> throw failure();
+        default -> List.of();
+      };
+    }
+  }
+}

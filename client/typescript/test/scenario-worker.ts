@@ -1,0 +1,78 @@
+// The group and intent handlers that ../../scenarios/README.md specifies.
+import assert from 'node:assert/strict';
+import { type ConsumeOptions, type Handler, Refusal, type VarveClient } from '../src/index.js';
+import { typedDecider } from '../src/intents.js';
+
+export interface WorkerCall {
+  call: string;
+  concurrency?: number;
+  notices?: boolean;
+  handler: string;
+  by?: string;
+}
+
+const failure = () => new Error('no mail', { cause: new Error('no route') });
+
+function actionOf(data: unknown): string {
+  assert(data instanceof Object && 'action' in data && typeof data.action === 'string');
+  return data.action;
+}
+
+const Wish = typedDecider(actionOf, async ({ data: action, id, client, user, rights, buildsOn, log }, decision) => {
+  if (action === 'echo') throw new Refusal('Asker', { id, client, user, rights, buildsOn, log });
+  if (action === 'refuse') throw new Refusal('sold out');
+  if (action === 'fail') throw failure();
+  if (action !== 'take') return [];
+  const last = (await decision.read({ source: 'seat' })).at(-1);
+  if (last) throw new Refusal('Occupied', { version: last.version });
+  return { source: 'seat', type: 'Taken', tags: ['own'], json: { by: client } };
+});
+
+export class ScenarioWorker {
+  private readonly reports: string[] = [];
+  private readonly waiting = new Map<string, (outcome?: string) => void>();
+  private readonly stopping = new AbortController();
+
+  constructor(private readonly codeOf: (error: unknown) => string) {}
+
+  perform(client: VarveClient, call: WorkerCall, results: string[]): void {
+    const { signal } = this.stopping;
+    if (call.call === 'consume')
+      this.watch(client.groups.consume('g', this.handle, { ...this.optionsOf(call), signal }));
+    if (call.call === 'decide') this.watch(client.intents.decide('g', { Wish }, { generations: { Wish: 1 }, signal }));
+    if (call.call === 'finish') this.waiting.get(call.handler)?.(call.by);
+    if (call.call === 'stop') this.stopping.abort();
+    if (call.call === 'reports') results.push(...this.reports.splice(0));
+  }
+
+  close(): void {
+    for (const finish of this.waiting.values()) finish();
+  }
+
+  private optionsOf({ concurrency, notices }: WorkerCall): ConsumeOptions {
+    return {
+      concurrency,
+      batchEvents: 10,
+      onConfirmed: (number) => this.reports.push(`confirmed ${number}`),
+      onErased: notices ? ({ source, reason }) => this.reports.push(`erased ${source} ${reason}`) : undefined,
+      onMissing: notices ? ({ position }) => this.reports.push(`missing ${position}`) : undefined,
+    };
+  }
+
+  private watch(consumer: Promise<void>): void {
+    void consumer.then(() => 'stopped', this.codeOf).then((end) => this.reports.push(end));
+  }
+
+  private readonly handle: Handler = async (event, { delivery, signal, append }) => {
+    if (event.type === 'Quick') return;
+    const name = `${delivery}/${event.position}`;
+    const cancelled = () => this.reports.push(`cancelled ${name}`);
+    this.reports.push(`started ${name}`);
+    signal.addEventListener('abort', cancelled);
+    const outcome = await new Promise((resolve) => this.waiting.set(name, resolve));
+    signal.removeEventListener('abort', cancelled);
+    if (outcome === 'failing') throw failure();
+    if (outcome === 'refusing') throw new Refusal('not now');
+    if (outcome === 'reacting') await append({ source: 'out', type: 'Reacted' });
+  };
+}
