@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Appended, AppendId, AppendOptions, Condition } from './append/types.js';
 import { atMostOne, integer, invalid } from './checks.js';
 import { ConflictError, hasCode, VarveError } from './errors.js';
@@ -66,7 +67,7 @@ class Attempt implements Decision {
       const read = this.log.read({ ...selection, signal, timeoutMs, tellMissing: true });
       const events = [];
       for await (const event of read.events()) events.push(event);
-      if (selection.filter) this.conditions.push({ filter: selection.filter, after: read.head ?? 0n });
+      if (selection.filter) this.scope(selection.filter, read.head ?? 0n);
       else this.expect(selection.source, events.at(-1)?.version ?? 0n);
       const gone = includeGone
         ? undefined
@@ -91,6 +92,14 @@ class Attempt implements Decision {
       this.expect(source, version);
       return version;
     });
+  }
+
+  /** The earliest read of a filter covers the later ones. */
+  private scope(filter: Filter, after: bigint): void {
+    const known = this.conditions.some(
+      (other) => 'filter' in other && other.after <= after && isDeepStrictEqual(other.filter, filter),
+    );
+    if (!known) this.conditions.push({ filter, after });
   }
 
   /** Two different versions of one source both stay, so that the append conflicts. */

@@ -126,12 +126,13 @@ function copy(field: string, value: unknown): Buffer {
   throw invalid(field, `must be a Uint8Array or a string, but is of the type ${typeof value}`);
 }
 
-/** Without a payload, an unknown property is taken to be a misplaced one, unless it comes from a result of this client. */
+/** Without a payload, an unknown property is taken for a misplaced one if it is named or structured like one. */
 function checkNoStrayPayload(field: string, event: NewEvent): void {
   if (event.data !== undefined || event.json !== undefined || event.tombstone) return;
   for (const [name, value] of Object.entries(event)) {
-    if (value === undefined || typeof value === 'function' || SHAPES.event.known.includes(name)) continue;
-    if (!['position', 'lastPosition', 'version', 'recorded', 'origin'].includes(name))
+    if (value === undefined || value === null || SHAPES.event.known.includes(name) || name === 'origin') continue;
+    const structured = typeof value === 'object' && !(value instanceof Date);
+    if (structured || /^(payload|body|value|content|message|text|eventData)$/i.test(name))
       throw invalid(`${field}.${name}`, 'would be ignored; pass the payload as json or data');
   }
 }

@@ -13,7 +13,7 @@ export {
 export type { Filter, FilterItem, Selection } from './filters.js';
 export type { Groups } from './groups/groups.js';
 export type * from './groups/types.js';
-export { type Intent, type IntentDecider, type IntentOptions, type Intents, Refusal } from './intents.js';
+export { type Intent, type IntentDecider, type IntentOptions, type Intents, Refusal, typedDecider } from './intents.js';
 export type { Log, SourceState } from './log.js';
 export type { LogDescription, Logs } from './logs.js';
 export type { ClientOptions, TlsOptions } from './client-options.js';

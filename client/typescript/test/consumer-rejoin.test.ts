@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ACKNOWLEDGE, consume, gated, HAND_BACK, simulateTime } from './mock-group.js';
 import { until } from './mock-node.js';
 
-test('answered, running and queued deliveries are claimed, and continue if they are kept', async (context) => {
+test('answered, running and queued deliveries are claimed, and answered if they are kept', async (context) => {
   const advance = simulateTime(context);
   const { started, contexts, finish, handler } = gated();
   const group = await consume(context, handler);
@@ -16,20 +16,20 @@ test('answered, running and queued deliveries are claimed, and continue if they 
   const { join } = await group.disconnect();
   advance(4900);
   group.admit([1n, 2n, 3n]);
-  await group.answered(2);
+  await group.answered(3);
   finish[1]?.();
-  await until(() => started.length === 3);
-  finish[2]?.();
 
   assert.equal(join?.resumable, true);
   assert.deepEqual(
     join.claims,
     [1n, 2n, 3n].map((delivery) => ({ delivery, log: 'default', versions: [7n] })),
   );
-  assert.deepEqual(
-    await group.answered(4),
-    [1, 1, 2, 3].map((number) => [number, ACKNOWLEDGE]),
-  );
+  assert.deepEqual(await group.answered(4), [
+    [1, ACKNOWLEDGE],
+    [1, ACKNOWLEDGE],
+    [3, HAND_BACK],
+    [2, ACKNOWLEDGE],
+  ]);
   assert.ok(contexts.every(({ signal }) => !signal.aborted));
 });
 

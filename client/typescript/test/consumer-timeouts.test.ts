@@ -25,6 +25,24 @@ test('each event gets the whole timeout, however long it has waited', async (con
   assert.deepEqual(verdicts(2n), [MORE_TIME, MORE_TIME, MORE_TIME, MORE_TIME, ACKNOWLEDGE]);
 });
 
+test('behind a slow handler, queued deliveries and the rest of its batch are handed back', async (context) => {
+  const advance = simulateTime(context);
+  const { started, finish, handler } = gated();
+  const group = await consume(context, handler, { timeToAnswerMs: 30_000 });
+  group.deliver([1, 2], [1n, 2n]);
+  await until(() => started.length === 1);
+
+  advance(2200);
+  await group.answered(1);
+  finish[0]?.();
+
+  assert.deepEqual(await group.answered(2), [
+    [2, HAND_BACK],
+    [1, HAND_BACK],
+  ]);
+  assert.equal(group.answers[1]?.handled, 1);
+});
+
 test('a batch of synchronous handlers is renewed between its events', async (context) => {
   const advance = simulateTime(context);
   const group = await consume(context, () => advance(600), ONE_SECOND);

@@ -72,7 +72,7 @@ test('harmless extra properties are accepted', async (context) => {
   const shared = { timeoutMs: 60_000, log: 'default', traceId: '7', locale: 'nb', expectedVersion: undefined };
   const event = { ...EVENT, date: 'today', json: { at: new Date(0), absent: undefined, none: null } };
 
-  await client.append([event, { ...state, type: 'T' }], { ...shared, conditions: [state] });
+  await client.append([event, { ...state, ...{ traceId: '7' }, type: 'T' }], { ...shared, conditions: [state] });
   await client.read({ ...shared, ...state }).next();
   const group = await client.groups.create('g', { timeToAnswerMs: 100, attempts: 1, maxBehind: 1 });
   await client.groups.create(group, group);

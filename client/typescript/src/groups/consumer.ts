@@ -10,7 +10,7 @@ import { Backoff, Bell, onAbort, throwIfAborted } from '../waiting.js';
 import { toMillis } from '../wire.js';
 import { ConsumeStream } from './consume-stream.js';
 import { HandlerDispatch } from './handler-dispatch.js';
-import { HandlerPool, TIME_SLICE_MS } from './handler-pool.js';
+import { HandlerPool, MAX_DELAY_MS, TIME_SLICE_MS } from './handler-pool.js';
 import { unappliedSettings } from './messages.js';
 import { OpenDeliveries } from './open-deliveries.js';
 import type { OpenDelivery } from './open-delivery.js';
@@ -190,7 +190,8 @@ export class Consumer {
   }
 
   private async handle(delivery: OpenDelivery): Promise<void> {
-    let sliceEnd = performance.now() + TIME_SLICE_MS;
+    const began = performance.now();
+    let sliceEnd = began + TIME_SLICE_MS;
     for (const event of delivery.message.events) {
       if (delivery.handled > 0 && performance.now() > sliceEnd) {
         // Timers and I/O must run during a batch of synchronous handlers. The pause counts for no handler.
@@ -202,6 +203,7 @@ export class Consumer {
       if (delivery.finalAnswer || delivery.isCancelled() || !this.mayStartHandlers()) break;
       delivery.timedFrom = performance.now();
       await this.dispatch.handle(delivery, toRecordedEvent(event));
+      if (performance.now() - began > MAX_DELAY_MS) break;
     }
     delivery.finish();
   }

@@ -4,6 +4,9 @@ import { Prefetch } from './prefetch.js';
 /** How long handlers may keep the event loop before answers and renewals are sent. */
 export const TIME_SLICE_MS = 2;
 
+/** How long a delivery may wait in the queue, and a handled event of a batch for its acknowledgement. */
+export const MAX_DELAY_MS = 2_000;
+
 /** The sources with a running handler, shared by all consumers of the process. */
 const heldSources = new Set<string>();
 
@@ -49,7 +52,7 @@ export class HandlerPool {
     for (const delivery of this.blocked) {
       if (heldSources.has(delivery.sourceKey)) continue;
       this.blocked.delete(delivery);
-      this.queued.add(delivery);
+      this.add(delivery);
     }
     const limit = this.running.size + slots;
     const sliceEnd = performance.now() + TIME_SLICE_MS;
@@ -77,6 +80,13 @@ export class HandlerPool {
   }
 
   checkTimeouts(timeoutMs: number): void {
+    for (const delivery of this.queued) {
+      if (performance.now() - delivery.timedFrom <= MAX_DELAY_MS) break;
+      // The handlers have become slow, and another consumer may be idle.
+      this.queued.delete(delivery);
+      delivery.finish();
+      this.prefetch.reset();
+    }
     const cutoff = performance.now() - timeoutMs;
     for (const delivery of this.blocked) {
       if (delivery.timedFrom > cutoff || !heldSources.has(delivery.sourceKey)) continue;

@@ -14,6 +14,10 @@ export class Prefetch {
     this.averageMs = this.averageMs === undefined ? millis : this.averageMs + (millis - this.averageMs) / 8;
   }
 
+  reset(): void {
+    this.averageMs = undefined;
+  }
+
   get size(): number {
     if (this.averageMs === undefined) return 0;
     return Math.min(MAX_PREFETCH, Math.floor((this.concurrency * HORIZON_MS) / this.averageMs));
