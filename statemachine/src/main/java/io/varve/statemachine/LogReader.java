@@ -108,6 +108,9 @@ public interface LogReader {
   /** How many numbers after a buffer's newest event are voids for events that a restore lost. */
   long lostEvents(String clientId, String bufferId);
 
+  /** Whether a buffer's sequence number has landed as an event that is now erased or expired. */
+  boolean isGone(String clientId, String bufferId, long sequence);
+
   /** Whether a reaction to that event, or to a later one of its source, has landed. */
   default boolean hasReacted(Reaction reaction) {
     return mark(reaction) >= reaction.getVersion();

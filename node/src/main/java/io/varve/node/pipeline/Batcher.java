@@ -92,7 +92,9 @@ final class Batcher {
             options.nanoTime());
     this.admission = new AdmissionCheck(replicator, quotas, check);
     this.rejections = new PendingRejections(replicator, queue, admission, whenSettled);
-    this.entries = new EntryBuilder(queue, admission, rejections, options, this.metrics);
+    this.entries =
+        new EntryBuilder(
+            queue, admission, rejections, new ErasedRetries(replicator), options, this.metrics);
     this.lastSweepNanos = options.nanoTime().getAsLong();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);
   }

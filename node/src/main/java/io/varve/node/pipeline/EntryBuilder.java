@@ -22,6 +22,7 @@ final class EntryBuilder {
   private final AppendQueue queue;
   private final AdmissionCheck admission;
   private final PendingRejections rejections;
+  private final ErasedRetries erased;
   private final PipelineOptions options;
   private final PipelineMetrics metrics;
 
@@ -29,10 +30,12 @@ final class EntryBuilder {
       AppendQueue queue,
       AdmissionCheck admission,
       PendingRejections rejections,
+      ErasedRetries erased,
       PipelineOptions options,
       PipelineMetrics metrics) {
     this.admission = admission;
     this.rejections = rejections;
+    this.erased = erased;
     this.queue = queue;
     this.options = options;
     this.metrics = metrics;
@@ -44,6 +47,7 @@ final class EntryBuilder {
     AppendBatch.Builder batch = AppendBatch.newBuilder();
     long now = options.nanoTime().getAsLong();
     long revision = admission.revision();
+    erased.refresh();
     long earliestDeadline = 0;
     long bytes = 0;
     PendingAppend append;
@@ -63,7 +67,7 @@ final class EntryBuilder {
           earliestDeadline = append.deadlineNanos();
         }
         taken.add(append);
-        batch.addAppends(append.append());
+        batch.addAppends(erased.redact(append.log(), append.append()));
         bytes += append.bytes() + append.log().length();
       }
     }

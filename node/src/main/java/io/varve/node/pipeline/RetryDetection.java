@@ -44,7 +44,7 @@ final class RetryDetection {
     return (int) (numbers - origin.getVoidsList().stream().filter(one -> one <= last).count());
   }
 
-  private static UUID uuid(AppendId id) {
+  static UUID uuid(AppendId id) {
     ByteBuffer bytes = ByteBuffer.wrap(id.getId().toByteArray());
     return new UUID(bytes.getLong(), bytes.getLong());
   }

@@ -6,14 +6,14 @@ import io.varve.proto.v1.Origin;
  * Iterates over the sequence numbers of a well-formed run, each a void or the run's next event. Not
  * thread-safe.
  */
-final class OriginRun {
+public final class OriginRun {
 
   private final Origin origin;
   private final int length;
   private int taken;
   private int voids;
 
-  OriginRun(Origin origin, int events) {
+  public OriginRun(Origin origin, int events) {
     this.origin = origin;
     this.length = events + origin.getVoidsCount();
   }
@@ -24,7 +24,7 @@ final class OriginRun {
   }
 
   /** Moves to the next number; false if there is none. */
-  boolean next() {
+  public boolean next() {
     if (taken == length) {
       return false;
     }
@@ -36,16 +36,16 @@ final class OriginRun {
   }
 
   /** The current sequence number. */
-  long number() {
+  public long number() {
     return origin.getFirstSequence() + taken - 1;
   }
 
-  boolean isVoid() {
+  public boolean isVoid() {
     return voids < origin.getVoidsCount() && origin.getVoids(voids) == number();
   }
 
   /** The index of the current event; at a void, the number of events before it. */
-  int event() {
+  public int event() {
     return taken - 1 - voids;
   }
 

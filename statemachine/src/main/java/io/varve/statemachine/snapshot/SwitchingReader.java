@@ -105,6 +105,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public boolean isGone(String clientId, String bufferId, long sequence) {
+    return read(reader -> reader.isGone(clientId, bufferId, sequence));
+  }
+
+  @Override
   public long lostEvents(String clientId, String bufferId) {
     return read(reader -> reader.lostEvents(clientId, bufferId));
   }

@@ -727,6 +727,13 @@ class LogModel {
     return taken(Origin.newBuilder().setClientId(clientId).setBufferId(bufferId).build()).size();
   }
 
+  /** The position at which a buffer's number landed; 0 for a void. */
+  final long positionOf(String clientId, String bufferId, long sequence) {
+    return taken(Origin.newBuilder().setClientId(clientId).setBufferId(bufferId).build())
+        .get((int) sequence - 1)
+        .position();
+  }
+
   /** All that landed of all buffers. */
   protected final Map<Buffer, List<Taken>> taken() {
     return taken;

@@ -157,6 +157,15 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public boolean isGone(String clientId, String bufferId, long sequence) {
+    long position =
+        sequence > lastSequence(clientId, bufferId)
+            ? 0
+            : model.positionOf(clientId, bufferId, sequence);
+    return position > 0 && (!(event(position) instanceof StoredEvent event) || event.isErased());
+  }
+
+  @Override
   public long lostEvents(String clientId, String bufferId) {
     return 0;
   }

@@ -18,6 +18,8 @@ import io.varve.client.SchemaMode;
 import io.varve.client.VarveClient;
 import io.varve.node.config.DataLayout;
 import io.varve.statemachine.FormatLevel;
+import io.varve.testing.ByteSearch;
+import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +96,37 @@ class RemovalAndRestoreTest {
                 .done()
                 .get("chainHash"))
         .isEqualTo(report.at("/logs/1/chainHash"));
+  }
+
+  @Test
+  void retriesAfterAPurgeBringNoErasedDataBackToDisk() throws IOException {
+    NewEvent secret =
+        NewEvent.builder("a", "T")
+            .tags("mail-secret-7f3a9c21e5")
+            .data("\"mail-secret-7f3a9c21e5\"")
+            .build();
+    AppendRequest withId =
+        AppendRequest.builder()
+            .appendId(tenant().newAppendId())
+            .scope(Filter.tags("mail-secret-7f3a9c21e5"), 0)
+            .events(secret, event("b", ""))
+            .build();
+    AppendRequest.Builder push =
+        AppendRequest.builder()
+            .origin(Origin.of("device", "buffer", 1))
+            .events(secret, event("b", ""), secret);
+    tenant().append(withId).orThrow();
+    tenant().append(push.build()).orThrow();
+    tenant().rules().trim("a", 2);
+    erase("--source=a");
+    Eventually.holds(() -> world.client.erasures().purge().gone());
+
+    assertThat(tenant().append(withId).orThrow().lastPosition()).isEqualTo(2);
+    tenant().append(push.event(event("c", "")).build()).orThrow();
+
+    assertThat(live("tenant")).map(Event::source).containsExactly("b", "b", "c");
+    assertThat(ByteSearch.filesWith(nodes.dataDirectories().get(0), "mail-secret-7f3a9c21e5"))
+        .isEmpty();
   }
 
   @Test

@@ -19,10 +19,12 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
+import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.MarksColumn;
 import io.varve.statemachine.store.column.OriginName;
+import io.varve.statemachine.store.column.OriginsColumn;
 import io.varve.statemachine.store.index.Gap;
 import java.util.List;
 import java.util.Optional;
@@ -206,6 +208,20 @@ public final class CommittedLog implements LogReader {
   @Override
   public long lastSequence(String clientId, String bufferId) {
     return readingUnbounded(() -> log.origins().find(new OriginName(clientId, bufferId)).last());
+  }
+
+  @Override
+  public boolean isGone(String clientId, String bufferId, long sequence) {
+    long position =
+        reading(
+            () -> {
+              OriginsColumn.Value origin = log.origins().find(new OriginName(clientId, bufferId));
+              return sequence > origin.last()
+                  ? 0
+                  : log.byOrigin().position(origin.number(), sequence);
+            });
+    return position == ByOriginColumn.EXPIRED
+        || (position > 0 && event(position) instanceof StoredEvent event && event.isErased());
   }
 
   @Override
