@@ -58,9 +58,22 @@ public interface Erasures {
    *     verified across them once erased
    * @param sources the number of affected sources; an estimate above 100,000
    * @param examples the first ten of these sources, sorted by name
+   * @param blockedGroups the consumer groups, sorted by name, that get a notice of this erasure
+   *     only after a parked source is resumed or skipped; empty in a preview
    */
   record Report(
-      long events, long unprovable, long sources, List<String> examples, Expired expired) {
+      long events,
+      long unprovable,
+      long sources,
+      List<String> examples,
+      Expired expired,
+      List<String> blockedGroups) {
+    /** A report without blocked groups. */
+    public Report(
+        long events, long unprovable, long sources, List<String> examples, Expired expired) {
+      this(events, unprovable, sources, examples, expired, List.of());
+    }
+
     /** A report without expired events. */
     public Report(long events, long unprovable, long sources, List<String> examples) {
       this(events, unprovable, sources, examples, Expired.NONE);
@@ -68,6 +81,7 @@ public interface Erasures {
 
     public Report {
       examples = List.copyOf(examples);
+      blockedGroups = List.copyOf(blockedGroups);
     }
   }
 

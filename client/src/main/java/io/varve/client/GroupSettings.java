@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param maxBackoff the maximum delay; from {@code backoff} to a day
  * @param maxBehind how many sources per log may be in flight, backing off or parked at once; 1 to
  *     4,096
+ * @param retryParked how long after its last failure a parked source gets one more attempt; 1 s to
+ *     a day, which requires format level 5, or zero for never
  */
 public record GroupSettings(
     Optional<Filter> filter,
@@ -25,12 +27,25 @@ public record GroupSettings(
     int attempts,
     Duration backoff,
     Duration maxBackoff,
-    int maxBehind) {
+    int maxBehind,
+    Duration retryParked) {
+  /** Settings that never retry parked sources. */
+  public GroupSettings(
+      Optional<Filter> filter,
+      Duration timeToAnswer,
+      int attempts,
+      Duration backoff,
+      Duration maxBackoff,
+      int maxBehind) {
+    this(filter, timeToAnswer, attempts, backoff, maxBackoff, maxBehind, Duration.ZERO);
+  }
+
   public GroupSettings {
     Objects.requireNonNull(filter, "filter");
     Objects.requireNonNull(timeToAnswer, "timeToAnswer");
     Objects.requireNonNull(backoff, "backoff");
     Objects.requireNonNull(maxBackoff, "maxBackoff");
+    Objects.requireNonNull(retryParked, "retryParked");
     if (attempts < 1 || maxBehind < 1) {
       throw new IllegalArgumentException(
           "attempts and maxBehind are at least 1, not " + attempts + " and " + maxBehind);
@@ -39,7 +54,7 @@ public record GroupSettings(
 
   /**
    * Returns the defaults: all events, 30 s to answer, 10 attempts, backoff from 1 s to a minute,
-   * {@code maxBehind} 4,096.
+   * {@code maxBehind} 4,096, no retries of parked sources.
    */
   public static GroupSettings defaults() {
     return new GroupSettings(
@@ -54,26 +69,35 @@ public record GroupSettings(
   /** Returns a copy with this filter. */
   public GroupSettings withFilter(Filter only) {
     return new GroupSettings(
-        Optional.of(only), timeToAnswer, attempts, backoff, maxBackoff, maxBehind);
+        Optional.of(only), timeToAnswer, attempts, backoff, maxBackoff, maxBehind, retryParked);
   }
 
   /** Returns a copy with this time to answer. */
   public GroupSettings withTimeToAnswer(Duration time) {
-    return new GroupSettings(filter, time, attempts, backoff, maxBackoff, maxBehind);
+    return new GroupSettings(filter, time, attempts, backoff, maxBackoff, maxBehind, retryParked);
   }
 
   /** Returns a copy with this number of attempts. */
   public GroupSettings withAttempts(int count) {
-    return new GroupSettings(filter, timeToAnswer, count, backoff, maxBackoff, maxBehind);
+    return new GroupSettings(
+        filter, timeToAnswer, count, backoff, maxBackoff, maxBehind, retryParked);
   }
 
   /** Returns a copy with this initial and maximum backoff. */
   public GroupSettings withBackoff(Duration first, Duration longest) {
-    return new GroupSettings(filter, timeToAnswer, attempts, first, longest, maxBehind);
+    return new GroupSettings(
+        filter, timeToAnswer, attempts, first, longest, maxBehind, retryParked);
   }
 
   /** Returns a copy with this {@code maxBehind}. */
   public GroupSettings withMaxBehind(int sources) {
-    return new GroupSettings(filter, timeToAnswer, attempts, backoff, maxBackoff, sources);
+    return new GroupSettings(
+        filter, timeToAnswer, attempts, backoff, maxBackoff, sources, retryParked);
+  }
+
+  /** Returns a copy that retries parked sources at this interval; zero = never. */
+  public GroupSettings withRetryParked(Duration interval) {
+    return new GroupSettings(
+        filter, timeToAnswer, attempts, backoff, maxBackoff, maxBehind, interval);
   }
 }

@@ -20,6 +20,9 @@ import java.util.OptionalLong;
  * @param parked up to 1,000 parked sources, sorted by log and source
  * @param stalledLogs logs in which delivery has stopped because {@code maxBehind} sources are
  *     parked
+ * @param failingSources the number of sources that have failed and have attempts left; 0 from a
+ *     leader that is too old to report them
+ * @param failing up to 100 of them, sorted by log and source
  */
 public record GroupStatus(
     Group group,
@@ -31,11 +34,41 @@ public record GroupStatus(
     long parkedSources,
     long parkedEvents,
     List<Parked> parked,
-    List<String> stalledLogs) {
+    List<String> stalledLogs,
+    long failingSources,
+    List<Failing> failing) {
+  /** A status without failing sources. */
+  public GroupStatus(
+      Group group,
+      long waiting,
+      boolean atLeast,
+      Optional<Instant> oldest,
+      OptionalLong checkpoint,
+      List<Consumer> consumers,
+      long parkedSources,
+      long parkedEvents,
+      List<Parked> parked,
+      List<String> stalledLogs) {
+    this(
+        group,
+        waiting,
+        atLeast,
+        oldest,
+        checkpoint,
+        consumers,
+        parkedSources,
+        parkedEvents,
+        parked,
+        stalledLogs,
+        0,
+        List.of());
+  }
+
   public GroupStatus {
     consumers = List.copyOf(consumers);
     parked = List.copyOf(parked);
     stalledLogs = List.copyOf(stalledLogs);
+    failing = List.copyOf(failing);
   }
 
   /**
@@ -67,4 +100,10 @@ public record GroupStatus(
       String error,
       Instant since,
       long events) {}
+
+  /**
+   * A source whose event has failed and will be retried. The components are as in {@link Parked}.
+   */
+  public record Failing(
+      String log, String source, long version, long position, int attempts, String error) {}
 }

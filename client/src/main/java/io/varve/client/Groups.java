@@ -2,6 +2,7 @@ package io.varve.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,8 +30,10 @@ public interface Groups {
    *
    * @param name 1 to 128 characters of A-Za-z0-9._-
    * @param start where to start in existing logs; future logs start at their first event
-   * @return false if the group already exists with these settings
-   * @throws FailedPreconditionException if it exists with different settings
+   * @return false if the group already exists with these settings. A zero {@code retryParked}
+   *     matches any, so that an operator can turn it on for a program that does not set it
+   * @throws FailedPreconditionException if it exists with different settings, or if {@code
+   *     retryParked} is set below format level 5
    */
   boolean create(String name, GroupSettings settings, GroupStart start);
 
@@ -40,9 +43,19 @@ public interface Groups {
   }
 
   /**
-   * Like {@link #create}, but updates the settings of an existing group. The filter cannot change.
+   * Like {@link #create}, but replaces all settings of an existing group. The filter cannot change.
    */
   boolean createOrUpdate(String name, GroupSettings settings, GroupStart start);
+
+  /**
+   * Atomically changes some of a group's settings and keeps the others. Its consumers rejoin.
+   *
+   * @throws FailedPreconditionException if {@code retryParked} is turned on below format level 5
+   * @throws UnimplementedException if the nodes are too old; use {@link #createOrUpdate} with them
+   */
+  default GroupUpdate.Result update(String name, GroupUpdate changes) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no update");
+  }
 
   /**
    * Lists the groups that deliver this log's events, including prefix groups; for a prefix, the
@@ -61,7 +74,11 @@ public interface Groups {
   /** Returns a group's status, listing parked sources from the given offset. */
   GroupStatus describe(String name, int parkedOffset);
 
-  /** Moves a group to a new start and unparks all sources. Reactions do not land a second time. */
+  /**
+   * Moves a group to a new start and unparks all sources. Marks stay, so no reaction lands for an
+   * event at or below its source's mark, even if it never had one. Use a separate group for a
+   * backfill.
+   */
   void rewind(String name, GroupStart start);
 
   /**
@@ -79,6 +96,19 @@ public interface Groups {
    * @return false if the source is not parked at or below that version
    */
   boolean skip(String name, String source, long upToVersion);
+
+  /**
+   * Like {@link #skip}, but returns the last version skipped. It is lower than requested if the
+   * source ends earlier or an erasure notice follows, and, below format level 5, if the group has
+   * not read that far.
+   *
+   * @return empty if the source is not parked at or below that version, as when the call was
+   *     retried after a lost response; 0 if the leader skipped events but is too old to report the
+   *     version
+   */
+  default OptionalLong skipUpTo(String name, String source, long upToVersion) {
+    return skip(name, source, upToVersion) ? OptionalLong.of(0) : OptionalLong.empty();
+  }
 
   /** Removes a group; returns false if there was none. */
   boolean delete(String name);

@@ -3,17 +3,21 @@ package io.varve.client.internal;
 import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.DeliveryStream;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
+import io.varve.client.GroupUpdate;
 import io.varve.client.Groups;
 import io.varve.client.internal.groups.ConsumeCall;
 import io.varve.client.internal.groups.GroupMessages;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
+import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DescribeGroupRequest;
+import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.FetchRequest;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupServiceGrpc;
@@ -23,10 +27,14 @@ import io.varve.proto.v1.ListGroupsResponse;
 import io.varve.proto.v1.ResumeSourcesRequest;
 import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.SkipEventsRequest;
+import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.proto.v1.UpdateGroupRequest;
+import io.varve.proto.v1.UpdateGroupResponse;
 import io.varve.sources.LogNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -34,6 +42,8 @@ import java.util.function.Supplier;
 final class DefaultGroups implements Groups {
   /** A long wait is split into short polls, so that a lost node or caller is noticed soon. */
   private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
+
+  private static final int RETRY_PARKED_LEVEL = 5;
 
   private final BlockingCalls calls;
   private final SharedResources shared;
@@ -83,6 +93,9 @@ final class DefaultGroups implements Groups {
   }
 
   private boolean create(String name, GroupSettings settings, GroupStart start, boolean update) {
+    if (!settings.retryParked().isZero()) {
+      requireRetryParked();
+    }
     return calls
         .call(
             GroupServiceGrpc.getCreateGroupMethod(),
@@ -92,6 +105,37 @@ final class DefaultGroups implements Groups {
                 .setUpdate(update)
                 .build())
         .getCreated();
+  }
+
+  /** An older leader would store the setting and ignore it. */
+  private void requireRetryParked() {
+    // Listing waits until the node has caught up. Describe alone could report a stale level.
+    var unused = list();
+    int level =
+        calls
+            .call(ClusterServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance())
+            .getFormatLevel();
+    if (level < RETRY_PARKED_LEVEL) {
+      throw new FailedPreconditionException(
+          "retrying parked sources requires format level "
+              + RETRY_PARKED_LEVEL
+              + ", and the cluster is at "
+              + level
+              + ": upgrade all nodes, then run 'varve cluster activate'");
+    }
+  }
+
+  @Override
+  public GroupUpdate.Result update(String name, GroupUpdate changes) {
+    UpdateGroupResponse response =
+        calls.call(
+            GroupServiceGrpc.getUpdateGroupMethod(),
+            UpdateGroupRequest.newBuilder()
+                .setGroup(GroupMessages.changes(named(name), changes))
+                .build());
+    return new GroupUpdate.Result(
+        GroupMessages.group(response.getPrevious()).settings(),
+        GroupMessages.group(response.getGroup()).settings());
   }
 
   @Override
@@ -162,15 +206,22 @@ final class DefaultGroups implements Groups {
 
   @Override
   public boolean skip(String name, String source, long upToVersion) {
-    return calls
-        .call(
+    return skipUpTo(name, source, upToVersion).isPresent();
+  }
+
+  @Override
+  public OptionalLong skipUpTo(String name, String source, long upToVersion) {
+    SkipEventsResponse response =
+        calls.call(
             GroupServiceGrpc.getSkipEventsMethod(),
             SkipEventsRequest.newBuilder()
                 .setGroup(named(name))
                 .setSource(source)
                 .setUpToVersion(upToVersion)
-                .build())
-        .getSkipped();
+                .build());
+    return response.getSkipped()
+        ? OptionalLong.of(response.getUpToVersion())
+        : OptionalLong.empty();
   }
 
   @Override

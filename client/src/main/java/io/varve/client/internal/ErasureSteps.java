@@ -5,6 +5,8 @@ import io.varve.client.Erasures.Report;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** Groups the events of one erasure into atomic requests, and sums up the answers. */
@@ -20,6 +22,7 @@ final class ErasureSteps {
   private final EraseRequest template;
   private final Function<EraseRequest.Builder, EraseResponse> call;
   private final SourceCount sources = new SourceCount();
+  private final Set<String> blockedGroups = new TreeSet<>();
   private final boolean coversExpired;
   private EraseRequest.Builder next;
   private long nextBytes;
@@ -75,6 +78,7 @@ final class ErasureSteps {
       EraseResponse answer = call.apply(next);
       erased += answer.getErased();
       unprovable += answer.getUnprovable();
+      blockedGroups.addAll(answer.getBlockedGroupsList());
       next = template.toBuilder();
       nextBytes = 0;
     }
@@ -91,6 +95,7 @@ final class ErasureSteps {
         unprovable,
         sources.count(),
         sources.first(),
-        coversExpired || expired == Expired.NONE ? expired : Expired.NOT_COVERED);
+        coversExpired || expired == Expired.NONE ? expired : Expired.NOT_COVERED,
+        List.copyOf(blockedGroups));
   }
 }

@@ -21,6 +21,9 @@ public final class ErasureJson {
       out.writeStringField(
           "expired", report.expired().name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
+    if (!report.blockedGroups().isEmpty()) {
+      Json.writeTexts(out, "blockedGroups", report.blockedGroups());
+    }
   }
 
   /** Writes a status's fields into the current object. */

@@ -32,6 +32,9 @@ public final class GroupJson {
     out.writeNumberField("backoffMillis", settings.backoff().toMillis());
     out.writeNumberField("maxBackoffMillis", settings.maxBackoff().toMillis());
     out.writeNumberField("maxBehind", settings.maxBehind());
+    if (!settings.retryParked().isZero()) {
+      out.writeNumberField("retryParkedMillis", settings.retryParked().toMillis());
+    }
   }
 
   /** Writes a group and its status, with ages relative to {@code now}. */
@@ -67,6 +70,19 @@ public final class GroupJson {
     out.writeEndArray();
     out.writeFieldName("stalledLogs");
     out.writeArray(status.stalledLogs().toArray(String[]::new), 0, status.stalledLogs().size());
+    out.writeNumberField("failingSources", status.failingSources());
+    out.writeArrayFieldStart("failing");
+    for (GroupStatus.Failing failing : status.failing()) {
+      out.writeStartObject();
+      out.writeStringField("log", failing.log());
+      out.writeStringField("source", failing.source());
+      out.writeNumberField("version", failing.version());
+      out.writeNumberField("position", failing.position());
+      out.writeNumberField("attempts", failing.attempts());
+      out.writeStringField("error", failing.error());
+      out.writeEndObject();
+    }
+    out.writeEndArray();
   }
 
   /** Writes a parked source. */

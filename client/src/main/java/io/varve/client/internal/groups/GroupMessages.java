@@ -7,6 +7,7 @@ import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
+import io.varve.client.GroupUpdate;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.Claim;
@@ -37,6 +38,20 @@ public final class GroupMessages {
             .setMaxBackoff(duration(settings.maxBackoff()))
             .setMaxBehind(settings.maxBehind());
     settings.filter().map(Convert::filter).ifPresent(group::setFilter);
+    if (!settings.retryParked().isZero()) {
+      group.setRetryParked(duration(settings.retryParked()));
+    }
+    return group.build();
+  }
+
+  public static io.varve.proto.v1.Group changes(GroupName name, GroupUpdate changes) {
+    io.varve.proto.v1.Group.Builder group = io.varve.proto.v1.Group.newBuilder().setName(name);
+    changes.timeToAnswer().map(GroupMessages::duration).ifPresent(group::setTimeToAnswer);
+    changes.attempts().ifPresent(group::setAttempts);
+    changes.backoff().map(GroupMessages::duration).ifPresent(group::setBackoff);
+    changes.maxBackoff().map(GroupMessages::duration).ifPresent(group::setMaxBackoff);
+    changes.maxBehind().ifPresent(group::setMaxBehind);
+    changes.retryParked().map(GroupMessages::duration).ifPresent(group::setRetryParked);
     return group.build();
   }
 
@@ -92,7 +107,8 @@ public final class GroupMessages {
             from.getAttempts(),
             duration(from.getBackoff()),
             duration(from.getMaxBackoff()),
-            from.getMaxBehind()));
+            from.getMaxBehind(),
+            duration(from.getRetryParked())));
   }
 
   public static List<Delivery> deliveries(List<io.varve.proto.v1.Delivery> from) {
@@ -136,7 +152,19 @@ public final class GroupMessages {
                         Convert.instant(one.getSince()),
                         one.getEvents()))
             .toList(),
-        from.getStalledLogsList());
+        from.getStalledLogsList(),
+        from.getFailingSources(),
+        from.getFailingList().stream()
+            .map(
+                one ->
+                    new GroupStatus.Failing(
+                        one.getLog(),
+                        one.getSource(),
+                        one.getVersion(),
+                        one.getPosition(),
+                        one.getAttempts(),
+                        one.getError()))
+            .toList());
   }
 
   public static Claim claim(Delivery delivery) {
