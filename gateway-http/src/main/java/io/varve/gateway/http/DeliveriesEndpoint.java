@@ -18,9 +18,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** {@code /v1/groups/{name}/fetch} and {@code …/answers}: group consumption over HTTP. */
 final class DeliveriesEndpoint {
@@ -31,6 +34,8 @@ final class DeliveriesEndpoint {
   private final Semaphore waiting;
   private final Workers working;
   private final ByteBudget pages;
+  private final Set<CompletableFuture<List<Delivery>>> fetches = ConcurrentHashMap.newKeySet();
+  private volatile boolean released;
 
   DeliveriesEndpoint(int maxWaiting, Workers working, ByteBudget pages) {
     this.waiting = new Semaphore(maxWaiting);
@@ -63,11 +68,35 @@ final class DeliveriesEndpoint {
         exchange,
         groups -> {
           CompletableFuture<List<Delivery>> fetched =
-              groups.fetchAsync(GroupsEndpoint.name(exchange), consumer, limit, batch, wait);
+              untilReleased(
+                  () ->
+                      groups.fetchAsync(
+                          GroupsEndpoint.name(exchange), consumer, limit, batch, wait));
           var unusedCancel =
               exchange.context().whenRequestCancelling().thenRun(() -> fetched.cancel(false));
           return fetched.thenApply(DeliveriesEndpoint::written);
         });
+  }
+
+  /** Completes all pending and future fetches without deliveries. */
+  void release() {
+    released = true;
+    // The client hands back deliveries that arrive for a completed fetch.
+    fetches.forEach(fetch -> fetch.complete(List.of()));
+  }
+
+  private CompletableFuture<List<Delivery>> untilReleased(
+      Supplier<CompletableFuture<List<Delivery>>> start) {
+    if (released) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    CompletableFuture<List<Delivery>> fetch = start.get();
+    fetches.add(fetch);
+    var unused = fetch.whenComplete((deliveries, failure) -> fetches.remove(fetch));
+    if (released) {
+      fetch.complete(List.of());
+    }
+    return fetch;
   }
 
   private static Json.Writing written(List<Delivery> deliveries) {

@@ -15,6 +15,7 @@ import io.varve.gateway.web.Query;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -86,8 +87,13 @@ final class GroupsEndpoint {
     return waiting(
         exchange,
         groups -> {
-          boolean skipped = groups.skip(name(exchange), source, upToVersion);
-          return out -> out.writeBooleanField("skipped", skipped);
+          OptionalLong last = groups.skipUpTo(name(exchange), source, upToVersion);
+          return out -> {
+            out.writeBooleanField("skipped", last.isPresent());
+            if (last.orElse(0) > 0) {
+              out.writeNumberField("upToVersion", last.getAsLong());
+            }
+          };
         });
   }
 

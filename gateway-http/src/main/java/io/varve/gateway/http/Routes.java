@@ -41,6 +41,7 @@ public final class Routes implements AutoCloseable {
   private final ByteBudget pages;
   private final ErasureEndpoint erasures;
   private final GroupsEndpoint groups;
+  private final DeliveriesEndpoint deliveries;
   private final SchemasEndpoint schemas;
   private final Health health;
   private final StatsEndpoint stats;
@@ -76,6 +77,7 @@ public final class Routes implements AutoCloseable {
     this.schemas = new SchemasEndpoint(administrators, reading);
     this.waiters = new LongPolls(limits.waiters());
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
+    this.deliveries = new DeliveriesEndpoint(limits.waiters(), reading, pages);
     this.stats =
         new StatsEndpoint(
             logs.own(),
@@ -109,10 +111,11 @@ public final class Routes implements AutoCloseable {
     Router.prepare(server, logs::knownIdentity, allowedOrigins);
   }
 
-  /** Fails readiness checks and completes waiting pulls. Other requests continue. */
+  /** Fails readiness checks and completes waiting pulls and fetches. Other requests continue. */
   public void release() {
     health.stopping();
     waiters.close();
+    deliveries.release();
   }
 
   @Override
@@ -193,7 +196,6 @@ public final class Routes implements AutoCloseable {
 
   private void groups(ServerBuilder server) {
     String prefix = GroupsEndpoint.PREFIX;
-    DeliveriesEndpoint deliveries = new DeliveriesEndpoint(limits.waiters(), reading, pages);
     read(server, "/v1/groups", Operation.of("groups", groups::list));
     read(
         server,

@@ -2,10 +2,12 @@ package io.varve.gateway.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.Answer;
 import io.varve.client.AppendRequest;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.GroupSettings;
+import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
 import io.varve.client.SchemaMode;
 import io.varve.client.SubscribeOptions;
@@ -334,6 +336,15 @@ class ConsolePageTest {
       there.click(".parked button", "Resume all 1");
       there.awaitText(".parked", "None.");
       assertThat(log.groups().describe("mailer").waiting()).isEqualTo(2);
+
+      log.groups()
+          .update(
+              "mailer", GroupUpdate.none().withAttempts(9).withRetryParked(Duration.ofMinutes(5)));
+      long next =
+          log.groups().fetchAsync("mailer", "c", 1, 1, Eventually.TIMEOUT).join().get(0).number();
+      log.groups().answerAsync("mailer", List.of(Answer.refuse(next, 0, HOSTILE))).join();
+      there.awaitText(".failing", "<img");
+      assertThat(there.text(".group")).contains("every 5");
     }
   }
 

@@ -6,9 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.GroupSettings;
+import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
+import io.varve.gateway.Gateway;
+import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +111,52 @@ class GroupsGatewayTest extends WholeGatewayTest {
     assertThat(asOperator.get(group).json().path("waiting").asInt()).isEqualTo(2);
     assertThat(asOperator.get("/v1/groups").json().findValuesAsText("group"))
         .contains(group.substring("/v1/groups/".length()));
+  }
+
+  @Test
+  void stoppingGatewayCompletesWaitingFetches() {
+    String group = group(fresh("s"));
+    Gateway stopping = start(config -> config);
+    Http consumer = new Http(stopping.uri()).as(token(http, operator));
+    CompletableFuture<Http.Answer> waiting =
+        CompletableFuture.supplyAsync(() -> consumer.post(group + "/fetch?wait=60", ""));
+    Eventually.holds(() -> !asOperator.get(group).json().path("consumers").isEmpty());
+
+    stopping.close();
+
+    assertThat(waiting.join().status()).isEqualTo(200);
+    assertThat(waiting.join().json().get("deliveries")).isEmpty();
+  }
+
+  @Test
+  void statusShowsFailingSourcesAndSkipReportsItsVersion() {
+    String source = fresh("s");
+    String group = group(source);
+    log.groups()
+        .update(
+            group.substring("/v1/groups/".length()),
+            GroupUpdate.none()
+                .withAttempts(2)
+                .withBackoff(Duration.ZERO)
+                .withRetryParked(Duration.ofHours(1)));
+    append(source);
+
+    refuseNext(group);
+    JsonNode status = asOperator.get(group).json();
+    assertThat(status.path("retryParkedMillis").asInt()).isEqualTo(3_600_000);
+    assertThat(status.path("failingSources").asInt()).isOne();
+    assertThat(status.at("/failing/0/error").asText()).isEqualTo("no paper");
+
+    refuseNext(group);
+    JsonNode skipped = asOperator.post(group + "/skip?upToVersion=9&source=" + source, "").json();
+    assertThat(skipped.path("upToVersion").asInt()).isOne();
+  }
+
+  private void refuseNext(String group) {
+    JsonNode number =
+        asOperator.post(group + "/fetch?wait=60", "").json().at("/deliveries/0/delivery");
+    asOperator.post(
+        group + "/answers", "{\"refuse\":[{\"delivery\":" + number + ",\"error\":\"no paper\"}]}");
   }
 
   @Test

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.GroupSettings;
+import io.varve.client.Groups;
 import io.varve.client.NewEvent;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
+import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
@@ -126,6 +129,31 @@ class TenantsGatewayTest extends WholeGatewayTest {
     assertThat(own.header("varve-log-identity"))
         .isEqualTo(log.log(mine).head().logIdentity().toString());
     assertThat(log.log(theirs).head().position()).isOne();
+  }
+
+  @Test
+  void prefixGroupIsRestrictedToTheRequestsLog() {
+    String shared = prefix + "shared.";
+    log.logs().create(List.of(shared + "a", shared + "b"));
+    List.of("secret-1", "secret-2")
+        .forEach(source -> log.log(shared + "b").append(NewEvent.builder(source, "T").build()));
+    Groups groups = log.groups().ofPrefix(shared);
+    groups.create("g", GroupSettings.defaults().withTimeToAnswer(Duration.ofHours(1)));
+    long open = groups.fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT).join().get(0).number();
+    Http other = holder(serving, shared + "a", "default");
+    String query = "?logPrefix=" + shared + "&log=" + shared + "a";
+
+    assertThat(other.get("/v1/groups/g" + query).json().get("waiting").asInt()).isZero();
+    assertThat(other.post("/v1/groups/g/fetch" + query, "").json().get("deliveries")).isEmpty();
+    assertThat(
+            other
+                .post("/v1/groups/g/answers" + query, "{\"acknowledge\":[" + open + "]}")
+                .json()
+                .get("late"))
+        .hasSize(1);
+    // Without a log, a request is about the default log, not about all of the prefix.
+    assertThat(other.get("/v1/groups/g?logPrefix=" + shared).status()).isEqualTo(400);
+    assertThat(groups.describe("g").waiting()).isEqualTo(2);
   }
 
   @Test

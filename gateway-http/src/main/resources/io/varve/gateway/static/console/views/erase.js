@@ -5,7 +5,7 @@ import { field, grouped, h, label, replace, time } from '../dom.js';
 const EVERY_MS = 3000;
 const ERASING_MS = 600_000;
 
-/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[]}} Report */
+/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[]}} Report */
 /** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean}} Status */
 
 /** @type {Record<string, [string, (text: string) => unknown]>} */
@@ -23,11 +23,12 @@ const SELECTIONS = {
 const button = (text, onclick) => h('button', { type: 'button', class: 'button', onclick }, text);
 
 /** @param {Report} report */
-function inWords({ outcome, events, unprovable, sources, examples }) {
-  if (events === 0) return h('p', {}, 'There is no such event, or all are gone already.');
+function inWords({ outcome, events, unprovable, sources, examples, blockedGroups }) {
+  if (events === 0 && !blockedGroups) return h('p', {}, 'There is no such event, or all are gone already.');
   return [
     h('p', {}, `${outcome === 'erased' ? 'Erased' : 'This would erase'} ${grouped(events)} ${events === 1 ? 'event' : 'events'} of `, label(examples.join(', ')), sources > examples.length && ` and ${grouped(sources - examples.length)} more sources`, '.'),
     unprovable > 0 && h('p', {}, `From before format level 4: ${grouped(unprovable)}. The chain hash proves nothing across them afterwards.`),
+    blockedGroups && h('p', {}, 'The notice waits behind a parked event in these groups: ', label(blockedGroups.join(', ')), '. Their consumers keep their copies until it is resumed or skipped.'),
   ];
 }
 

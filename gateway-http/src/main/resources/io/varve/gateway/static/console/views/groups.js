@@ -1,16 +1,19 @@
 // @ts-check
-// The consumer groups of the chosen log; and of one of them its lag, its consumers and its parked sources.
+// The consumer groups of the chosen log; and of one of them its lag, its consumers and its failing and parked sources.
 import { digits, duration, grouped, h, label, link, replace, time, toast } from '../dom.js';
 import { table } from '../table.js';
 
 const EVERY_MS = 3000;
 const MOST_SHOWN = 50;
 
-/** @typedef {{group: string, logPrefix?: string, filter?: unknown, attempts: number, timeToAnswerMillis: number, maxBehind: number}} Group */
-/** @typedef {{source: string, version: number, position: number, attempts: number, error: string, since: string, events: number}} Parked */
+/** @typedef {{group: string, logPrefix?: string, filter?: unknown, attempts: number, timeToAnswerMillis: number, maxBehind: number, retryParkedMillis?: number}} Group */
+/** @typedef {{source: string, version: number, position: number, attempts: number, error: string}} Failing */
+/** @typedef {Failing & {since: string, events: number}} Parked */
+/** @typedef {{resumed?: number, skipped?: boolean}} Outcome */
 /**
  * @typedef {Group & {waiting: number, atLeast: boolean, oldestSeconds?: number, checkpoint: number, stalledLogs: string[],
- *   consumers: {name: string, open: number}[], parkedSources: number, parkedEvents: number, parked: Parked[]}} Status
+ *   consumers: {name: string, open: number}[], parkedSources: number, parkedEvents: number, parked: Parked[],
+ *   failingSources: number, failing: Failing[]}} Status
  */
 /** @typedef {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} Context */
 
@@ -19,6 +22,12 @@ const waiting = ({ waiting: count, atLeast }) => `${atLeast ? 'at least ' : ''}$
 
 /** @param {Status} status */
 const oldest = ({ oldestSeconds }) => duration(oldestSeconds === undefined ? null : oldestSeconds * 1000);
+
+/** @param {Pick<Failing, 'source' | 'version' | 'position'>} failure */
+const failedAt = ({ source, version, position }) => [
+  source ? h('a', { href: link('source', { source }) }, label(source)) : 'expired events',
+  h('a', { href: link('event', { position }) }, `version ${version}`),
+];
 
 /**
  * @param {Context} context
@@ -36,10 +45,10 @@ async function allGroups(context) {
   for (const group of groups.slice(0, MOST_SHOWN)) {
     const status = await describe(context, group);
     const name = h('a', { href: link('groups', { group: group.group, logPrefix: group.logPrefix }), 'data-focus': group.group }, label(group.group));
-    rows.push([[name, group.logPrefix && label(` of ${group.logPrefix}*`)], waiting(status), oldest(status), digits(status.consumers.length), digits(status.parkedSources)]);
+    rows.push([[name, group.logPrefix && label(` of ${group.logPrefix}*`)], waiting(status), oldest(status), digits(status.consumers.length), digits(status.failingSources), digits(status.parkedSources)]);
   }
   return h('div', { class: 'card groups' },
-    table(['Group', 'Waiting', 'Oldest', 'Consumers', 'Parked'], rows, 'No group delivers this log. “varve group create NAME” makes one.'),
+    table(['Group', 'Waiting', 'Oldest', 'Consumers', 'Failing', 'Parked'], rows, 'No group delivers this log. “varve group create NAME” makes one.'),
     groups.length > MOST_SHOWN && h('p', { class: 'fine pad' }, `The first ${MOST_SHOWN} of ${grouped(groups.length)}.`));
 }
 
@@ -60,8 +69,7 @@ function oneGroup(status, act) {
     const skip = () => window.confirm(`Skip version ${version} of ${source}? This group never gets it again.`)
       && act('skip', { source, upToVersion: version }, 'Skipped');
     return [
-      source ? h('a', { href: link('source', { source }) }, label(source)) : 'expired events',
-      h('a', { href: link('event', { position }) }, `version ${version}`),
+      ...failedAt({ source, version, position }),
       [label(error), h('div', { class: 'fine' }, `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, the last at `, time(since))],
       digits(events),
       [source && button('Resume', `resume ${source}`, () => act('resume', { source }, 'Resumed')), ' ', button('Skip', `skip ${source}`, skip)],
@@ -71,10 +79,15 @@ function oneGroup(status, act) {
   return [
     status.stalledLogs.length > 0 && h('div', { class: 'notice bad', role: 'alert' },
       h('p', {}, `Nothing is delivered: ${grouped(status.maxBehind)} sources are parked, which is this group’s limit.`)),
-    h('div', { class: 'card group' }, table(['Waiting', 'Oldest', 'Done up to', 'Events'],
-      [[waiting(status), oldest(status), digits(status.checkpoint), status.filter ? label(JSON.stringify(status.filter)) : 'all']], '')),
+    h('div', { class: 'card group' }, table(['Waiting', 'Oldest', 'Done up to', 'Events', 'Retry parked'],
+      [[waiting(status), oldest(status), digits(status.checkpoint), status.filter ? label(JSON.stringify(status.filter)) : 'all',
+        status.retryParkedMillis ? `every ${duration(status.retryParkedMillis)}` : 'off']], '')),
     h('h2', {}, 'Consumers'),
     h('div', { class: 'card consumers' }, table(['Name', 'Open deliveries'], status.consumers.map(({ name, open }) => [label(name), digits(open)]), 'None is connected.')),
+    h('h2', {}, 'Failing sources'),
+    h('div', { class: 'card failing' },
+      table(['Source', 'Failed at', 'Why', 'Attempts'], status.failing.slice(0, MOST_SHOWN).map((one) => [...failedAt(one), label(one.error), digits(one.attempts)]), 'None.'),
+      status.failingSources > MOST_SHOWN && h('p', { class: 'fine pad' }, `The first ${MOST_SHOWN} of ${grouped(status.failingSources)}.`)),
     h('h2', {}, 'Parked sources'),
     h('div', { class: 'card parked' }, table(['Source', 'Failed at', 'Why', 'Events held', 'Do'], status.parked.slice(0, MOST_SHOWN).map(parkedRow), 'None.'),
       status.parkedSources > 0 && h('p', { class: 'pad' },
@@ -100,9 +113,10 @@ export function show(context) {
    */
   async function act(verb, which, done, reload) {
     try {
-      await api.exchange('POST', `groups/${encodeURIComponent(group ?? '')}/${verb}`, { query: { logPrefix, ...which }, signal });
+      /** @type {{body: Outcome}} */
+      const { body } = await api.exchange('POST', `groups/${encodeURIComponent(group ?? '')}/${verb}`, { query: { logPrefix, ...which }, signal });
       replace(refusal);
-      toast(done);
+      toast(body.resumed || body.skipped ? done : 'No longer parked');
       await reload();
     } catch (error) {
       if (!signal.aborted) replace(refusal, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message)));
