@@ -43,6 +43,7 @@ import io.varve.cli.groups.GroupListCommand;
 import io.varve.cli.groups.GroupResumeCommand;
 import io.varve.cli.groups.GroupRewindCommand;
 import io.varve.cli.groups.GroupSkipCommand;
+import io.varve.cli.groups.GroupUpdateCommand;
 import io.varve.cli.logs.LogCommand;
 import io.varve.cli.logs.LogCreateCommand;
 import io.varve.cli.logs.LogDescribeCommand;
@@ -165,6 +166,7 @@ final class Subcommands {
       case "group" ->
           new CommandLine(new GroupCommand())
               .addSubcommand(new GroupCreateCommand(globals, console))
+              .addSubcommand(new GroupUpdateCommand(globals, console))
               .addSubcommand(new GroupListCommand(globals, console))
               .addSubcommand(new GroupDescribeCommand(globals, console))
               .addSubcommand(new GroupConsumeCommand(globals, console))

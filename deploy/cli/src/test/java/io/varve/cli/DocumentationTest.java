@@ -137,6 +137,7 @@ class DocumentationTest {
             "log restore",
             "log drop",
             "group create",
+            "group update",
             "group list",
             "group describe",
             "group consume",

@@ -112,6 +112,7 @@ public final class DoctorCommand implements Callable<Integer> {
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));
+      findings.addAll(GroupCheckup.of(survey, this::connect, globals.deadline(TIMEOUT)));
     }
     // Most severe first.
     findings.sort(Comparator.comparing(Finding::severity).reversed());

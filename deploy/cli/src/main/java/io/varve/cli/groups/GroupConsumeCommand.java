@@ -6,10 +6,10 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.text.Counts;
+import io.varve.client.GroupStatus;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -71,9 +71,9 @@ public final class GroupConsumeCommand extends OneGroupCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
     Groups groups = groups(client);
-    Duration timeToAnswer = groups.describe(name()).group().settings().timeToAnswer();
-    try (ProgramHandler handler =
-        new ProgramHandler(program, name(), timeToAnswer, output.console())) {
+    // Fails if the cluster is unreachable; the consumer would retry forever.
+    var unused = groups.describe(name());
+    try (ProgramHandler handler = new ProgramHandler(program, name(), output.console())) {
       GroupConsumer.Builder builder =
           GroupConsumer.builder(client, name())
               .among(groups)
@@ -84,7 +84,14 @@ public final class GroupConsumeCommand extends OneGroupCommand {
         builder.untilIdle().giveUpAfter(globals.deadline());
       }
       try (GroupConsumer consumer = builder.start()) {
-        output.console().lifetime().onStop(consumer::close);
+        output
+            .console()
+            .lifetime()
+            .onStop(
+                () -> {
+                  consumer.close();
+                  handler.close();
+                });
         consumer.done().get();
       } catch (ExecutionException e) {
         throw e.getCause() instanceof RuntimeException failure
@@ -92,14 +99,22 @@ public final class GroupConsumeCommand extends OneGroupCommand {
             : new IllegalStateException(e);
       }
     }
-    long parked = untilIdle ? groups.describe(name()).parkedSources() : 0;
-    if (parked > 0) {
-      output.remark(
-          "the group has "
-              + Counts.of(parked, "parked source")
-              + ": varve group describe "
-              + name());
+    if (untilIdle) {
+      reportParked(groups.describe(name()), output);
     }
     return ExitCode.DONE;
+  }
+
+  private static void reportParked(GroupStatus status, Output output) {
+    if (status.parkedSources() > 0) {
+      output.remark(
+          "the group has "
+              + Counts.of(status.parkedSources(), "parked source")
+              + (status.stalledLogs().isEmpty()
+                  ? ""
+                  : " and is STALLED with " + GroupText.waiting(status))
+              + ": "
+              + GroupText.describeCommand(status.group()));
+    }
   }
 }

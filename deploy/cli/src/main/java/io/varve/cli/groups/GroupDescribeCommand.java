@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     sortOptions = false,
-    description = "Print a group's backlog and its age, its consumers, and why sources are parked.",
+    description =
+        "Print a group's backlog and its age, its consumers, and why sources fail or are parked.",
     footer = {"", "Examples:", "  varve group describe mailer"})
 public final class GroupDescribeCommand extends OneGroupCommand {
   @Option(

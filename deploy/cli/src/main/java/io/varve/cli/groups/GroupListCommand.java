@@ -31,6 +31,10 @@ public final class GroupListCommand extends EventsCommand {
     boolean ofOneLog =
         logFlag().isPresent()
             || !output.console().environment().getOrDefault("VARVE_LOG", "").isEmpty();
+    if (ofOneLog) {
+      // Fails if the log does not exist, which listing does not check.
+      var unused = client.head();
+    }
     List<Group> groups = ofOneLog ? client.groups().list() : client.groups().listAll();
     if (output.json()) {
       groups.forEach(group -> output.line(Json.object(out -> GroupJson.writeFields(out, group))));

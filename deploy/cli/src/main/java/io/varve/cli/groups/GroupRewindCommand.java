@@ -6,8 +6,10 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Counts;
+import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
 import io.varve.client.VarveClient;
+import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,11 +19,16 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Move a group to an earlier or later position, and unpark all its sources.",
-      "Reactions that have landed do not land again. Without --yes, only shows what"
+      "Reactions at or below existing marks do not land. Without --yes, only shows what"
           + " would be done."
     },
     footer = {"", "Examples:", "  varve group rewind mailer --to 2026-03-01T12:00:00Z --yes"})
 public final class GroupRewindCommand extends OneGroupCommand {
+  private static final String MARKS_WARNING =
+      "warning: a rewind keeps the group's marks. No reaction will land for an event at or below"
+          + " the last version of its source that the group has reacted to, even if that event"
+          + " never had one. For a backfill, create a separate group.";
+
   @Option(
       names = "--to",
       paramLabel = GroupStartParser.LABEL,
@@ -42,17 +49,29 @@ public final class GroupRewindCommand extends OneGroupCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    GroupStart start = GroupStartParser.parse("--to", to);
+    boolean future =
+        start instanceof GroupStart.AfterTime after && after.time().isAfter(Instant.now());
+    String place = future ? "head, because " + to + " is in the future" : to;
     if (!yes) {
       GroupStatus status = groups(client).describe(name());
+      warn(output, start);
       throw CommandException.refused(
           "this would move the group %s, which has %s and %s, to %s. Nothing was done: add --yes"
               .formatted(
                   name(),
                   GroupText.waiting(status),
                   Counts.of(status.parkedSources(), "parked source"),
-                  to));
+                  place));
     }
-    groups(client).rewind(name(), GroupStartParser.parse("--to", to));
-    return told(output, "rewound", out -> {}, "goes on from " + to);
+    groups(client).rewind(name(), start);
+    warn(output, start);
+    return told(output, "rewound", out -> {}, "goes on from " + place);
+  }
+
+  private static void warn(Output output, GroupStart start) {
+    if (!start.equals(GroupStart.head())) {
+      output.remark(MARKS_WARNING);
+    }
   }
 }

@@ -6,11 +6,18 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.text.Counts;
 import io.varve.client.GroupStatus;
+import io.varve.client.GroupStatus.Parked;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
+import io.varve.client.text.Printable;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,10 +30,20 @@ import picocli.CommandLine.Option;
       "Skip the event at which a source is parked, and deliver its later events.",
       "Without --yes, only shows which event would be skipped."
     },
-    footer = {"", "Examples:", "  varve group skip mailer --source order-7 --yes"})
+    footer = {
+      "",
+      "Examples:",
+      "  varve group skip mailer --source order-7 --yes",
+      "  varve group skip mailer --all"
+    })
 public final class GroupSkipCommand extends OneGroupCommand {
-  @Option(names = "--source", required = true, paramLabel = "S", description = "A parked source.")
-  private String source = "";
+  private static final int MAX_PREVIEWED = 20;
+
+  @Option(names = "--source", paramLabel = "S", description = "A parked source.")
+  private @Nullable String source;
+
+  @Option(names = "--all", description = "Skip the failed event of every parked source.")
+  private boolean all;
 
   @Option(
       names = "--up-to-version",
@@ -43,58 +60,136 @@ public final class GroupSkipCommand extends OneGroupCommand {
 
   @Override
   protected void check() {
-    if (isOfPrefix() && logFlag().isEmpty()) {
+    if (all == (source != null)) {
+      throw new UsageException("give either --source or --all");
+    }
+    if (all && upToVersion != null) {
+      throw new UsageException("--up-to-version needs --source");
+    }
+    if (!all && isOfPrefix() && logFlag().isEmpty()) {
       throw new UsageException("with --log-prefix, --log must say which log the source is in");
     }
   }
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    GroupStatus.Parked parked = parked(groups(client));
-    long upTo = upToVersion == null ? parked.version() : upToVersion;
-    if (upTo < parked.version()) {
-      throw CommandException.invalid(
-          source + " is parked at version " + parked.version() + ", above " + upTo,
-          "--up-to-version");
-    }
-    String which =
-        (upTo == parked.version() ? "version " : "versions " + parked.version() + " to ")
-            + upTo
-            + " of "
-            + source;
+    Groups groups = groups(client);
+    // Collect first: skipping shifts the pages, and a source may be parked again at its next event.
+    List<Parked> selected = select(groups);
     if (!yes) {
       throw CommandException.refused(
-          "this would skip "
-              + which
-              + ", which failed with: "
-              + parked.error()
-              + ". Nothing was done: add --yes");
+          "this would skip " + preview(selected) + "Nothing was done: add --yes");
     }
-    // False only if an earlier attempt or another caller already skipped the event.
-    boolean unused = groups(client).skip(name(), source, upTo);
-    return told(
+
+    int skipped = 0;
+    for (Parked parked : selected) {
+      Groups ofLog = isOfPrefix() ? groups.inLog(parked.log()) : groups;
+      OptionalLong last = ofLog.skipUpTo(name(), parked.source(), upTo(parked));
+      if (last.isPresent()) {
+        report(output, parked, last.getAsLong());
+        skipped++;
+      }
+    }
+    if (skipped < selected.size()) {
+      throw CommandException.refused(
+          Counts.of(selected.size() - skipped, "source")
+              + " no longer parked: resumed or skipped meanwhile, possibly by a call of this"
+              + " command whose response was lost");
+    }
+    if (all) {
+      output.remark(Counts.of(skipped, "event") + " skipped");
+    }
+    return ExitCode.DONE;
+  }
+
+  private List<Parked> select(Groups groups) {
+    Collection<Parked> every = listParked(groups);
+    if (all) {
+      return List.copyOf(every);
+    }
+    Parked parked =
+        every.stream()
+            .filter(one -> one.source().equals(source))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    CommandException.refused(
+                        "the group " + name() + " has not parked the source " + source));
+    if (upTo(parked) < parked.version()) {
+      throw CommandException.invalid(
+          source + " is parked at version " + parked.version() + ", above " + upToVersion,
+          "--up-to-version");
+    }
+    return List.of(parked);
+  }
+
+  private Collection<Parked> listParked(Groups groups) {
+    // Pages overlap if more sources are parked meanwhile.
+    Map<List<String>, Parked> found = new LinkedHashMap<>();
+    int offset = 0;
+    GroupStatus page;
+    do {
+      page = groups.describe(name(), offset);
+      page.parked().forEach(one -> found.putIfAbsent(List.of(one.log(), one.source()), one));
+      offset += page.parked().size();
+    } while (offset < page.parkedSources());
+    return found.values();
+  }
+
+  private long upTo(Parked parked) {
+    return upToVersion == null ? parked.version() : upToVersion;
+  }
+
+  private String preview(List<Parked> selected) {
+    if (!all) {
+      return preview(selected.get(0)) + ". ";
+    }
+    return "the failed events of "
+        + Counts.of(selected.size(), "parked source")
+        + selected.stream()
+            .limit(MAX_PREVIEWED)
+            .map(one -> "\n  " + preview(one))
+            .collect(Collectors.joining())
+        + (selected.size() > MAX_PREVIEWED ? "\n  …\n" : "\n");
+  }
+
+  private String preview(Parked parked) {
+    return events(parked, upTo(parked), true)
+        + ", which failed with: "
+        + Printable.line(parked.error());
+  }
+
+  /** Prints one skip at once, so that an interrupted command leaves a record. */
+  private void report(Output output, Parked parked, long reported) {
+    // An older leader reports 0, and may have skipped less than requested.
+    long last = reported == 0 ? upTo(parked) : reported;
+    boolean atMost = reported == 0 && last > parked.version();
+    told(
         output,
         "skipped",
         out -> {
-          out.writeStringField("source", source);
-          out.writeNumberField("upToVersion", upTo);
+          out.writeStringField("source", parked.source());
+          out.writeNumberField("upToVersion", last);
+          out.writeStringField("log", parked.log());
+          if (atMost) {
+            out.writeBooleanField("atMost", true);
+          }
         },
-        "skipped " + which);
+        "skipped "
+            + events(parked, last, atMost)
+            + (last < upTo(parked) ? "; later versions will be delivered" : ""));
+    output.flush();
   }
 
-  private GroupStatus.Parked parked(Groups groups) {
-    for (int offset = 0; ; ) {
-      List<GroupStatus.Parked> page = groups.describe(name(), offset).parked();
-      if (page.isEmpty()) {
-        throw CommandException.refused(
-            "the group " + name() + " has not parked the source " + source);
-      }
-      Optional<GroupStatus.Parked> found =
-          page.stream().filter(one -> one.source().equals(source)).findFirst();
-      if (found.isPresent()) {
-        return found.get();
-      }
-      offset += page.size();
+  private String events(Parked parked, long last, boolean atMost) {
+    String log = isOfPrefix() ? " in " + parked.log() : "";
+    if (parked.source().isEmpty()) {
+      return "the gap marker at position " + parked.position() + log;
     }
+    String versions =
+        last == parked.version()
+            ? "version "
+            : "versions " + parked.version() + (atMost ? " to at most " : " to ");
+    return versions + last + " of " + Printable.line(parked.source()) + log;
   }
 }

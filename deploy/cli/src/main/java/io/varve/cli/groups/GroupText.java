@@ -14,10 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Formats consumer groups as text. */
-final class GroupText {
+public final class GroupText {
   private GroupText() {}
 
-  static String logs(Group group) {
+  /** Returns the command that describes a group. */
+  public static String describeCommand(Group group) {
+    return "varve group describe "
+        + group.name()
+        + (group.isPrefix() ? " --log-prefix " : " --log ")
+        + group.logs();
+  }
+
+  /** Returns a group's log, or its log prefix followed by an asterisk. */
+  public static String logs(Group group) {
     return group.logs() + (group.isPrefix() ? "*" : "");
   }
 
@@ -25,6 +34,10 @@ final class GroupText {
     return span.toMillis() % 1_000 == 0 && !span.isZero()
         ? DurationFlags.text(span)
         : span.toMillis() + "ms";
+  }
+
+  static String interval(Duration retryParked) {
+    return retryParked.isZero() ? "off" : span(retryParked);
   }
 
   static String waiting(GroupStatus status) {
@@ -46,13 +59,14 @@ final class GroupText {
                     .orElse("")));
     status.checkpoint().ifPresent(position -> lines.add("done up to position " + position));
     lines.add(
-        "%s; %s to answer; %s, %s to %s apart"
+        "%s; %s to answer; %s, %s to %s apart; retry-parked %s"
             .formatted(
                 settings.filter().map(FilterJson::text).orElse("all events"),
                 span(settings.timeToAnswer()),
                 Counts.of(settings.attempts(), "attempt"),
                 span(settings.backoff()),
-                span(settings.maxBackoff())));
+                span(settings.maxBackoff()),
+                interval(settings.retryParked())));
     lines.add(Counts.of(status.consumers().size(), "consumer"));
     status
         .consumers()
@@ -69,6 +83,9 @@ final class GroupText {
                         + log
                         + ": as many sources are parked as may be behind, "
                         + settings.maxBehind()));
+    if (status.failingSources() > 0) {
+      lines.add(failing(status));
+    }
     lines.add(
         Counts.of(status.parkedSources(), "parked source")
             + (status.parkedSources() == 0
@@ -96,6 +113,25 @@ final class GroupText {
       lines.add("for more: --parked-offset " + shown);
     }
     return String.join("\n", lines);
+  }
+
+  private static String failing(GroupStatus status) {
+    TextTable table = new TextTable("LOG", "SOURCE", "VERSION", "POSITION", "ATTEMPTS", "ERROR");
+    for (GroupStatus.Failing one : status.failing()) {
+      table.row(
+          one.log(),
+          one.source(),
+          "" + one.version(),
+          "" + one.position(),
+          "" + one.attempts(),
+          one.error());
+    }
+    int listed = status.failing().size();
+    return Counts.of(status.failingSources(), "failing source")
+        + " with attempts left"
+        + (listed < status.failingSources() ? "; the first " + listed : "")
+        + "\n"
+        + table;
   }
 
   private static String age(Duration age) {

@@ -18,17 +18,17 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs a program for each event. Thread-safe. */
+/** Runs a program for each event, and kills it when the handler is interrupted. Thread-safe. */
 final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
   private static final int ERROR_CHARACTERS = 300;
 
@@ -37,8 +37,8 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
 
   private final List<String> command;
   private final String group;
-  private final Duration limit;
   private final Console console;
+  private final Set<Process> running = ConcurrentHashMap.newKeySet();
   private final ExecutorService pipes =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("varve-program-%d").build());
@@ -48,7 +48,7 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
    *
    * @throws CommandException if it is not, which would park every source
    */
-  ProgramHandler(List<String> command, String group, Duration timeToAnswer, Console console) {
+  ProgramHandler(List<String> command, String group, Console console) {
     String program = command.get(0);
     Stream<Path> places =
         program.contains(File.separator)
@@ -61,10 +61,6 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
     }
     this.command = List.copyOf(command);
     this.group = group;
-    // Kill the program before its event can be redelivered to another consumer.
-    this.limit =
-        timeToAnswer.minus(
-            Collections.min(List.of(timeToAnswer.dividedBy(10), Duration.ofSeconds(1))));
     this.console = console;
   }
 
@@ -80,47 +76,40 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
     environment.put("VARVE_ATTEMPT", Integer.toString(delivered.delivery().attempt()));
     environment.put(
         "VARVE_REACTION", delivered.delivery().reactionTo(event).map(Reaction::text).orElse(""));
-    delivered.moreTime();
     Process process = builder.start();
+    running.add(process);
     try {
       pipes.execute(() -> feed(process, event));
       CompletableFuture<String> results =
           CompletableFuture.supplyAsync(() -> copy(process.getInputStream(), console.out()), pipes);
       CompletableFuture<String> remarks =
           CompletableFuture.supplyAsync(() -> copy(process.getErrorStream(), console.err()), pipes);
-      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw refusal(
-            event,
-            "the program was ended after "
-                + limit.toMillis()
-                + " ms, before the group's time to answer passed");
-      }
+      int exitCode = process.waitFor();
       String said =
           results
               .thenCombine(remarks, (out, err) -> err)
               .completeOnTimeout("", OUTPUT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join()
               .strip();
-      if (process.exitValue() != 0) {
-        throw refusal(
-            event, "exit code " + process.exitValue() + (said.isEmpty() ? "" : ": " + said));
+      if (exitCode != 0) {
+        String why = "exit code " + exitCode + (said.isEmpty() ? "" : ": " + said);
+        report("refused", event, why);
+        throw new Refusal(why);
       }
+    } catch (InterruptedException e) {
+      // Kill first, because printing can block.
+      ProcessTree.kill(process);
+      report("cancelled", event, "the delivery timed out or was withdrawn; the program was killed");
+      throw e;
     } finally {
-      if (process.isAlive()) {
-        List<ProcessHandle> children = process.descendants().toList();
-        process.destroyForcibly();
-        children.forEach(ProcessHandle::destroyForcibly);
-      }
+      ProcessTree.kill(process);
+      running.remove(process);
     }
   }
 
-  private Refusal refusal(Event event, String why) {
-    console
-        .err()
-        .println(
-            Printable.line(
-                "refused version " + event.version() + " of " + event.source() + ": " + why));
-    return new Refusal(why);
+  private void report(String outcome, Event event, String why) {
+    String line = outcome + " version " + event.version() + " of " + event.source() + ": " + why;
+    console.err().println(Printable.line(line));
   }
 
   private static void feed(Process process, Event event) {
@@ -148,8 +137,10 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
     return end;
   }
 
+  /** Kills the remaining programs: a closing consumer does not wait for cancelled handlers. */
   @Override
   public void close() {
     pipes.shutdownNow();
+    running.forEach(ProcessTree::kill);
   }
 }

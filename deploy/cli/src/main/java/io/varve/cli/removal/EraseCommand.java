@@ -108,6 +108,11 @@ public final class EraseCommand extends EventsCommand {
           .append(report.unprovable())
           .append(". The chain hash proves nothing across them afterwards.");
     }
+    if (!report.blockedGroups().isEmpty()) {
+      text.append("\nThe notice waits behind a parked event in these groups: ")
+          .append(String.join(", ", report.blockedGroups()))
+          .append(". Their consumers keep their copies until it is resumed or skipped.");
+    }
     return text.append(aboutExpired(report.expired()))
         .append(
             yes

@@ -370,6 +370,22 @@ class TenantsTest {
   }
 
   @Test
+  void doctorWarnsWithoutAGroupRightAndListNeedsNoOther() throws IOException {
+    String reader = cluster.administer("access create looker --rights read");
+    String manager = cluster.administer("access create lister --rights groups --log " + MINE);
+
+    assertThat(cluster.cli().with("VARVE_TOKEN", reader).run("doctor", "--deadline=60").out())
+        .contains("warning  groups: not checked", "the right 'groups' or 'consume'");
+    assertThat(
+            cluster
+                .cli()
+                .with("VARVE_TOKEN", manager)
+                .run("group", "list", "--log", MINE, "--deadline=60")
+                .out())
+        .isEqualTo("no groups\n");
+  }
+
+  @Test
   void schemasNeedTheirRightAndHoldAtOnceThroughEveryNode() throws IOException {
     administrator.logs().create(List.of("typed-a", "typed-b"));
     String token = cluster.administer("access create typist --rights append,schemas --log typed-a");

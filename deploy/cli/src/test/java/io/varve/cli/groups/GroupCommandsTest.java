@@ -226,6 +226,12 @@ class GroupCommandsTest {
           group create g --from=0                     | --from is first, head
           group rewind g --to=yesterday               | --to is first, head
           group skip g --source=s --log-prefix=t-     | --log must say
+          group skip g                                | either --source or --all
+          group skip g --all --source=s               | either --source or --all
+          group skip g --all --up-to-version=2        | needs --source
+          group update g                              | name a setting
+          group update g --max-behind=0               | --max-behind must be 1 or more
+          group update g --retry-parked=0s            | 1s to 1d, or off
           group consume g --concurrency=0 -- cat      | --concurrency must be
           group consume g                             | PROGRAM
           append --source=s --type=T --reaction=7     | GROUP-ID:LOG:VERSION:SOURCE

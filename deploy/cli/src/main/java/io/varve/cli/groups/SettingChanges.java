@@ -1,0 +1,51 @@
+package io.varve.cli.groups;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.client.GroupSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Formats the differences between a group's old and new settings, spelled like their flags. */
+final class SettingChanges {
+  private record Change(String setting, String from, String to) {}
+
+  private final List<Change> changes = new ArrayList<>();
+
+  SettingChanges(GroupSettings previous, GroupSettings current) {
+    compare("time-to-answer", previous.timeToAnswer(), current.timeToAnswer(), GroupText::span);
+    compare("attempts", previous.attempts(), current.attempts(), String::valueOf);
+    compare("backoff", previous.backoff(), current.backoff(), GroupText::span);
+    compare("max-backoff", previous.maxBackoff(), current.maxBackoff(), GroupText::span);
+    compare("max-behind", previous.maxBehind(), current.maxBehind(), String::valueOf);
+    compare("retry-parked", previous.retryParked(), current.retryParked(), GroupText::interval);
+  }
+
+  private <T> void compare(String setting, T from, T to, Function<T, String> format) {
+    if (!from.equals(to)) {
+      changes.add(new Change(setting, format.apply(from), format.apply(to)));
+    }
+  }
+
+  String text() {
+    return changes.isEmpty()
+        ? "already has these settings"
+        : changes.stream()
+            .map(change -> "\n  " + change.setting() + ": " + change.from() + " -> " + change.to())
+            .collect(Collectors.joining("", "updated", ""));
+  }
+
+  void writeFields(JsonGenerator out) throws IOException {
+    out.writeArrayFieldStart("changes");
+    for (Change change : changes) {
+      out.writeStartObject();
+      out.writeStringField("setting", change.setting());
+      out.writeStringField("from", change.from());
+      out.writeStringField("to", change.to());
+      out.writeEndObject();
+    }
+    out.writeEndArray();
+  }
+}
