@@ -34,7 +34,7 @@ final class DeliveriesEndpoint {
   private final Semaphore waiting;
   private final Workers working;
   private final ByteBudget pages;
-  private final Set<CompletableFuture<List<Delivery>>> fetches = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> releases = ConcurrentHashMap.newKeySet();
   private volatile boolean released;
 
   DeliveriesEndpoint(int maxWaiting, Workers working, ByteBudget pages) {
@@ -82,7 +82,7 @@ final class DeliveriesEndpoint {
   void release() {
     released = true;
     // The client hands back deliveries that arrive for a completed fetch.
-    fetches.forEach(fetch -> fetch.complete(List.of()));
+    releases.forEach(Runnable::run);
   }
 
   private CompletableFuture<List<Delivery>> untilReleased(
@@ -91,10 +91,11 @@ final class DeliveriesEndpoint {
       return CompletableFuture.completedFuture(List.of());
     }
     CompletableFuture<List<Delivery>> fetch = start.get();
-    fetches.add(fetch);
-    var unused = fetch.whenComplete((deliveries, failure) -> fetches.remove(fetch));
+    Runnable release = () -> fetch.complete(List.of());
+    releases.add(release);
+    var unused = fetch.whenComplete((deliveries, failure) -> releases.remove(release));
     if (released) {
-      fetch.complete(List.of());
+      release.run();
     }
     return fetch;
   }
