@@ -84,14 +84,7 @@ public final class GroupConsumeCommand extends OneGroupCommand {
         builder.untilIdle().giveUpAfter(globals.deadline());
       }
       try (GroupConsumer consumer = builder.start()) {
-        output
-            .console()
-            .lifetime()
-            .onStop(
-                () -> {
-                  consumer.close();
-                  handler.close();
-                });
+        output.console().lifetime().onStop(() -> stop(consumer, handler));
         consumer.done().get();
       } catch (ExecutionException e) {
         throw e.getCause() instanceof RuntimeException failure
@@ -103,6 +96,11 @@ public final class GroupConsumeCommand extends OneGroupCommand {
       reportParked(groups.describe(name()), output);
     }
     return ExitCode.DONE;
+  }
+
+  private static void stop(GroupConsumer consumer, ProgramHandler handler) {
+    consumer.close();
+    handler.close();
   }
 
   private static void reportParked(GroupStatus status, Output output) {
