@@ -20,6 +20,7 @@ function call(known: string, mistaken: Record<string, string> = {}): Shape {
   return shape(`signal timeoutMs ${known}`.trim(), {
     abortSignal: 'use signal',
     deadline: 'use timeoutMs',
+    dryRun: 'this call has no dry run',
     ...mistaken,
   });
 }
@@ -27,8 +28,9 @@ function call(known: string, mistaken: Record<string, string> = {}): Shape {
 const LABELS = 'sourceType streamType streamId types eventTypes tags';
 const FILTER = 'anyOf exceptTypes sourcePrefixes';
 const CONDITIONS =
-  'expectedVersion expectedRevision expectVersion expected expect version exists after scope concurrencyScope';
-const STARTS = 'from after start since position version fromPosition fromVersion afterPosition afterVersion';
+  'expectedVersion expectedRevision expectVersion ifVersion ifMatch expected expect version exists after scope concurrencyScope';
+const STARTS =
+  'from after start startFrom startAt  since position version fromPosition fromVersion afterPosition afterVersion';
 const SELECTION = 'source filter tellMissing tellErasures';
 const SETTINGS = 'timeToAnswerMs attempts backoffMs maxBackoffMs maxBehind retryParkedMs';
 const OF_LOG = { log: 'use client.log(name)' };
@@ -48,6 +50,8 @@ export const SHAPES = {
     {
       'conditions expectedVersion expectedRevision appendId': 'pass conditions and appendId in the second argument',
       meta: 'use metadata',
+      occurredAt: 'use occurred',
+      'dataBase64 metadataBase64': 'decode it, and pass data or metadata',
     },
   ),
   versionCondition: shape('source version exists', { [`after ${LABELS}`]: 'use { filter, after }' }),
@@ -163,7 +167,7 @@ export function checkShape(field: string, given: unknown, { known, mistaken }: S
 
 /** A handler's context can be passed for its signal, and a recorded event or a source's state for its source. */
 function isBorrowed(given: object): boolean {
-  return 'moreTime' in given || 'recorded' in given || 'lastPosition' in given;
+  return 'moreTime' in given || ('recorded' in given && given.recorded instanceof Date) || 'lastPosition' in given;
 }
 
 function wrongType(name: string, value: unknown): string | undefined {
