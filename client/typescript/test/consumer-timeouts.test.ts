@@ -43,6 +43,27 @@ test('behind a slow handler, queued deliveries and the rest of its batch are han
   assert.equal(group.answers[1]?.handled, 1);
 });
 
+test('a lowered timeout does not cut a running handler short', async (context) => {
+  const advance = simulateTime(context);
+  const { started, finish, handler } = gated();
+  const group = await consume(context, handler, { timeToAnswerMs: 30_000, concurrency: 2 });
+  group.deliver([1]);
+  await until(() => started.length === 1);
+  advance(2000);
+
+  await group.disconnect();
+  group.admit([1n], 1000);
+  group.deliver([2]);
+  await until(() => started.length === 2);
+  advance(200);
+  for (const one of finish) one();
+
+  assert.deepEqual(await group.answered(2), [
+    [1, ACKNOWLEDGE],
+    [2, ACKNOWLEDGE],
+  ]);
+});
+
 test('a batch of synchronous handlers is renewed between its events', async (context) => {
   const advance = simulateTime(context);
   const group = await consume(context, () => advance(600), ONE_SECOND);

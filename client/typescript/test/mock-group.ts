@@ -33,8 +33,8 @@ export async function consume(
   const answers: Answer[] = [];
   const stop = new AbortController();
   const say = (response: DeepPartial<ConsumeResponse>) => calls.at(-1)?.write(ConsumeResponse.create(response));
-  const admit = (kept: bigint[] = []) =>
-    say({ group: { name: { name: 'g' }, timeToAnswer: toDuration(timeToAnswerMs) }, kept });
+  const admit = (kept: bigint[] = [], timeoutMs = timeToAnswerMs) =>
+    say({ group: { name: { name: 'g' }, timeToAnswer: toDuration(timeoutMs) }, kept });
   node.onConsume = (call) => {
     calls.push(call);
     call.on('data', (request: ConsumeRequest) => {

@@ -53,7 +53,7 @@ export class Consumer {
     this.dispatch = new HandlerDispatch(client, group.name, handler, options);
     this.pool = new HandlerPool(integer('concurrency', options.concurrency ?? 1, 1, 1024), {
       handle: (delivery) => this.handle(delivery),
-      timedOut: (delivery) => this.dispatch.reportTimeout(delivery, this.timeoutMs),
+      timedOut: (delivery) => this.dispatch.reportTimeout(delivery, delivery.timeoutMs),
       wake: this.bell.ring,
     });
     this.join = {
@@ -190,6 +190,7 @@ export class Consumer {
   }
 
   private async handle(delivery: OpenDelivery): Promise<void> {
+    delivery.timeoutMs = this.timeoutMs;
     const began = performance.now();
     let sliceEnd = began + TIME_SLICE_MS;
     for (const event of delivery.message.events) {

@@ -94,8 +94,9 @@ export class HandlerPool {
       delivery.refuse('an earlier handler of this source is still running');
     }
     for (const delivery of this.running) {
-      if (delivery.timedFrom > cutoff) continue;
-      const reason = `the handler did not finish within ${timeoutMs} ms`;
+      delivery.timeoutMs = Math.max(delivery.timeoutMs, timeoutMs);
+      if (delivery.timedFrom > performance.now() - delivery.timeoutMs) continue;
+      const reason = `the handler did not finish within ${delivery.timeoutMs} ms`;
       delivery.refuse(reason);
       this.abandon(delivery, reason);
       this.owner.timedOut(delivery);

@@ -9,6 +9,8 @@ export class OpenDelivery {
   renewedAt = performance.now();
   /** When the client's timeout last restarted: for the current event's handler, or for the wait for its source. */
   timedFrom = this.renewedAt;
+  /** The group's ack timeout when handling began; an update does not shorten it. */
+  timeoutMs = 0;
   /** How many of its events were handled successfully. */
   handled = 0;
   /** The node confirms these before the final answer. */

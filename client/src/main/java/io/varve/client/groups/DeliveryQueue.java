@@ -165,7 +165,9 @@ final class DeliveryQueue {
       cancelHandlers();
     }
     List<HeldDelivery> overdue =
-        running.stream().filter(held -> now - held.handlerSinceNanos > answerNanos).toList();
+        running.stream()
+            .filter(held -> now - held.handlerSinceNanos > Math.max(held.timeoutNanos, answerNanos))
+            .toList();
     overdue.forEach(this::timeOut);
     if (timedOut > maxTimedOut) {
       throw new IllegalStateException(
@@ -182,7 +184,9 @@ final class DeliveryQueue {
 
   private void timeOut(HeldDelivery held) {
     String why =
-        "the handler did not finish within " + TimeUnit.NANOSECONDS.toMillis(answerNanos) + " ms";
+        "the handler did not finish within "
+            + TimeUnit.NANOSECONDS.toMillis(Math.max(held.timeoutNanos, answerNanos))
+            + " ms";
     Event event = held.delivery.events().get(held.index);
     LOG.warn("group {}: version {} of source {}: {}", group, event.version(), event.source(), why);
     answer(
@@ -244,6 +248,7 @@ final class DeliveryQueue {
         wait();
       } else if (held.tryLockSource()) {
         held.handlerSinceNanos = now;
+        held.timeoutNanos = answerNanos;
         running.add(held);
         return Optional.of(held);
       } else {

@@ -31,6 +31,9 @@ final class HeldDelivery {
 
   long handlerSinceNanos;
 
+  /** The group's ack timeout when handling began; an update does not shorten it. */
+  long timeoutNanos;
+
   @Nullable Thread thread;
   @Nullable Answer answer;
   volatile boolean cancelled;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** A consumer's deliveries under a simulated clock. The test's thread stands for all handlers. */
 class DeliveryQueueTest {
-  private final Group group =
+  private Group group =
       new Group("g", "default", false, UUID.randomUUID(), GroupSettings.defaults());
   private final List<Answer> sent = new ArrayList<>();
   private int credit;
@@ -175,5 +175,20 @@ class DeliveryQueueTest {
     start(66, "last");
     assertThatThrownBy(() -> pass(30_001)).hasMessageContaining("66 handlers have timed out");
     assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void aLoweredTimeoutDoesNotCutARunningHandlerShort() throws Exception {
+    start(1, "a");
+    queue.disconnected();
+    group =
+        new Group(
+            "g",
+            "default",
+            false,
+            group.id(),
+            group.settings().withTimeToAnswer(Duration.ofSeconds(1)));
+    join();
+    assertThat(List.of(pass(30_000), pass(1))).containsExactly(false, true);
   }
 }
