@@ -90,6 +90,7 @@ public record GroupStatus(
    * @param error the last error
    * @param since the time of the last failure
    * @param events the number of matching events held back, including the failed one
+   * @param erasureNotice whether the failed event is an erasure notice; false from an older leader
    */
   public record Parked(
       String log,
@@ -99,7 +100,21 @@ public record GroupStatus(
       int attempts,
       String error,
       Instant since,
-      long events) {}
+      long events,
+      boolean erasureNotice) {
+    /** A source that is parked on an ordinary event. */
+    public Parked(
+        String log,
+        String source,
+        long version,
+        long position,
+        int attempts,
+        String error,
+        Instant since,
+        long events) {
+      this(log, source, version, position, attempts, error, since, events, false);
+    }
+  }
 
   /**
    * A source whose event has failed and will be retried. The components are as in {@link Parked}.

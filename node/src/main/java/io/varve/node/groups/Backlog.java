@@ -6,6 +6,7 @@ import io.varve.proto.v1.DescribeGroupResponse;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.ParkedSource;
 import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogDroppedException;
@@ -83,7 +84,7 @@ final class Backlog {
       if (source.getFailures() > 0 && source.getParkedMicros() == 0) {
         counts.setFailingSources(counts.getFailingSources() + 1);
         if (counts.getFailingCount() < MAX_FAILING) {
-          counts.addFailing(failure(logName, source, position));
+          counts.addFailing(failure(logName, events.log(), source, position));
         }
       }
       if (!events.staysParked(source)) {
@@ -94,7 +95,7 @@ final class Backlog {
       } else {
         parked.put(
             source.getSource(),
-            failure(logName, source, position)
+            failure(logName, events.log(), source, position)
                 .setSince(Timestamps.ofMicros(source.getParkedMicros()))
                 .setEvents(count(source, events)));
       }
@@ -107,14 +108,19 @@ final class Backlog {
     }
   }
 
-  private static ParkedSource.Builder failure(String log, SourceBehind source, long position) {
+  private static ParkedSource.Builder failure(
+      String name, LogReader log, SourceBehind source, long position) {
     return ParkedSource.newBuilder()
-        .setLog(log)
+        .setLog(name)
         .setSource(source.getSource())
         .setVersion(source.getNext())
         .setPosition(position)
         .setAttempts(source.getFailures())
-        .setError(source.getError());
+        .setError(source.getError())
+        .setErasureNotice(
+            !source.getSource().equals(PendingSource.EXPIRED)
+                && log.event(position) instanceof StoredEvent event
+                && event.type().equals(SystemType.NOTICE.type()));
   }
 
   private static long firstPosition(SourceBehind source, LogReader log) {

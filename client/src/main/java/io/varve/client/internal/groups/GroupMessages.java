@@ -150,7 +150,8 @@ public final class GroupMessages {
                         one.getAttempts(),
                         one.getError(),
                         Convert.instant(one.getSince()),
-                        one.getEvents()))
+                        one.getEvents(),
+                        one.getErasureNotice()))
             .toList(),
         from.getStalledLogsList(),
         from.getFailingSources(),

@@ -42,7 +42,9 @@ public final class GroupSkipCommand extends OneGroupCommand {
   @Option(names = "--source", paramLabel = "S", description = "A parked source.")
   private @Nullable String source;
 
-  @Option(names = "--all", description = "Skip the failed event of every parked source.")
+  @Option(
+      names = "--all",
+      description = "Skip the failed event of every parked source, except erasure notices.")
   private boolean all;
 
   @Option(
@@ -75,7 +77,7 @@ public final class GroupSkipCommand extends OneGroupCommand {
   protected ExitCode run(VarveClient client, Output output) {
     Groups groups = groups(client);
     // Collect first: skipping shifts the pages, and a source may be parked again at its next event.
-    List<Parked> selected = select(groups);
+    List<Parked> selected = select(groups, output);
     if (!yes) {
       throw CommandException.refused(
           "this would skip " + preview(selected) + "Nothing was done: add --yes");
@@ -102,10 +104,17 @@ public final class GroupSkipCommand extends OneGroupCommand {
     return ExitCode.DONE;
   }
 
-  private List<Parked> select(Groups groups) {
+  private List<Parked> select(Groups groups, Output output) {
     Collection<Parked> every = listParked(groups);
     if (all) {
-      return List.copyOf(every);
+      long notices = every.stream().filter(Parked::erasureNotice).count();
+      if (notices > 0) {
+        output.remark(
+            "--all leaves "
+                + Counts.of(notices, "erasure notice")
+                + " parked: fix the handler and resume, or skip with --source");
+      }
+      return every.stream().filter(one -> !one.erasureNotice()).toList();
     }
     Parked parked =
         every.stream()
@@ -190,6 +199,11 @@ public final class GroupSkipCommand extends OneGroupCommand {
         last == parked.version()
             ? "version "
             : "versions " + parked.version() + (atMost ? " to at most " : " to ");
-    return versions + last + " of " + Printable.line(parked.source()) + log;
+    return versions
+        + last
+        + " of "
+        + Printable.line(parked.source())
+        + log
+        + (parked.erasureNotice() ? " (an erasure notice)" : "");
   }
 }

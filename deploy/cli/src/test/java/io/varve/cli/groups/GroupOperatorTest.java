@@ -224,4 +224,17 @@ class GroupOperatorTest {
     assertThat(consume.result().join().exit()).isZero();
     assertThat(child.info().command()).isEmpty();
   }
+
+  @Test
+  void skipAllLeavesErasureNoticesParked() {
+    Groups groups = fill("notice", 1);
+    groups.create("g", GroupSettings.defaults().withAttempts(1), GroupStart.head());
+    run("erase --log=notice --source=s0 --reason=asked --yes --json").done();
+    refuse(groups, 1);
+
+    assertThat(run("group skip g --log=notice --all --yes").err())
+        .contains("leaves 1 erasure notice parked");
+    assertThat(run("group skip g --log=notice --source=s0 --yes").out())
+        .contains("skipped version 4 of s0 (an erasure notice)");
+  }
 }
