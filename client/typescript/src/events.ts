@@ -99,6 +99,13 @@ export function toErasureNotice(event: RecordedEvent): ErasureNotice {
 export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
   checkShape(field, event, SHAPES.event);
   checkNoStrayPayload(field, event);
+  if (
+    'position' in event &&
+    'recorded' in event &&
+    typeof event.recorded === 'string' &&
+    typeof event.data === 'string'
+  )
+    throw invalid(`${field}.data`, 'is a JSON value in a serialized event, and would lose its quotes; pass it as json');
   atMostOne(event, 'data', 'json');
   const label = (name: keyof NewEvent) => (event[name] === undefined ? '' : text(`${field}.${name}`, event[name]));
   return {

@@ -34,6 +34,7 @@ test('input that would be ignored is refused by its field', async (context) => {
     ['append.conditions[0].source', () => append({ conditions: [{ source: 's', filter: FILTER, after: 0n }] })],
     ['append.events[0].payload', () => event({ payload: { amount: 5 } })],
     ['append.events[0].dataBase64', () => event({ dataBase64: 'AA==', recorded: '2026-01-01T00:00:00Z' })],
+    ['append.events[0].data', () => event({ position: 1, data: 'hi', recorded: '2026-01-01T00:00:00Z' })],
     ['ifVersion', () => append({ ifVersion: 0 })],
     ['append.events[0].tag', () => event({ json: 1, tag: 'x' })],
     ['append.events[0].tombstone', () => event({ tombstone: 'false' })],
