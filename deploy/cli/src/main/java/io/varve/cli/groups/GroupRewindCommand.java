@@ -49,6 +49,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    refuseAmbiguousLog(output);
     GroupStart start = GroupStartParser.parse("--to", to);
     boolean future =
         start instanceof GroupStart.AfterTime after && after.time().isAfter(Instant.now());

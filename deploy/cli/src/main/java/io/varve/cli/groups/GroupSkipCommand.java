@@ -75,6 +75,7 @@ public final class GroupSkipCommand extends OneGroupCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    refuseAmbiguousLog(output);
     Groups groups = groups(client);
     // Collect first: skipping shifts the pages, and a source may be parked again at its next event.
     List<Parked> selected = select(groups, output);

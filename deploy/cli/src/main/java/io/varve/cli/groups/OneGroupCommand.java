@@ -61,4 +61,15 @@ abstract class OneGroupCommand extends EventsCommand {
         name + ": " + people);
     return ExitCode.DONE;
   }
+
+  /** Keeps a command that discards events from reaching more logs than the user may expect. */
+  final void refuseAmbiguousLog(Output output) {
+    String log = output.console().environment().getOrDefault("VARVE_LOG", "");
+    if (logPrefix != null && logFlag().isEmpty() && log.startsWith(logPrefix)) {
+      throw new UsageException(
+          "VARVE_LOG does not apply with --log-prefix: add --log "
+              + log
+              + " for that log, or unset VARVE_LOG for all");
+    }
+  }
 }

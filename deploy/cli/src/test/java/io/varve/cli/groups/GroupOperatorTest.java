@@ -237,4 +237,16 @@ class GroupOperatorTest {
     assertThat(run("group skip g --log=notice --source=s0 --yes").out())
         .contains("skipped version 4 of s0 (an erasure notice)");
   }
+
+  @Test
+  void discardingAsksForTheLogIfTheEnvironmentNamesOneOfThePrefix() {
+    Groups groups = fill("env-a", 1).ofPrefix("env-");
+    groups.create("g", GroupSettings.defaults());
+    Cli cli = new Cli().with("VARVE_TARGET", cluster.target()).with("VARVE_LOG", "env-b");
+    for (String command : List.of("rewind g --to=head", "skip g --all")) {
+      assertThat(cli.run(("group " + command + " --log-prefix=env- --yes").split(" ")).err())
+          .contains("add --log env-b");
+    }
+    assertThat(groups.describe("g").waiting()).isEqualTo(3);
+  }
 }
