@@ -38,6 +38,9 @@ final class ConsumerSession {
 
   long heardNanos;
 
+  /** The suspect among its open deliveries, if any. */
+  @Nullable PendingSource suspect;
+
   /** Whether {@link Isolation} keeps other deliveries from this consumer. */
   boolean reserved;
 
@@ -92,6 +95,20 @@ final class ConsumerSession {
     tell().addDeliveries(delivery);
     bytes += eventBytes;
     credit--;
+  }
+
+  void opened(PendingSource source) {
+    open++;
+    if (source.isolated) {
+      suspect = source;
+    }
+  }
+
+  void closed(PendingSource source) {
+    open--;
+    if (source.equals(suspect)) {
+      suspect = null;
+    }
   }
 
   void cancel(long delivery) {

@@ -4,16 +4,20 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Finds the event that crashes consumers, by delivering each suspect to a consumer that has no
- * other delivery. Not thread-safe.
+ * Finds the event that crashes consumers. Not thread-safe.
  *
- * <p>A log reserves one consumer at a time. A busy consumer is reserved for at most half of its
- * time, so that other sources and tenants go on.
+ * <p>A consumer gets one suspect at a time, beside its other work, which clears the innocent ones
+ * without delaying anybody. A suspect that is lost again gets a consumer to itself. A log reserves
+ * one consumer at a time, and a busy one for at most half of its time.
  */
 final class Isolation {
+  /** Most crashes have other causes than an event, so one loss makes no suspect. */
+  static final int LOSSES_OF_SUSPECT = 2;
+
   interface Outlet {
     void deliver(ConsumerSession worker, Lane lane, Lane.Parcel parcel);
   }
@@ -43,7 +47,9 @@ final class Isolation {
     this.drainTimeoutNanos = drainTimeoutNanos;
   }
 
-  /** Ends finished reservations and makes new ones. Call before the round's other deliveries. */
+  /**
+   * Delivers suspects, and reserves consumers for them. Call before the round's other deliveries.
+   */
   void reserve(RoundBudget budget, long nowNanos) {
     reservations
         .entrySet()
@@ -76,29 +82,43 @@ final class Isolation {
     return over;
   }
 
-  private void deliver(Predicate<ConsumerSession> eligible, RoundBudget budget, long nowNanos) {
+  private void deliver(Predicate<ConsumerSession> reservable, RoundBudget budget, long nowNanos) {
     for (Lane lane : lanes.withSuspects()) {
-      if (!reservations.containsKey(lane)) {
-        // A silent consumer may be dead, which would be blamed on the suspect.
-        workers.stream()
-            .filter(
-                worker ->
-                    !worker.reserved
-                        && !worker.isSilent()
-                        && eligible.test(worker)
-                        && worker.reach.includes(lane.logName()))
-            .min(Comparator.comparingInt(worker -> worker.open))
-            .ifPresent(worker -> reservations.put(lane, new Reservation(worker, nowNanos)));
-      }
-      Reservation reservation = reservations.get(lane);
-      if (reservation != null) {
-        ConsumerSession worker = reservation.worker;
-        worker.reserved = true;
-        if (worker.open == 0 && worker.canReceive()) {
-          reservation.delivered = true;
-          lanes.takeSuspect(lane, budget, parcel -> outlet.deliver(worker, lane, parcel));
-        }
+      if (lane.nextSuspect().losses > LOSSES_OF_SUSPECT) {
+        deliverAlone(lane, reservable, budget, nowNanos);
+      } else {
+        leastBusy(lane, worker -> worker.suspect == null && worker.canReceive())
+            .ifPresent(worker -> send(worker, lane, budget));
       }
     }
+  }
+
+  private void deliverAlone(
+      Lane lane, Predicate<ConsumerSession> reservable, RoundBudget budget, long nowNanos) {
+    if (!reservations.containsKey(lane)) {
+      leastBusy(lane, reservable)
+          .ifPresent(worker -> reservations.put(lane, new Reservation(worker, nowNanos)));
+    }
+    Reservation reservation = reservations.get(lane);
+    if (reservation != null) {
+      ConsumerSession worker = reservation.worker;
+      worker.reserved = true;
+      if (worker.open == 0 && worker.canReceive()) {
+        reservation.delivered = true;
+        send(worker, lane, budget);
+      }
+    }
+  }
+
+  private Optional<ConsumerSession> leastBusy(Lane lane, Predicate<ConsumerSession> eligible) {
+    // A silent consumer may be dead, which would be blamed on the suspect.
+    return workers.stream()
+        .filter(worker -> !worker.reserved && !worker.isSilent() && eligible.test(worker))
+        .filter(worker -> worker.reach.includes(lane.logName()))
+        .min(Comparator.comparingInt(worker -> worker.open));
+  }
+
+  private void send(ConsumerSession worker, Lane lane, RoundBudget budget) {
+    lanes.takeSuspect(lane, budget, parcel -> outlet.deliver(worker, lane, parcel));
   }
 }

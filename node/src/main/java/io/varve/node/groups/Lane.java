@@ -175,6 +175,10 @@ final class Lane {
     return !suspects.isEmpty();
   }
 
+  PendingSource nextSuspect() {
+    return suspects.element();
+  }
+
   /** Reads the next suspect's event; empty if it no longer matches. */
   Optional<Parcel> takeSuspect(RoundBudget budget) {
     PendingSource source = suspects.remove();

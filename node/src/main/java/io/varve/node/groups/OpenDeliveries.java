@@ -33,9 +33,6 @@ final class OpenDeliveries {
   /** How long a resumable consumer can claim its deliveries. */
   static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Most crashes have other causes than an event, and isolation is slow. */
-  private static final int LOSSES_BEFORE_ISOLATION = 2;
-
   /** A delivery without its events. */
   private static final class Open {
     final long number;
@@ -89,7 +86,7 @@ final class OpenDeliveries {
   void add(long number, Lane lane, Lane.Parcel parcel, ConsumerSession worker) {
     parcel.of().deliveredAs = GroupEvents.formOf(parcel.events().get(0));
     lane.setDelivery(parcel.of(), worker.resumable ? number : 0);
-    worker.open++;
+    worker.opened(parcel.of());
     unsent.add(new Open(number, lane, parcel, worker));
   }
 
@@ -129,7 +126,7 @@ final class OpenDeliveries {
                       }));
     } else if (known.lane.logName().equals(log)) {
       detached.remove(known.number);
-      known.worker.open--;
+      known.worker.closed(known.source);
       known.worker = worker;
       known.isolated = false;
       keep(known, nowNanos);
@@ -137,7 +134,7 @@ final class OpenDeliveries {
   }
 
   private void keep(Open delivery, long nowNanos) {
-    delivery.worker.open++;
+    delivery.worker.opened(delivery.source);
     delivery.worker.tell().addKept(delivery.number);
     startTimeout(delivery, nowNanos);
   }
@@ -237,7 +234,7 @@ final class OpenDeliveries {
             || (worker.isSilent() && !delivery.source.equals(worker.timedOut));
     worker.timedOut = delivery.source;
     worker.cancel(delivery.number);
-    if (worker.frozen || delivery.firstVersions.size() > 1) {
+    if (worker.frozen || delivery.source.isolated || delivery.firstVersions.size() > 1) {
       suspect(delivery);
     }
     fail(
@@ -259,7 +256,7 @@ final class OpenDeliveries {
     if (!delivery.isolated) {
       PendingSource source = delivery.source;
       source.losses++;
-      source.isolated = source.losses >= LOSSES_BEFORE_ISOLATION;
+      source.isolated = source.losses >= Isolation.LOSSES_OF_SUSPECT;
       source.singlyUpTo = Math.max(source.singlyUpTo, delivery.lastVersion);
     }
   }
@@ -271,7 +268,7 @@ final class OpenDeliveries {
   private void close(Open delivery) {
     open.remove(delivery.number);
     detached.remove(delivery.number);
-    delivery.worker.open--;
+    delivery.worker.closed(delivery.source);
     delivery.lane.setDelivery(delivery.source, 0);
   }
 

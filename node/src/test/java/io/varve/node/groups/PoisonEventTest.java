@@ -41,12 +41,14 @@ class PoisonEventTest extends CoordinatorFixture {
     assertThat(describe().getParkedList())
         .extracting(one -> one.getSource() + one.getVersion())
         .containsExactly("s7-9");
-    assertThat(crashes).isBetween(attempts, attempts + 3);
+    assertThat(crashes).isBetween(attempts, attempts + 4);
   }
 
   @Test
   void suspectsAlternateWithOtherWorkAndSurviveALeaderChange() {
     makeSuspects("a", "b");
+    crash(1);
+    crash(1);
     node = new SimulatedLeader(world);
     SimulatedLeader.Call call = join(9, 1);
     Delivery first = only(call);
@@ -65,6 +67,7 @@ class PoisonEventTest extends CoordinatorFixture {
   @Test
   void aLongDeliveryDoesNotKeepItsConsumerReservedForEver() {
     makeSuspects("a");
+    crash(1);
     node = new SimulatedLeader(world);
     append("long");
     SimulatedLeader.Call call = join(9, 1);
@@ -79,15 +82,29 @@ class PoisonEventTest extends CoordinatorFixture {
     assertThat(events(List.of(only(call)))).containsExactly("next1");
   }
 
+  @Test
+  void suspectsOfTwoCrashesDelayNoOtherSource() {
+    makeSuspects("a", "b");
+    SimulatedLeader.Call call = join(9, 1);
+    Delivery first = only(call);
+    append("c");
+    assertThat(events(List.of(only(call)))).containsExactly("c1");
+    call.say(1, acknowledge(first));
+    assertThat(events(List.of(first, only(call)))).containsExactlyInAnyOrder("a1", "b1");
+  }
+
   private void makeSuspects(String... sources) {
     create(group -> group);
     append(sources);
-    for (int i = 0; i < 2; i++) {
-      SimulatedLeader.Call call = join(9, 1);
-      assertThat(news(call).getDeliveriesList()).hasSameSizeAs(sources);
-      node.coordinator.lose(call.worker);
-      pass(60_000);
-    }
+    crash(sources.length);
+    crash(sources.length);
+  }
+
+  private void crash(int deliveries) {
+    SimulatedLeader.Call call = join(9, 1);
+    assertThat(news(call).getDeliveriesList()).hasSize(deliveries);
+    node.coordinator.lose(call.worker);
+    pass(60_000);
     node.settle();
   }
 }
