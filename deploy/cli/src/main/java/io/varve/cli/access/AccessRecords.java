@@ -1,6 +1,8 @@
 package io.varve.cli.access;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.cli.command.CommandException;
+import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.LatestOptions;
@@ -40,16 +42,24 @@ final class AccessRecords {
     return Optional.ofNullable(byName.get(name));
   }
 
+  /** Stores a token, unless the one of its name has changed since these records were read. */
   void put(AccessToken token) {
-    client
-        .append(
-            NewEvent.builder(SystemSource.ACCESS.source(), token.type())
-                .key(token.grant().name())
-                .contentType("application/json")
-                .data(token.data())
-                .build(),
-            ExpectedVersion.exactly(SystemSource.ACCESS.source(), version))
-        .orThrow();
+    String name = token.grant().name();
+    String source = SystemSource.ACCESS.source();
+    NewEvent event =
+        NewEvent.builder(source, token.type())
+            .key(name)
+            .contentType("application/json")
+            .data(token.data())
+            .build();
+    AccessRecords current = this;
+    while (client.append(event, ExpectedVersion.exactly(source, current.version))
+        instanceof AppendResult.Conflict) {
+      current = new AccessRecords(client);
+      if (!current.named(name).equals(named(name))) {
+        throw CommandException.refused("the token '" + name + "' was changed meanwhile");
+      }
+    }
   }
 
   static String status(AccessToken token) {

@@ -28,6 +28,8 @@ import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.security.AccessToken;
+import io.varve.node.security.Grant;
+import io.varve.node.security.Right;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.peer.v1.ProbeRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -57,9 +59,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipInputStream;
@@ -542,5 +546,24 @@ class SecuredClusterTest {
     assertThat(result.out())
         .contains("expired at", "runbook.md#a-certificate-has-expired")
         .doesNotContain("start ");
+  }
+
+  @Test
+  void concurrentChangesOfTokensConflictOnlyWithinOneName() throws IOException {
+    AccessRecords stale = new AccessRecords(administrator);
+    String unused = token("racing --rights read");
+    Function<String, AccessToken> named =
+        name ->
+            new AccessToken(
+                new Grant(name, Set.of(Right.READ), List.of(), List.of()),
+                AccessToken.hashOf(name),
+                Optional.empty(),
+                false);
+
+    stale.put(named.apply("beside"));
+
+    assertThat(new AccessRecords(administrator).named("beside")).isPresent();
+    assertThatThrownBy(() -> stale.put(named.apply("racing")))
+        .hasMessageContaining("was changed meanwhile");
   }
 }
