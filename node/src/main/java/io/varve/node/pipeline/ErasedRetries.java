@@ -13,6 +13,8 @@ import io.varve.statemachine.StoreException;
 import io.varve.statemachine.dedup.OriginRun;
 import java.util.HashMap;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes erased data from retries, which would bring it back into the Raft log after a purge. Only
@@ -20,6 +22,7 @@ import java.util.Map;
  * pipeline's thread.
  */
 final class ErasedRetries {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasedRetries.class);
   private static final int MAX_CACHED_LOGS = 16_384;
   private static final NewEvent PLACEHOLDER =
       NewEvent.newBuilder().setSource("-").setType("-").build();
@@ -47,7 +50,9 @@ final class ErasedRetries {
         erasures = now;
         newestGone.clear();
       }
-    } catch (LogClosedException | StoreException e) {
+    } catch (StoreException e) {
+      LOG.warn("cannot read the erasures; a retry may write erased data into the Raft log", e);
+    } catch (LogClosedException e) {
       // A node without its store does not lead, so the entry will be refused.
     }
   }
@@ -73,7 +78,10 @@ final class ErasedRetries {
         return Append.newBuilder().setAppendId(append.getAppendId()).addEvents(PLACEHOLDER).build();
       }
       return append;
-    } catch (LogClosedException | LogDroppedException | StoreException e) {
+    } catch (StoreException e) {
+      LOG.warn("cannot check an append for erased data; it enters the Raft log unchanged", e);
+      return append;
+    } catch (LogClosedException | LogDroppedException e) {
       // Raft or the state machine reports the cause.
       return append;
     }

@@ -152,7 +152,7 @@ public final class ErasureReplay {
         record.log(),
         log,
         stored(record, record.events().keySet(), log).map(StoredEvent::position).toList());
-    long shared = record.sharedUpTo(log);
+    long shared = record.sources().isEmpty() ? 0 : record.sharedUpTo(log);
     record
         .sources()
         .forEach(
