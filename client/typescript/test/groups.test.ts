@@ -12,19 +12,17 @@ test('an update sends only the given settings, including zero durations', async 
   assert.deepEqual([attempts, maxBehind, timeToAnswer, retryParked], [3, 0, undefined, { seconds: 0n, nanos: 0 }]);
 });
 
-for (const method of ['create', 'update'] as const) {
-  test(`${method} with retryParkedMs requires format level 5`, async (context) => {
-    const [node, client] = await MockNode.start(context);
-    const call = (retryParkedMs: number) => client.groups[method]('g', { retryParkedMs });
-    assert.equal((await call(1000)).retryParkedMs, 1000);
-    await assert.rejects(call(999), { code: 'INVALID_ARGUMENT', field: 'retryParkedMs' });
+test('create with retryParkedMs requires format level 5', async (context) => {
+  const [node, client] = await MockNode.start(context);
+  const call = (retryParkedMs: number) => client.groups.create('g', { retryParkedMs });
+  assert.equal((await call(1000)).retryParkedMs, 1000);
+  await assert.rejects(call(999), { code: 'INVALID_ARGUMENT', field: 'retryParkedMs' });
 
-    node.formatLevel = 4;
+  node.formatLevel = 4;
 
-    await assert.rejects(call(1000), { code: 'FAILED_PRECONDITION', message: /level 5, but the cluster is at 4/ });
-    assert.equal(node.groups.length, 1);
-  });
-}
+  await assert.rejects(call(1000), { code: 'FAILED_PRECONDITION', message: /level 5, but the cluster is at 4/ });
+  assert.equal(node.groups.length, 1);
+});
 
 test('describe lists failing sources', async (context) => {
   const [node, client] = await MockNode.start(context);

@@ -92,6 +92,7 @@ export class MockNode {
       consume: (call: ConsumeCall) => this.onConsume(call),
       createGroup: storeGroup,
       updateGroup: storeGroup,
+      listGroups: (_call: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { groups: [], next: '' }),
       describeGroup: (_call: unknown, answer: grpc.sendUnaryData<DescribeGroupResponse>) =>
         answer(null, DescribeGroupResponse.create(this.description)),
     });

@@ -40,7 +40,6 @@ export class Groups {
   /** Changes the given settings, and keeps the others. Running consumers adopt them. `UNIMPLEMENTED` on older nodes. */
   async update(group: GroupName, options: UpdateGroupOptions): Promise<Group> {
     const request = { group: toGroup(this.named(group, options, SHAPES.updateGroup), options) };
-    await this.checkFormatLevel(options);
     return fromGroup((await this.client.cluster.call(Service.updateGroup, request, options)).group);
   }
 
@@ -138,6 +137,8 @@ export class Groups {
   /** An older leader would store `retryParkedMs` and ignore it. */
   private async checkFormatLevel(options: UpdateGroupOptions): Promise<void> {
     if (!options.retryParkedMs) return;
+    // Listing makes the node catch up, so that it knows of a recent activation.
+    await this.client.cluster.call(Service.listGroups, {}, options);
     const { formatLevel } = await this.client.cluster.call(ClusterServiceService.describe, {}, options);
     if (formatLevel >= RETRY_PARKED_LEVEL) return;
     throw new VarveError(

@@ -59,7 +59,8 @@ public interface Erasures {
    * @param sources the number of affected sources; an estimate above 100,000
    * @param examples the first ten of these sources, sorted by name
    * @param blockedGroups the consumer groups, sorted by name, that get a notice of this erasure
-   *     only after a parked source is resumed or skipped; empty in a preview
+   *     only after a parked source is resumed or skipped; empty in a preview. An erasure of more
+   *     than 4,096 events may also name a group that its later steps have unblocked
    */
   record Report(
       long events,

@@ -100,8 +100,7 @@ final class Backlog {
                 .setEvents(count(source, events)));
       }
     }
-    addUnscanned(
-        events, progress.scanned(), new SkippedAhead(events.log(), progress.skipped()), parked);
+    addUnscanned(events, progress.scanned(), new SkippedAhead(progress.skipped()), parked);
     parked.values().forEach(this::list);
     if (parked.size() >= group.getMaxBehind() && counts.getStalledLogsCount() < MAX_LISTED) {
       counts.addStalledLogs(logName);

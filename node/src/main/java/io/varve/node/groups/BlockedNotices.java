@@ -3,11 +3,13 @@ package io.varve.node.groups;
 import com.google.common.base.Suppliers;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.Group;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,28 +21,30 @@ final class BlockedNotices {
   /** The groups' names. Call after the erasure. */
   static Stream<String> groups(GroupRecords records, EraseRequest erasure) {
     String name = LogNames.isDefault(erasure.getLog()) ? LogNames.DEFAULT : erasure.getLog();
-    return records.log(name).stream()
-        .flatMap(
-            log -> {
-              Supplier<Set<String>> erased = Suppliers.memoize(() -> sources(log, erasure));
-              return Stream.concat(records.ofLog(name), records.ofPrefixesOf(name))
-                  .filter(
-                      group -> {
-                        List<String> parked =
-                            records
-                                .progress(GroupRecords.progressPrefix(group) + name)
-                                .behind()
-                                .stream()
-                                .filter(new GroupEvents(group, log)::staysParked)
-                                .map(SourceBehind::getSource)
-                                .toList();
-                        return parked.size() >= group.getMaxBehind()
-                            ? !erased.get().isEmpty()
-                            : parked.stream().anyMatch(source -> erased.get().contains(source));
-                      });
-            })
+    Optional<LogReader> log = records.log(name);
+    if (log.isEmpty()) {
+      return Stream.empty();
+    }
+    Supplier<Set<String>> erased = Suppliers.memoize(() -> sources(log.get(), erasure));
+    return Stream.concat(records.ofLog(name), records.ofPrefixesOf(name))
+        .filter(
+            group ->
+                blocks(
+                    group,
+                    records.progress(GroupRecords.progressPrefix(group) + name),
+                    log.get(),
+                    erased))
         .map(group -> group.getName().getName())
         .distinct();
+  }
+
+  private static boolean blocks(
+      Group group, GroupRecords.Stored progress, LogReader log, Supplier<Set<String>> erased) {
+    List<SourceBehind> parked =
+        progress.behind().stream().filter(new GroupEvents(group, log)::staysParked).toList();
+    return parked.size() >= group.getMaxBehind()
+        ? !erased.get().isEmpty()
+        : parked.stream().anyMatch(source -> erased.get().contains(source.getSource()));
   }
 
   private static Set<String> sources(LogReader log, EraseRequest erasure) {

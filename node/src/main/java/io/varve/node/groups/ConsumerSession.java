@@ -5,6 +5,7 @@ import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.Delivery;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.Join;
+import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -77,6 +78,13 @@ final class ConsumerSession {
     return timedOut != null;
   }
 
+  /** A silent consumer may be dead, so it gets only logs that no other one takes. */
+  boolean serves(String log, Collection<ConsumerSession> all) {
+    return reach.includes(log)
+        && (!isSilent()
+            || all.stream().noneMatch(other -> !other.isSilent() && other.reach.includes(log)));
+  }
+
   boolean hasCapacity() {
     return !reserved && canReceive();
   }
@@ -99,7 +107,7 @@ final class ConsumerSession {
 
   void opened(PendingSource source) {
     open++;
-    if (source.isolated) {
+    if (source.suspect) {
       suspect = source;
     }
   }

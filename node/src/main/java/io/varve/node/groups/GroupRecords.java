@@ -78,7 +78,8 @@ public final class GroupRecords {
           PROGRESS, OnMalformed.FAIL, event -> Optional.of(GroupProgress.parseFrom(event.data())));
 
   /** The state merged from a source's progress records, and the number ever written. */
-  record Stored(long records, long scanned, Collection<SourceBehind> behind, List<Long> skipped) {}
+  record Stored(
+      long records, long scanned, Collection<SourceBehind> behind, Map<Long, Long> skipped) {}
 
   private final LogReader own;
   private final LogReader defaultLog;
@@ -183,7 +184,7 @@ public final class GroupRecords {
     }
     GroupProgress newest =
         records == 0 ? GroupProgress.getDefaultInstance() : oldestFirst.getLast();
-    return new Stored(records, newest.getScanned(), behind.values(), newest.getSkippedList());
+    return new Stored(records, newest.getScanned(), behind.values(), newest.getSkippedMap());
   }
 
   /**

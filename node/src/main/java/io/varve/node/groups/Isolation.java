@@ -71,7 +71,7 @@ final class Isolation {
     long tookNanos = nowNanos - reservation.sinceNanos;
     boolean over =
         worker.isOver()
-            || worker.isSilent()
+            || !worker.serves(lane.logName(), workers)
             || (reservation.delivered
                 ? worker.open == 0
                 : tookNanos > drainTimeoutNanos || !lanes.has(lane));
@@ -111,10 +111,10 @@ final class Isolation {
   }
 
   private Optional<ConsumerSession> leastBusy(Lane lane, Predicate<ConsumerSession> eligible) {
-    // A silent consumer may be dead, which would be blamed on the suspect.
+
     return workers.stream()
-        .filter(worker -> !worker.reserved && !worker.isSilent() && eligible.test(worker))
-        .filter(worker -> worker.reach.includes(lane.logName()))
+        .filter(worker -> !worker.reserved && eligible.test(worker))
+        .filter(worker -> worker.serves(lane.logName(), workers))
         .min(Comparator.comparingInt(worker -> worker.open));
   }
 

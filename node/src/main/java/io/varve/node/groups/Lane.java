@@ -106,7 +106,7 @@ final class Lane {
     this.records = progress.records();
     this.scanned = progress.scanned();
     this.savedScanned = scanned;
-    this.skipped = new SkippedAhead(log, progress.skipped());
+    this.skipped = new SkippedAhead(progress.skipped());
     for (SourceBehind message : progress.behind()) {
       PendingSource source = new PendingSource(message);
       behind.put(source.source, source);
@@ -328,7 +328,7 @@ final class Lane {
   /** Requeues a source, or removes it if it has caught up. */
   void goOn(PendingSource source) {
     if (source.next <= source.last) {
-      (source.isolated ? suspects : ready).add(source);
+      (source.suspect ? suspects : ready).add(source);
     } else {
       behind.remove(source.source);
       blocked = false;
@@ -430,7 +430,7 @@ final class Lane {
       return Optional.empty();
     }
     GroupProgress.Builder record =
-        GroupProgress.newBuilder().setScanned(scanned).addAllSkipped(skipped.retainAfter(scanned));
+        GroupProgress.newBuilder().setScanned(scanned).putAllSkipped(skipped.retainAfter(scanned));
     // A delta can be larger than the full state, which is known to fit in an entry.
     if (records % GroupRecords.WHOLE_EVERY == 0 || changed.size() >= behind.size()) {
       record.setWhole(true);

@@ -41,7 +41,10 @@ final class OpenDeliveries {
     final List<Long> firstVersions;
     final long lastVersion;
     ConsumerSession worker;
+
+    /** Whether only this delivery can have caused its loss or timeout. */
     boolean isolated;
+
     long deadlineNanos;
 
     Open(long number, Lane lane, Lane.Parcel parcel, ConsumerSession worker) {
@@ -51,7 +54,10 @@ final class OpenDeliveries {
       this.firstVersions = parcel.firstVersions();
       this.lastVersion = parcel.lastVersion();
       this.worker = worker;
-      this.isolated = worker.reserved;
+      this.isolated =
+          worker.reserved
+              && !worker.frozen
+              && (!worker.isSilent() || source.equals(worker.timedOut));
     }
   }
 
@@ -110,20 +116,7 @@ final class OpenDeliveries {
     Open known = open.getOrDefault(claim.getDelivery(), detached.get(claim.getDelivery()));
     if (known == null) {
       lanes.unlessDropped(
-          log,
-          () ->
-              lanes
-                  .lane(log)
-                  .ifPresent(
-                      lane -> {
-                        lanes.touch(lane);
-                        lane.claim(claim)
-                            .ifPresent(
-                                parcel ->
-                                    keep(
-                                        new Open(claim.getDelivery(), lane, parcel, worker),
-                                        nowNanos));
-                      }));
+          log, () -> lanes.lane(log).ifPresent(lane -> claimHeld(worker, claim, lane, nowNanos)));
     } else if (known.lane.logName().equals(log)) {
       detached.remove(known.number);
       known.worker.closed(known.source);
@@ -131,6 +124,12 @@ final class OpenDeliveries {
       known.isolated = false;
       keep(known, nowNanos);
     }
+  }
+
+  private void claimHeld(ConsumerSession worker, Claim claim, Lane lane, long nowNanos) {
+    lanes.touch(lane);
+    lane.claim(claim)
+        .ifPresent(parcel -> keep(new Open(claim.getDelivery(), lane, parcel, worker), nowNanos));
   }
 
   private void keep(Open delivery, long nowNanos) {
@@ -164,7 +163,7 @@ final class OpenDeliveries {
         all ? delivery.lastVersion + 1 : delivery.firstVersions.get(answer.getHandled()));
     if (answer.getVerdict() == Verdict.VERDICT_REFUSE) {
       // The event has not crashed this consumer.
-      delivery.source.isolated = false;
+      delivery.source.suspect = false;
       fail(
           delivery,
           answer.getError().isEmpty() ? "refused without a reason" : answer.getError(),
@@ -234,7 +233,7 @@ final class OpenDeliveries {
             || (worker.isSilent() && !delivery.source.equals(worker.timedOut));
     worker.timedOut = delivery.source;
     worker.cancel(delivery.number);
-    if (worker.frozen || delivery.source.isolated || delivery.firstVersions.size() > 1) {
+    if (worker.frozen || delivery.source.suspect || delivery.firstVersions.size() > 1) {
       suspect(delivery);
     }
     fail(
@@ -256,7 +255,7 @@ final class OpenDeliveries {
     if (!delivery.isolated) {
       PendingSource source = delivery.source;
       source.losses++;
-      source.isolated = source.losses >= Isolation.LOSSES_OF_SUSPECT;
+      source.suspect = source.losses >= Isolation.LOSSES_OF_SUSPECT;
       source.singlyUpTo = Math.max(source.singlyUpTo, delivery.lastVersion);
     }
   }

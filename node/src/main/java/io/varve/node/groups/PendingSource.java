@@ -15,7 +15,7 @@ final class PendingSource {
   long parkedMicros;
   long delivery;
   int losses;
-  boolean isolated;
+  boolean suspect;
   int deliveredAs;
 
   /** The last version of a lost batch, any of whose events may crash a consumer. Not stored. */
@@ -34,7 +34,7 @@ final class PendingSource {
     this.parkedMicros = stored.getParkedMicros();
     this.delivery = stored.getDelivery();
     this.losses = stored.getLosses();
-    this.isolated = stored.getIsolated();
+    this.suspect = stored.getSuspect();
     this.deliveredAs = stored.getDeliveredAs();
   }
 
@@ -55,7 +55,7 @@ final class PendingSource {
     error = "";
     parkedMicros = 0;
     losses = 0;
-    isolated = false;
+    suspect = false;
     deliveredAs = GroupEvents.WHOLE;
   }
 
@@ -69,7 +69,7 @@ final class PendingSource {
         .setParkedMicros(parkedMicros)
         .setDelivery(delivery)
         .setLosses(losses)
-        .setIsolated(isolated)
+        .setSuspect(suspect)
         .setDeliveredAs(deliveredAs)
         .build();
   }

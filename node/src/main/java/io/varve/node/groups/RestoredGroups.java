@@ -55,12 +55,14 @@ public final class RestoredGroups {
     long head = heads.get(name);
     GroupRecords.Stored stored = records.progress(source);
     if (stored.scanned() <= head
-        && stored.skipped().stream().allMatch(position -> position <= head)) {
+        && stored.skipped().values().stream().allMatch(position -> position <= head)) {
       return Optional.empty();
     }
     GroupProgress.Builder cut =
         GroupProgress.newBuilder().setWhole(true).setScanned(Math.min(head, stored.scanned()));
-    stored.skipped().stream().filter(position -> position <= head).forEach(cut::addSkipped);
+    stored
+        .skipped()
+        .forEach((skipped, position) -> cut.putSkipped(skipped, Math.min(position, head)));
     for (SourceBehind behind : stored.behind()) {
       long last =
           Math.min(

@@ -161,15 +161,6 @@ final class RunningGroup {
     workers.forEach(worker -> conclude(worker, nowNanos));
   }
 
-  /**
-   * An unresponsive consumer would waste attempts, so it gets only logs that no other one takes.
-   */
-  private boolean serves(ConsumerSession worker, String log) {
-    return worker.reach.includes(log)
-        && (!worker.isSilent()
-            || workers.stream().noneMatch(other -> !other.isSilent() && other.reach.includes(log)));
-  }
-
   private int room() {
     return workers.stream()
         .filter(ConsumerSession::hasCapacity)
@@ -212,7 +203,7 @@ final class RunningGroup {
     public int room() {
       for (int asked = 0; asked < workers.size() && taken < share; asked++) {
         ConsumerSession first = workers.element();
-        if (first.hasCapacity() && serves(first, lane.logName())) {
+        if (first.hasCapacity() && first.serves(lane.logName(), workers)) {
           return first.batchEvents;
         }
         workers.add(workers.remove());
@@ -288,7 +279,8 @@ final class RunningGroup {
   /** The time until work is due, barring new messages or events, capped at {@code max}. */
   long restNanos(long nowNanos, long max) {
     if (workers.stream()
-        .anyMatch(worker -> worker.hasCapacity() && lanes.hasWork(log -> serves(worker, log)))) {
+        .anyMatch(
+            worker -> worker.hasCapacity() && lanes.hasWork(log -> worker.serves(log, workers)))) {
       return 0;
     }
     return LongStream.concat(

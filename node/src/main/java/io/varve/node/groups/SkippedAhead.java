@@ -1,10 +1,9 @@
 package io.varve.node.groups;
 
-import io.varve.statemachine.LogReader;
+import com.google.common.hash.Hashing;
 import io.varve.statemachine.StoredEvent;
-import java.util.Collection;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -12,17 +11,17 @@ import java.util.Map;
  */
 final class SkippedAhead {
   /** Keeps a progress record within one Raft entry. */
-  private static final int MAX_SOURCES = 8_192;
+  static final int MAX_SOURCES = 8_192;
 
-  /** By source, the position of its last skipped event. */
-  private final Map<String, Long> positions = new HashMap<>();
+  /** By a hash of the source, whose name may be long, the position of its last skipped event. */
+  private final Map<Long, Long> positions;
 
-  SkippedAhead(LogReader log, List<Long> stored) {
-    for (long position : stored) {
-      if (log.event(position) instanceof StoredEvent event && !event.isMissing()) {
-        positions.put(event.source(), position);
-      }
-    }
+  SkippedAhead(Map<Long, Long> stored) {
+    positions = new HashMap<>(stored);
+  }
+
+  private static long hash(String source) {
+    return Hashing.sha256().hashString(source, StandardCharsets.UTF_8).asLong();
   }
 
   boolean isEmpty() {
@@ -34,16 +33,16 @@ final class SkippedAhead {
   }
 
   void add(String source, long position) {
-    positions.put(source, position);
+    positions.put(hash(source), position);
   }
 
   boolean includes(StoredEvent event) {
-    return !isEmpty() && event.position() <= positions.getOrDefault(event.source(), 0L);
+    return !isEmpty() && event.position() <= positions.getOrDefault(hash(event.source()), 0L);
   }
 
-  /** Forgets what the scan has passed, and returns the remaining positions. */
-  Collection<Long> retainAfter(long scanned) {
+  /** Forgets what the scan has passed, and returns the rest as it is stored. */
+  Map<Long, Long> retainAfter(long scanned) {
     positions.values().removeIf(position -> position <= scanned);
-    return positions.values();
+    return positions;
   }
 }

@@ -2,14 +2,17 @@ package io.varve.node.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.Intents;
 import io.varve.statemachine.StoredEvent;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,6 +105,35 @@ class ParkedSourcesTest extends CoordinatorFixture {
     assertThat(drain(join(9, 1)))
         .extracting(event -> event.getSource() + event.getVersion())
         .containsExactly("b1", "a4", "a5");
+  }
+
+  @Test
+  void aSkipHoldsAfterItsLastEventHasExpired() {
+    create(group -> group.setAttempts(1).setMaxBehind(1));
+    append("a", "b", "a", "a");
+    refuseAll(join(9, 1));
+    node.changes.skip(whole(), "a", 3);
+    expire("", 4L);
+    node = new SimulatedLeader(world);
+
+    assertThat(drain(join(9, 1))).map(RecordedEvent::getSource).contains("b").doesNotContain("a");
+  }
+
+  @Test
+  void aSkipBeyondTheLimitReportsTheVersionThatItReached() {
+    create(group -> group.setAttempts(1).setMaxBehind(1));
+    append("a", "b", "a");
+    GroupProgress.Builder full = GroupProgress.newBuilder().setWhole(true);
+    LongStream.range(0, SkippedAhead.MAX_SOURCES).forEach(hash -> full.putSkipped(hash, 3));
+    node.coordinator
+        .journal()
+        .commit(
+            List.of(
+                GroupRecords.progressed(
+                    GroupRecords.progressPrefix(describe().getGroup()) + "default", full.build())));
+    refuseAll(join(9, 1));
+
+    assertThat(node.changes.skip(whole(), "a", 2).getUpToVersion()).isOne();
   }
 
   @Test

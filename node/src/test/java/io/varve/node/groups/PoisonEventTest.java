@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Delivery;
+import io.varve.proto.v1.ParkedSource;
 import io.varve.proto.v1.Verdict;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -91,6 +92,32 @@ class PoisonEventTest extends CoordinatorFixture {
     assertThat(events(List.of(only(call)))).containsExactly("c1");
     call.say(1, acknowledge(first));
     assertThat(events(List.of(first, only(call)))).containsExactlyInAnyOrder("a1", "b1");
+  }
+
+  @Test
+  void aConsumerThatIsSilentOnlyForThePoisonEventClearsTheOthersAndParksIt() {
+    makeSuspects("a", "b", "c");
+    SimulatedLeader.Call call = join(99, 1);
+    for (int step = 0; step < 60; step++) {
+      news(call).getDeliveriesList().stream()
+          .filter(one -> !one.getEvents(0).getSource().equals("a"))
+          .forEach(one -> call.say(1, acknowledge(one)));
+      pass(60_000);
+    }
+    assertThat(describe().getParkedList()).map(ParkedSource::getSource).containsExactly("a");
+    assertThat(describe().getWaiting()).isZero();
+  }
+
+  @Test
+  void aFrozenConsumerParksNoSuspect() {
+    makeSuspects("a", "b", "c");
+    SimulatedLeader.Call call = join(999, 1);
+    for (int step = 0; step < 200; step++) {
+      node.settle();
+      pass(60_000);
+    }
+    assertThat(news(call).getDeliveriesList()).hasSizeGreaterThan(60);
+    assertThat(describe().getParkedSources()).isZero();
   }
 
   private void makeSuspects(String... sources) {

@@ -49,6 +49,9 @@ final class ExpectedLog {
   /** Up to this position a restore may have cut reactions that the group does not repeat. */
   long rewoundTo;
 
+  /** The positions that an operator has skipped in the group. */
+  final Set<Long> skipped = new HashSet<>();
+
   ExpectedLog(String name) {
     this.name = name;
   }
@@ -58,6 +61,7 @@ final class ExpectedLog {
     copy.written.addAll(written);
     copy.erased.addAll(erased);
     copy.expired.addAll(expired);
+    copy.skipped.addAll(skipped);
     copy.rewoundTo = rewoundTo;
     return copy;
   }

@@ -1,6 +1,7 @@
 package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
@@ -10,6 +11,8 @@ import io.varve.client.AppendResult;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
 import io.varve.client.OriginProgress;
@@ -24,6 +27,7 @@ import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -381,6 +385,13 @@ class RemovalAndRestoreTest {
       assertThat(client.erasures().erase(source, "asked").expired())
           .isEqualTo(Erasures.Expired.NOT_COVERED);
       assertThat(client.version("a")).isOne();
+      client.groups().create("g", GroupSettings.defaults());
+      assertThatThrownBy(
+              () ->
+                  client
+                      .groups()
+                      .update("g", GroupUpdate.none().withRetryParked(Duration.ofMinutes(1))))
+          .hasMessageContaining("format level 5");
 
       cluster.stop();
       level.set(FormatLevel.NEWEST);

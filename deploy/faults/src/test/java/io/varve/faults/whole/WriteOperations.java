@@ -137,6 +137,19 @@ final class WriteOperations {
             client.groups().describe("group").parked().stream()
                 .map(GroupStatus.Parked::position)
                 .toList());
+    for (GroupStatus.Parked parked : client.groups().describe("group").parked()) {
+      if (world.random.nextBoolean()) {
+        client.groups().skip("group", parked.source(), parked.version() + 2);
+        log.skipped.addAll(
+            World.read(client, ReadOptions.builder().source(parked.source())).stream()
+                .filter(
+                    event ->
+                        event.version() >= parked.version()
+                            && event.version() <= parked.version() + 2)
+                .map(Event::position)
+                .toList());
+      }
+    }
   }
 
   /**
@@ -193,7 +206,10 @@ final class WriteOperations {
         .containsAll(
             log.live().stream()
                 .filter(
-                    one -> one.position() > log.rewoundTo && one.event().tags().contains("user:1"))
+                    one ->
+                        one.position() > log.rewoundTo
+                            && !log.skipped.contains(one.position())
+                            && one.event().tags().contains("user:1"))
                 .map(Written::position)
                 .toList());
   }
