@@ -215,6 +215,7 @@ public final class VarveNode implements AutoCloseable {
             new ClusterHeaders(router, cluster, addresses),
             List.of(cluster.peerService(), new BackupService(gates, router, copies)),
             health.service());
+    services.handlers().moveStatus().measure(metrics);
     var listen = new InetSocketAddress(config.listen().host(), config.listen().port());
     return ApiServer.start(listen, services, admission().map(this::open), config.api(), metrics);
   }

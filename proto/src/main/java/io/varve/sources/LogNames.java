@@ -66,4 +66,20 @@ public final class LogNames {
   public static String notFound(String name) {
     return "there is no log named \"" + (isName(name) ? name : "…") + "\"";
   }
+
+  /** The error message for a log that another cluster serves now. */
+  public static String moved(String name, String cluster) {
+    return "the log \""
+        + name
+        + "\" has moved to the cluster "
+        + cluster
+        + ": connect to that cluster";
+  }
+
+  /** The error message for a change to a log that is being copied to another cluster. */
+  public static String sealed(String name) {
+    return "the log \""
+        + name
+        + "\" is being moved to another cluster, and takes no changes until it has arrived";
+  }
 }

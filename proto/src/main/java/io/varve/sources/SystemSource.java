@@ -17,6 +17,8 @@ public enum SystemSource {
   RULES("rules", Writer.CLUSTER, false, false),
   /** The schemas and schema modes of all logs. */
   SCHEMAS("schemas", Writer.CLUSTER, false, false),
+  /** The move state of each log that has moved, or was about to. */
+  MOVES("moves", Writer.CLUSTER, false, false),
   /** The audit log. */
   ADMINISTRATION("administration", Writer.NODE, false, false),
   /** Services' access tokens. */

@@ -130,6 +130,8 @@ public sealed interface AppendOutcome {
     SCOPE_TOO_WIDE,
     /** There is no log of that name, or it was dropped. */
     LOG_NOT_FOUND,
+    /** The log is sealed, or has just moved or is arriving. A retry learns which. */
+    LOG_MOVING,
     /** The log is not founded yet. */
     NOT_FOUNDED
   }

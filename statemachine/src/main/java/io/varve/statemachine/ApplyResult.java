@@ -19,6 +19,9 @@ public sealed interface ApplyResult {
   /** Logs were created or dropped. The list is empty if nothing changed. */
   record LogsChanged(List<String> names) implements ApplyResult {}
 
+  /** A log has entered another move state. */
+  record Moved(String name) implements ApplyResult {}
+
   /** An erasure, expiry or removal of marks was applied, possibly without effect. */
   record Removed() implements ApplyResult {}
 

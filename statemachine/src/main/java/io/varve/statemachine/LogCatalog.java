@@ -3,6 +3,8 @@ package io.varve.statemachine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A store's non-default logs, as this node has applied them. A log that is not being read takes no
@@ -14,20 +16,28 @@ public interface LogCatalog {
   Optional<CatalogEntry> find(String name);
 
   /**
-   * Lists logs in name order, except dropped and system logs.
+   * Lists logs in name order, except system logs.
    *
    * @param prefix only names that start with this
    * @param after only names greater than this
    */
-  List<CatalogEntry> list(String prefix, String after, int max);
+  List<CatalogEntry> list(String prefix, String after, int max, Predicate<CatalogEntry> filter);
 
-  /** The number of logs, except dropped and system logs. */
+  /** Lists the readable logs. */
+  default List<CatalogEntry> list(String prefix, String after, int max) {
+    return list(prefix, after, max, CatalogEntry::isReadable);
+  }
+
+  /** The number of readable logs, except system logs. */
   long count();
 
   /** About how many bytes a log's events take, in the store's files and memory. */
   long bytes(CatalogEntry log);
 
-  /** Returns a log's reader, which throws {@link LogDroppedException} once the log is dropped. */
+  /**
+   * Returns a log's reader, which throws {@link LogGoneException} once the log is dropped or has
+   * moved.
+   */
   LogReader reader(CatalogEntry log);
 
   /**
@@ -36,4 +46,10 @@ public interface LogCatalog {
    * @return empty if the index is too old to know, in which case any log may have changed
    */
   Optional<Set<String>> changedAfter(long index);
+
+  /** A number that changes whenever a log's move state does. Cheap. */
+  long moveEpoch();
+
+  /** Reads a log's rows, whatever its state. The image is valid only during the call. */
+  <T> T readImage(CatalogEntry log, Function<LogImage, T> read);
 }

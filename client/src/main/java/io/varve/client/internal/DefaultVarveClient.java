@@ -1,6 +1,7 @@
 package io.varve.client.internal;
 
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.varve.client.AppendId;
 import io.varve.client.AppendLookup;
 import io.varve.client.AppendRequest;
@@ -192,6 +193,11 @@ public final class DefaultVarveClient implements VarveClient {
   }
 
   /** Opens a channel to one node with this client's settings; it closes with the client. */
+  <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
+    return shared.unary.call(
+        method, () -> request, response -> response, true, shared.settings.deadline());
+  }
+
   Channel channel(String address) {
     return transport.networkChannel(Address.parse(address));
   }

@@ -1,12 +1,14 @@
 package io.varve.client.internal;
 
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.Failure;
+import java.util.concurrent.CompletableFuture;
 
-/** Lets the command line make single-node RPCs that the client API does not expose. */
+/** Lets the command line make RPCs that the client API does not expose. */
 public final class NodeCalls {
   private NodeCalls() {}
 
@@ -19,6 +21,12 @@ public final class NodeCalls {
    */
   public static Channel channel(VarveClient client, String address) {
     return ((DefaultVarveClient) client).channel(address);
+  }
+
+  /** Makes an idempotent call to any node, with the client's retries and deadline. */
+  public static <Q, R> CompletableFuture<R> call(
+      VarveClient client, MethodDescriptor<Q, R> method, Q request) {
+    return ((DefaultVarveClient) client).call(method, request);
   }
 
   /** Converts a gRPC status to the matching client exception. */

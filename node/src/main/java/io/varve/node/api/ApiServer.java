@@ -12,6 +12,7 @@ import io.varve.node.operations.RpcHandlers;
 import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.MoveServiceGrpc;
 import io.varve.proto.v1.SchemaServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,6 +112,7 @@ public final class ApiServer implements AutoCloseable {
             new GroupService(handlers.groups(), handlers.groupRequests(), leader, consumers)
                 .bindService(),
             new ClusterServiceGrpc.ClusterServiceImplBase() {}.bindService(),
+            new MoveServiceGrpc.MoveServiceImplBase() {}.bindService(),
             new SchemaServiceGrpc.SchemaServiceImplBase() {}.bindService());
     for (ServerServiceDefinition service : forClients) {
       transport.addService(

@@ -35,11 +35,15 @@ public final class LogGates {
    */
   record Admitted(Destination destination, Optional<Error> refusal) {}
 
+  /** A readable log, valid until the {@linkplain LogCatalog#moveEpoch epoch} changes. */
+  private record Known(LogGate gate, CatalogEntry entry, long epoch) {}
+
   private final ActiveLevel level;
+  private final Optional<Known> defaultLog;
   private final LogCatalog logs;
   private final AppendValidator validator;
   private final LogGate defaultGate;
-  private final Cache<String, LogGate> others =
+  private final Cache<String, Known> others =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_KEPT)
           .expireAfterAccess(Duration.ofMinutes(1))
@@ -51,6 +55,7 @@ public final class LogGates {
     this.logs = logs;
     this.validator = validator;
     this.defaultGate = new LogGate("", defaultLog, validator, level);
+    this.defaultLog = Optional.of(new Known(defaultGate, CatalogEntry.DEFAULT, 0));
   }
 
   /** The default log's identity; empty while this node does not know it. */
@@ -63,20 +68,31 @@ public final class LogGates {
   }
 
   /** Returns a known log's gate. If the log has been dropped since, reading it reports that. */
-  private Optional<LogGate> find(String name) {
+  private Optional<Known> find(String name) {
     if (LogNames.isDefault(name)) {
-      return Optional.of(defaultGate);
+      return defaultLog;
     }
-    Optional<LogGate> kept = Optional.ofNullable(others.getIfPresent(name));
+    long epoch = logs.moveEpoch();
+    Optional<Known> kept =
+        Optional.ofNullable(others.getIfPresent(name)).filter(known -> known.epoch() == epoch);
     if (kept.isPresent() || !canExist(name)) {
       return kept;
     }
-    Optional<LogGate> found =
+    Optional<Known> found =
         logs.find(name)
-            .filter(log -> !log.dropped())
-            .map(log -> new LogGate(name, logs.reader(log), validator, level));
-    found.ifPresent(gate -> others.put(name, gate));
+            .filter(CatalogEntry::isReadable)
+            .map(
+                log ->
+                    new Known(new LogGate(name, logs.reader(log), validator, level), log, epoch));
+    found.ifPresent(known -> others.put(name, known));
     return found;
+  }
+
+  private Error notReadable(String name) {
+    return logs.find(name)
+        .filter(any -> canExist(name))
+        .map(Errors::notOpen)
+        .orElseGet(() -> Errors.noLog(name));
   }
 
   private static boolean canExist(String name) {
@@ -86,7 +102,9 @@ public final class LogGates {
   /** Whether a log may exist though this node does not know it. */
   boolean mayBeNew(String name) {
     try {
-      return find(name).isEmpty() && canExist(name) && logs.find(name).isEmpty();
+      return find(name).isEmpty()
+          && canExist(name)
+          && logs.find(name).filter(CatalogEntry::dropped).isEmpty();
     } catch (RuntimeException e) {
       return false; // The subsequent check reports the error.
     }
@@ -95,7 +113,7 @@ public final class LogGates {
   /** Runs a check on a log's gate; returns LOG_NOT_FOUND if the log is unknown. */
   Optional<Error> check(String name, Function<LogGate, Optional<Error>> check) {
     try {
-      return find(name).map(check).orElseGet(() -> Optional.of(Errors.noLog(name)));
+      return find(name).map(Known::gate).map(check).orElseGet(() -> Optional.of(notReadable(name)));
     } catch (RuntimeException e) {
       return Optional.of(Errors.of(e));
     }
@@ -109,16 +127,20 @@ public final class LogGates {
   Admitted admit(String name, ByteString expectedIdentity, Append append, boolean fromGateway) {
     Destination unknown = unknown(name);
     try {
-      Optional<LogGate> gate = find(name);
-      if (gate.isPresent()) {
+      Optional<Known> known = find(name);
+      if (known.isPresent()) {
+        LogGate gate = known.get().gate();
+        CatalogEntry log = known.get().entry();
         return new Admitted(
-            gate.get().destination(),
-            gate.get().checkAppend(expectedIdentity, append, fromGateway));
+            gate.destination(),
+            log.isOpen()
+                ? gate.checkAppend(expectedIdentity, append, fromGateway)
+                : Optional.of(Errors.notOpen(log)));
       }
       if (!canExist(name)
           || level.whyInactive(FormatLevel.LOGS).isPresent()
-          || logs.find(name).filter(CatalogEntry::dropped).isPresent()) {
-        return new Admitted(unknown, Optional.of(Errors.noLog(name)));
+          || logs.find(name).filter(log -> log.dropped() || log.hasMoved()).isPresent()) {
+        return new Admitted(unknown, Optional.of(notReadable(name)));
       }
       if (!expectedIdentity.isEmpty()) {
         return new Admitted(

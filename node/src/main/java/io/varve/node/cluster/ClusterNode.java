@@ -44,6 +44,7 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogClosedException;
@@ -679,6 +680,6 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   public Optional<LogReader> readerOf(String log) {
     return log.isEmpty()
         ? Optional.of(reader())
-        : logs().find(log).filter(found -> !found.dropped()).map(logs()::reader);
+        : logs().find(log).filter(CatalogEntry::isReadable).map(logs()::reader);
   }
 }

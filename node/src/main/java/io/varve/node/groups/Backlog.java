@@ -9,7 +9,7 @@ import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.GapMarkers;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage;
@@ -67,7 +67,7 @@ final class Backlog {
   private void addUnlessDropped(String name) {
     try {
       records.log(name).ifPresent(log -> add(name, new GroupEvents(group, log)));
-    } catch (LogDroppedException | StoreException e) {
+    } catch (LogGoneException | StoreException e) {
       if (records.log(name).isPresent()) {
         throw e;
       }

@@ -45,6 +45,7 @@ final class Coordinator {
   private @Nullable GroupJournal journal;
   private boolean hasWritten;
   private long seenIndex;
+  private long seenMoveEpoch;
   private long seenDefaultChanges;
 
   Coordinator(LeaderContext leader, LongSupplier nanoTime, GroupCounters counters) {
@@ -62,6 +63,7 @@ final class Coordinator {
     }
     try {
       if (request.hasJoin()) {
+        requireHere(worker);
         group(worker.reach.key())
             .join(worker, request.getJoin().getClaimsList(), nanoTime.getAsLong());
       }
@@ -69,6 +71,35 @@ final class Coordinator {
     } catch (ErrorException refused) {
       worker.fail(refused.error());
       lose(worker);
+    }
+  }
+
+  /** Checks before the group is looked up, since a moved log's groups are deleted with its copy. */
+  private void requireHere(ConsumerSession worker) {
+    Optional<String> log = worker.reach.only();
+    if (log.isPresent() && !LogNames.isDefault(log.get())) {
+      if (!running.containsKey(worker.reach.key())) {
+        leader.requireLead();
+      }
+      leader.requireHere(log.get());
+    }
+  }
+
+  /** Sends the consumers of single logs after those that have moved. */
+  private void followMoves() {
+    long epoch = leader.logs().moveEpoch();
+    if (epoch == seenMoveEpoch) {
+      return;
+    }
+    seenMoveEpoch = epoch;
+    for (ConsumerSession worker :
+        running.values().stream().flatMap(group -> group.workers().stream()).toList()) {
+      try {
+        requireHere(worker);
+      } catch (ErrorException moved) {
+        worker.fail(moved.error());
+        lose(worker);
+      }
     }
   }
 
@@ -154,6 +185,7 @@ final class Coordinator {
     if (running.isEmpty()) {
       return LONGEST_REST_NANOS;
     }
+    followMoves();
     Optional<Set<String>> moved = moved();
     RoundBudget budget = new RoundBudget();
     long planned = nanoTime.getAsLong();

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Administrative operations on groups. They run on the {@link Coordinator}'s thread, between
@@ -87,7 +88,7 @@ final class GroupChanges {
     return CreateGroupResponse.newBuilder().setGroup(group).setCreated(true).build();
   }
 
-  private void createGroupsLog() {
+  void createGroupsLog() {
     if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
       leader.replicate(CommandFactory.create(List.of(LogNames.GROUPS), leader.now()));
     }
@@ -163,7 +164,12 @@ final class GroupChanges {
       if (position > 0 || records.own().version(source) > 0) {
         events.add(
             GroupRecords.progressed(
-                source, GroupProgress.newBuilder().setWhole(true).setScanned(position).build()));
+                source,
+                GroupProgress.newBuilder()
+                    .setWhole(true)
+                    .setMarkId(records.markId(source))
+                    .setScanned(position)
+                    .build()));
       }
     }
     return events;
@@ -231,6 +237,7 @@ final class GroupChanges {
   }
 
   private void requireLog(GroupTarget reach) {
+    coordinator.journal().records().logs(reach).forEach(leader::requireNotMoving);
     if (reach.only().isPresent()
         && coordinator.journal().records().log(reach.only().get()).isEmpty()) {
       throw new ErrorException(Errors.noLog(reach.only().get()));
@@ -249,19 +256,28 @@ final class GroupChanges {
     coordinator.stop(key, CHANGED);
     // Delete the group before its marks, or a failure in between would let reactions land twice.
     journal.commit(List.of(GroupRecords.deleted(key)));
-    leader.replicate(
-        Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(group.getId())));
     GroupRecords records = journal.records();
+    Stream.concat(
+            Stream.of(group.getId()),
+            records.sources(GroupRecords.progressPrefix(group)).map(records::markId))
+        .filter(id -> !id.isEmpty())
+        .distinct()
+        .forEach(
+            id ->
+                leader.replicate(
+                    Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(id))));
     records
         .sources(GroupRecords.progressPrefix(group))
         .forEach(source -> records.remove(source, leader::replicate));
   }
 
   /**
-   * Deletes a dropped log's groups, and its progress in prefix groups, which holds source names.
+   * If a log has no rows, deletes its groups, and its progress in prefix groups, which holds source
+   * names.
    */
   void forget(String log) {
-    if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
+    if (leader.logs().find(LogNames.GROUPS).isEmpty()
+        || leader.logs().find(log).filter(CatalogEntry::hasRows).isPresent()) {
       return;
     }
     GroupRecords records = coordinator.journal().records();

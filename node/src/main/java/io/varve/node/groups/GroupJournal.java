@@ -54,6 +54,12 @@ final class GroupJournal {
     return ++lastNumber;
   }
 
+  /** Durably continues the delivery numbers above another cluster's. */
+  void skipNumbersUpTo(long number) {
+    lastNumber = Math.max(lastNumber, number);
+    commit(List.of());
+  }
+
   /** Makes events durable, in order. Given none, verifies that this journal is not fenced. */
   void commit(List<NewEvent> events) {
     if (lastNumber > reserved) {

@@ -9,6 +9,7 @@ import io.varve.node.scheduling.Scheduler;
 import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.ConsumeResponse;
@@ -27,6 +28,7 @@ import io.varve.proto.v1.GroupConsumer;
 import io.varve.proto.v1.Join;
 import io.varve.proto.v1.ListGroupsRequest;
 import io.varve.proto.v1.ListGroupsResponse;
+import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ResumeSourcesRequest;
 import io.varve.proto.v1.ResumeSourcesResponse;
 import io.varve.proto.v1.RewindGroupRequest;
@@ -74,6 +76,7 @@ public final class GroupManager implements AutoCloseable {
   private final LeaderContext leader;
   private final Coordinator coordinator;
   private final GroupChanges changes;
+  private final GroupMoves moves;
   private final GroupThread thread;
   private final BacklogMetrics survey;
 
@@ -81,6 +84,7 @@ public final class GroupManager implements AutoCloseable {
     this.leader = leader;
     this.coordinator = new Coordinator(leader, System::nanoTime, GroupCounters.in(metrics));
     this.changes = new GroupChanges(leader, coordinator);
+    this.moves = new GroupMoves(coordinator, changes);
     this.thread = new GroupThread(leader, coordinator);
     this.survey = new BacklogMetrics(leader, scheduler, metrics);
   }
@@ -201,7 +205,17 @@ public final class GroupManager implements AutoCloseable {
             .build();
   }
 
-  /** Removes all group state of a dropped log. */
+  /** See {@link GroupMoves#freeze}. */
+  public boolean freeze(String log, boolean drain) {
+    return await(() -> moves.freeze(log, drain));
+  }
+
+  /** See {@link GroupMoves#arrive}. */
+  public List<NewEvent> arrive(String log, ImageGroup image, boolean skipUnknown) {
+    return await(() -> moves.arrive(log, image, skipUnknown));
+  }
+
+  /** Removes all group state of a log whose rows were deleted. */
   public void forget(String log) {
     var unused =
         await(
@@ -267,7 +281,8 @@ public final class GroupManager implements AutoCloseable {
       for (Group group : page.records()) {
         GroupKey key = GroupKey.of(group.getName());
         if ((request.getOfLog().isEmpty() || key.covers(request.getOfLog()))
-            && isVisible(key, visible)) {
+            && isVisible(key, visible)
+            && (key.isPrefix() || records.get().log(key.logs()).isPresent())) {
           response.addGroups(group).setNext(key.stored());
         }
       }

@@ -20,6 +20,7 @@ import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ExpiryPass;
 import io.varve.statemachine.store.write.ExpireOperation;
 import java.util.ArrayDeque;
@@ -79,7 +80,16 @@ public final class GroupRecords {
 
   /** The state merged from a source's progress records, and the number ever written. */
   record Stored(
-      long records, long scanned, Collection<SourceBehind> behind, Map<Long, Long> skipped) {}
+      long records,
+      long scanned,
+      Collection<SourceBehind> behind,
+      Map<Long, Long> skipped,
+      ByteString markId) {
+    /** The group id under which the log has its marks. */
+    ByteString markId(Group group) {
+      return markId.isEmpty() ? group.getId() : markId;
+    }
+  }
 
   private final LogReader own;
   private final LogReader defaultLog;
@@ -138,6 +148,21 @@ public final class GroupRecords {
     return LeaderContext.find(name, defaultLog, logs).filter(any -> !LogNames.isSystem(name));
   }
 
+  Optional<CatalogEntry> entry(String log) {
+    return LogNames.isDefault(log) ? Optional.of(CatalogEntry.DEFAULT) : logs.find(log);
+  }
+
+  boolean isSealed(String log) {
+    return entry(log).filter(CatalogEntry::isSealed).isPresent();
+  }
+
+  /** See {@code GroupProgress.mark_id}; empty if there is none, or the progress was removed. */
+  ByteString markId(String progressSource) {
+    return own.event(own.newest(progressSource).lastPosition()) instanceof StoredEvent newest
+        ? PROGRESSES.decode(newest).orElseThrow().getMarkId()
+        : ByteString.EMPTY;
+  }
+
   /** Lists the names of the selected logs, fetching them in pages. */
   Stream<String> logs(GroupTarget reach) {
     if (reach.only().isPresent()) {
@@ -159,7 +184,10 @@ public final class GroupRecords {
   }
 
   Stored progress(String source) {
-    long records = own.version(source);
+    // A name can be used again after a move has removed its progress. With 0, a whole record comes
+    // next.
+    long version = own.version(source);
+    long records = own.expiredUpToVersion(source) >= version ? 0 : version;
     Deque<GroupProgress> oldestFirst = new ArrayDeque<>();
     if (records > 0) {
       try (EventCursor cursor = own.source(source, records, Direction.BACKWARD)) {
@@ -184,7 +212,8 @@ public final class GroupRecords {
     }
     GroupProgress newest =
         records == 0 ? GroupProgress.getDefaultInstance() : oldestFirst.getLast();
-    return new Stored(records, newest.getScanned(), behind.values(), newest.getSkippedMap());
+    return new Stored(
+        records, newest.getScanned(), behind.values(), newest.getSkippedMap(), newest.getMarkId());
   }
 
   /**
@@ -212,7 +241,7 @@ public final class GroupRecords {
         .filter(
             source ->
                 !alive.contains(source.substring(0, source.lastIndexOf('/') + 1))
-                    || log(logOf(source)).isEmpty())
+                    || entry(logOf(source)).filter(CatalogEntry::hasRows).isEmpty())
         .forEach(source -> remove(source, apply));
   }
 

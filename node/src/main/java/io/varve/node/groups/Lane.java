@@ -63,6 +63,8 @@ final class Lane {
   private final String recordSource;
   private final GroupEvents events;
   private final ByteString logIdentity;
+  private final ByteString storedMarkId;
+  private final ByteString markId;
   private final int maxBehind;
 
   private final Map<String, PendingSource> behind = new HashMap<>();
@@ -103,6 +105,8 @@ final class Lane {
     this.logIdentity = log.logIdentity();
     this.maxBehind = group.getMaxBehind();
     GroupRecords.Stored progress = stored.progress(recordSource);
+    this.storedMarkId = progress.markId();
+    this.markId = progress.markId(group);
     this.records = progress.records();
     this.scanned = progress.scanned();
     this.savedScanned = scanned;
@@ -127,6 +131,10 @@ final class Lane {
 
   ByteString logIdentity() {
     return logIdentity;
+  }
+
+  ByteString markId() {
+    return markId;
   }
 
   /** Signals that the log may have new, erased or expired events. */
@@ -430,7 +438,10 @@ final class Lane {
       return Optional.empty();
     }
     GroupProgress.Builder record =
-        GroupProgress.newBuilder().setScanned(scanned).putAllSkipped(skipped.retainAfter(scanned));
+        GroupProgress.newBuilder()
+            .setMarkId(storedMarkId)
+            .setScanned(scanned)
+            .putAllSkipped(skipped.retainAfter(scanned));
     // A delta can be larger than the full state, which is known to fit in an entry.
     if (records % GroupRecords.WHOLE_EVERY == 0 || changed.size() >= behind.size()) {
       record.setWhole(true);

@@ -3,7 +3,7 @@ package io.varve.node.groups;
 import com.google.common.collect.Iterators;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import java.util.Collections;
@@ -53,6 +53,11 @@ final class Lanes {
   /** Lanes that have suspects, in round-robin order. */
   private final Set<Lane> suspect = new LinkedHashSet<>();
 
+  /**
+   * The logs that are being moved. Their loaded lanes only take answers, and no others are loaded.
+   */
+  private final Set<String> sealed = new HashSet<>();
+
   private record Retry(long parkedMicros, String log) {}
 
   /** One entry for each log in {@link #retrying}, so that its lane need not stay loaded. */
@@ -96,6 +101,7 @@ final class Lanes {
   void look(RoundBudget budget) {
     if (lostTrack && !unseen.hasNext()) {
       lostTrack = false;
+      moved.addAll(sealed);
       unseen = records.logs(GroupTarget.whole(key)).toList().iterator();
     }
     // Leave half of the budget for deliveries.
@@ -106,6 +112,13 @@ final class Lanes {
               : Iterators.getNext(Iterators.consumingIterator(moved.iterator()), "");
       boolean known = lanes.containsKey(log);
       budget.spend(known ? 1 : LOADING);
+      if (records.isSealed(log)) {
+        sealed.add(log);
+        due.remove(lanes.get(log));
+        suspect.remove(lanes.get(log));
+      } else {
+        sealed.remove(log);
+      }
       unlessDropped(log, () -> lane(log).ifPresent(lane -> looked(lane, known)));
     }
   }
@@ -147,7 +160,13 @@ final class Lanes {
   Optional<Lane> lane(String log) {
     return Optional.ofNullable(
         lanes.computeIfAbsent(
-            log, name -> records.log(name).map(reader -> load(name, reader)).orElse(null)));
+            log,
+            name ->
+                records
+                    .log(name)
+                    .filter(any -> !records.isSealed(name))
+                    .map(reader -> load(name, reader))
+                    .orElse(null)));
   }
 
   private Lane load(String name, LogReader log) {
@@ -175,6 +194,9 @@ final class Lanes {
   void touch(Lane lane) {
     if (has(lane)) {
       touched.add(lane);
+      if (sealed.contains(lane.logName())) {
+        return;
+      }
       if (lane.hasWork()) {
         due.add(lane);
       }
@@ -196,7 +218,7 @@ final class Lanes {
   void unlessDropped(String log, Runnable work) {
     try {
       work.run();
-    } catch (LogDroppedException | StoreException e) {
+    } catch (LogGoneException | StoreException e) {
       // Missing rows are not corruption if the log was dropped.
       if (records.log(log).isPresent()) {
         throw e;
@@ -234,6 +256,7 @@ final class Lanes {
 
   boolean areIdle(GroupTarget reach) {
     return !hasUnseen()
+        && sealed.stream().noneMatch(reach::includes)
         && lanes.values().stream()
             .allMatch(lane -> lane.isIdle() || !reach.includes(lane.logName()));
   }

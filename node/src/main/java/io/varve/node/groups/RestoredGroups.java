@@ -49,7 +49,7 @@ public final class RestoredGroups {
       GroupRecords records, String source, Map<String, Long> heads) {
     String name = GroupRecords.logOf(source);
     Optional<LogReader> log = records.log(name);
-    if (log.isEmpty()) {
+    if (log.isEmpty() || !heads.containsKey(name)) {
       return Optional.empty();
     }
     long head = heads.get(name);
@@ -59,7 +59,10 @@ public final class RestoredGroups {
       return Optional.empty();
     }
     GroupProgress.Builder cut =
-        GroupProgress.newBuilder().setWhole(true).setScanned(Math.min(head, stored.scanned()));
+        GroupProgress.newBuilder()
+            .setWhole(true)
+            .setMarkId(stored.markId())
+            .setScanned(Math.min(head, stored.scanned()));
     stored
         .skipped()
         .forEach((skipped, position) -> cut.putSkipped(skipped, Math.min(position, head)));

@@ -85,6 +85,12 @@ final class RunningGroup {
     lanes.moved(Optional.of(logs));
   }
 
+  boolean hasOpenDeliveries(String log) {
+    return !deliveries
+        .countIn(new GroupTarget(GroupKey.of(group.getName()), Optional.of(log), any -> true))
+        .isEmpty();
+  }
+
   Lanes lanes() {
     return lanes;
   }
@@ -234,7 +240,7 @@ final class RunningGroup {
             .setNumber(number)
             .setLog(lane.logName())
             .setLogIdentity(lane.logIdentity())
-            .setGroupId(group.getId())
+            .setGroupId(lane.markId())
             .setAttempt(parcel.of().failures + 1)
             .setUnknownFields(Events.asField(Delivery.EVENTS_FIELD_NUMBER, parcel.events()))
             .build(),

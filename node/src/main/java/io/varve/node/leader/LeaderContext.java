@@ -12,6 +12,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Checks and replicates the leader's changes outside the append pipeline. Thread-safe; blocks its
@@ -103,6 +105,54 @@ public final class LeaderContext {
     return readable(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
   }
 
+  /** The catalog entry of a log that is sealed, has moved or is arriving. */
+  private Optional<CatalogEntry> moving(String name) {
+    return logs.find(name).filter(CatalogEntry::isMoving);
+  }
+
+  /** Throws if a move keeps a log from taking changes. */
+  public void requireNotMoving(String name) {
+    refuse(moving(name));
+  }
+
+  /** Throws if a move keeps a log from being read. */
+  public void requireHere(String name) {
+    refuse(moving(name).filter(log -> !log.isSealed()));
+  }
+
+  private static void refuse(Optional<CatalogEntry> log) {
+    if (log.isPresent()) {
+      throw new ErrorException(Errors.notOpen(log.get()));
+    }
+  }
+
+  /**
+   * Runs a call about a log unless a move is in its way. If a move step comes between, the call
+   * fails as retriable or moved: it may have been ignored, or missed the image.
+   *
+   * @param changes whether a seal is in its way too
+   */
+  public <T> T besideMoves(String name, boolean changes, Supplier<T> call) {
+    if (moving(name).isPresent()) {
+      catchUp();
+    }
+    Optional<CatalogEntry> before = logs.find(name);
+    refuse(before.filter(log -> log.isMoving() && (changes || !log.isSealed())));
+    T result;
+    try {
+      result = call.get();
+    } catch (ErrorException e) {
+      // A move must never look like a missing log or group.
+      requireHere(name);
+      throw e;
+    }
+    long number = before.map(log -> log.move().getNumber()).orElse(0L);
+    refuse(
+        logs.find(name)
+            .filter(log -> changes && !log.dropped() && log.move().getNumber() != number));
+    return result;
+  }
+
   /** Looks up a log, excluding system logs. */
   public Optional<LogReader> readable(String name) {
     return find(name, defaultLog, logs).filter(any -> !LogNames.isSystem(name));
@@ -112,7 +162,7 @@ public final class LeaderContext {
   public static Optional<LogReader> find(String name, LogReader defaultLog, LogCatalog logs) {
     return LogNames.isDefault(name)
         ? Optional.of(defaultLog)
-        : logs.find(name).filter(log -> !log.dropped()).map(logs::reader);
+        : logs.find(name).filter(CatalogEntry::isReadable).map(logs::reader);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.varve.node.operations;
 
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.membership.Administration;
 import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.Fields;
@@ -53,6 +54,10 @@ public final class ClusterAdministration {
       members.forEach(member -> member.clearHead().clearAppliedIndex());
     }
     return response.build();
+  }
+
+  String clusterId() {
+    return NodeIdentity.uuid(cluster.describe().getClusterId()).toString();
   }
 
   AddMemberResponse add(AddMemberRequest request) {

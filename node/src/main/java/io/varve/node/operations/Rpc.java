@@ -8,6 +8,7 @@ import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -57,6 +59,8 @@ public final class Rpc<Q, A> {
   private Predicate<Q> dryRun = request -> false;
   private BiFunction<Q, String, Q> attribution = (request, token) -> request;
   private Optional<UnaryOperator<Q>> audit = Optional.empty();
+  private Function<Q, String> usedLog = request -> "";
+  private boolean changesLog;
   private Route route = Route.SERVICE;
   private Optional<Handler<Q, A>> handler = Optional.empty();
 
@@ -107,6 +111,20 @@ public final class Rpc<Q, A> {
   Rpc<Q, A> level(FormatLevel required) {
     level = required;
     return this;
+  }
+
+  /** The call fails if the log has moved. */
+  Rpc<Q, A> reads(Function<Q, String> log) {
+    usedLog = log;
+    return this;
+  }
+
+  /**
+   * Like {@link #reads}, and unless it is a dry run, it must be retried while the log is sealed.
+   */
+  Rpc<Q, A> changes(Function<Q, String> log) {
+    changesLog = true;
+    return reads(log);
   }
 
   /** Dry runs are not audited. */
@@ -163,7 +181,11 @@ public final class Rpc<Q, A> {
   /** Checks the format level, and runs the handler on this node. */
   public A handle(RpcHandlers node, Q request, VisibleLogs logs) {
     node.leader().requireLevel(level);
-    return handler.orElseThrow().handle(node, request, logs);
+    Supplier<A> call = () -> handler.orElseThrow().handle(node, request, logs);
+    String log = usedLog.apply(request);
+    return LogNames.isDefault(log)
+        ? call.get()
+        : node.leader().besideMoves(log, changesLog && !dryRun.test(request), call);
   }
 
   public boolean needsLeader(Q request) {

@@ -3,6 +3,9 @@ package io.varve.node.operations;
 import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRequests;
 import io.varve.node.leader.LeaderContext;
+import io.varve.node.moves.ImageTransfer;
+import io.varve.node.moves.MoveStatus;
+import io.varve.node.moves.MoveSteps;
 import io.varve.node.removal.Erasure;
 import io.varve.node.removal.LogChanges;
 import io.varve.node.removal.RuleChanges;
@@ -25,7 +28,10 @@ public record RpcHandlers(
     GroupManager groups,
     GroupRequests groupRequests,
     SchemaChanges schemas,
-    StoredEventValidator schemaTrials) {
+    StoredEventValidator schemaTrials,
+    MoveSteps moves,
+    ImageTransfer images,
+    MoveStatus moveStatus) {
 
   /** Creates the handlers from the node's components. */
   public static RpcHandlers of(
@@ -35,6 +41,7 @@ public record RpcHandlers(
       GroupManager groups,
       SchemaCatalog schemas,
       AppendValidator validator) {
+    SchemaChanges schemaChanges = new SchemaChanges(leader);
     return new RpcHandlers(
         leader,
         cluster,
@@ -44,7 +51,10 @@ public record RpcHandlers(
         new RuleChanges(leader),
         groups,
         new GroupRequests(validator),
-        new SchemaChanges(leader),
-        new StoredEventValidator(leader, schemas));
+        schemaChanges,
+        new StoredEventValidator(leader, schemas),
+        new MoveSteps(leader, groups, cluster::clusterId),
+        new ImageTransfer(leader, groups),
+        new MoveStatus(leader, schemaChanges));
   }
 }

@@ -8,6 +8,7 @@ import static io.varve.node.operations.Rpc.Route.PRIORITY;
 import com.google.common.base.Preconditions;
 import io.grpc.MethodDescriptor;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.varve.node.moves.MoveRequests;
 import io.varve.node.removal.Erasure;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.LogChanges;
@@ -25,6 +26,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.MoveServiceGrpc;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.SchemaServiceGrpc;
 import io.varve.sources.LogNames;
@@ -44,6 +46,7 @@ public final class RpcTable {
     logs();
     groups();
     schemas();
+    moves();
     internal();
   }
 
@@ -135,12 +138,14 @@ public final class RpcTable {
         .audit()
         .run(LEADER, (node, r, logs) -> node.logs().create(r));
     row(ClusterServiceGrpc.getDropLogMethod())
+        .changes(r -> r.getName())
         .right(Right.DROP_LOGS)
         .log(r -> r.getName())
         .validate((node, r) -> LogChanges.check(r))
         .audit()
         .run(LEADER, (node, r, logs) -> node.logs().drop(r));
     row(ClusterServiceGrpc.getEraseMethod())
+        .changes(r -> r.getLog())
         .log(r -> r.getLog())
         .right(Right.ERASE)
         .validate((node, r) -> Erasure.check(r))
@@ -153,8 +158,12 @@ public final class RpcTable {
     row(ClusterServiceGrpc.getGetErasureStatusMethod())
         .right(Right.ERASE)
         .privileged()
-        .run(LEADER, (node, r, logs) -> node.erasureStatus().apply(r));
+        .run(
+            LEADER,
+            (node, r, logs) ->
+                node.moveStatus().withFormerClusters(node.erasureStatus().apply(r), logs));
     row(ClusterServiceGrpc.getSetRuleMethod())
+        .changes(r -> r.getLog())
         .log(r -> r.getLog())
         .right(Right.RULES)
         .validate((node, r) -> RuleChanges.check(r))
@@ -163,10 +172,12 @@ public final class RpcTable {
         .audit()
         .run(LEADER_UNLESS_DRY_RUN, (node, r, logs) -> node.rules().set(r));
     row(ClusterServiceGrpc.getListRulesMethod())
+        .reads(r -> r.getLog())
         .log(r -> r.getLog())
         .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.RULES))
         .run(ANY_NODE, (node, r, logs) -> node.rules().list(r));
     row(ClusterServiceGrpc.getTrimMethod())
+        .changes(r -> r.getLog())
         .log(r -> r.getLog())
         .right(Right.RULES)
         .validate((node, r) -> RuleChanges.check(r))
@@ -178,39 +189,46 @@ public final class RpcTable {
 
   private static void groups() {
     row(GroupServiceGrpc.getCreateGroupMethod())
+        .changes(r -> r.getGroup().getName().getLog())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup().getName()))
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().create(r));
     row(GroupServiceGrpc.getUpdateGroupMethod())
+        .changes(r -> r.getGroup().getName().getLog())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup().getName()))
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().update(r));
     row(GroupServiceGrpc.getDeleteGroupMethod())
+        .changes(r -> r.getGroup().getLog())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup()))
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().delete(r));
     row(GroupServiceGrpc.getListGroupsMethod())
+        .reads(r -> r.getOfLog())
         .permit((grant, r) -> GroupPermissions.list(grant, r.getOfLog()))
         .validate((node, r) -> node.groupRequests().check(r))
         .run(ANY_NODE, (node, r, logs) -> node.groups().list(r, logs.ofToken()));
     row(GroupServiceGrpc.getDescribeGroupMethod())
+        .reads(r -> r.getGroup().getLog())
         .permit((grant, r) -> GroupPermissions.describe(grant, r.getGroup()))
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
         .run(LEADER, (node, r, logs) -> node.groups().describe(r, logs));
     row(GroupServiceGrpc.getRewindGroupMethod())
+        .changes(r -> r.getGroup().getLog())
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().rewind(r, logs));
     row(GroupServiceGrpc.getResumeSourcesMethod())
+        .changes(r -> r.getGroup().getLog())
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
@@ -221,6 +239,7 @@ public final class RpcTable {
                     : r)
         .run(LEADER, (node, r, logs) -> node.groups().resume(r, logs));
     row(GroupServiceGrpc.getSkipEventsMethod())
+        .changes(r -> r.getGroup().getLog())
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
         .level(FormatLevel.LOGS)
@@ -238,6 +257,7 @@ public final class RpcTable {
 
   private static void schemas() {
     row(SchemaServiceGrpc.getAddSchemaMethod())
+        .changes(r -> r.getScope().getLog())
         .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .right(Right.SCHEMAS)
         .validate((node, r) -> SchemaRequests.check(r))
@@ -245,6 +265,7 @@ public final class RpcTable {
         .audit()
         .run(LEADER, (node, r, logs) -> node.schemas().add(r));
     row(SchemaServiceGrpc.getSetSchemaModeMethod())
+        .changes(r -> r.getScope().getLog())
         .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .right(Right.SCHEMAS)
         .validate((node, r) -> SchemaRequests.check(r))
@@ -252,15 +273,51 @@ public final class RpcTable {
         .audit()
         .run(LEADER, (node, r, logs) -> node.schemas().setMode(r));
     row(SchemaServiceGrpc.getListSchemasMethod())
+        .reads(r -> r.getScope().getLog())
         .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.SCHEMAS))
         .validate((node, r) -> SchemaRequests.check(r))
         .run(ANY_NODE, (node, r, logs) -> node.schemas().list(r));
     // The result reveals what events hold.
     row(SchemaServiceGrpc.getCheckSchemasMethod())
+        .reads(r -> r.getLog())
         .log(r -> r.getLog())
         .permit((grant, r) -> TokenPermissions.readAll(grant))
         .run(ANY_NODE, (node, r, logs) -> node.schemaTrials().check(r));
+  }
+
+  private static void moves() {
+    row(MoveServiceGrpc.getListMovesMethod())
+        .anyToken()
+        .run(ANY_NODE, (node, r, logs) -> node.moveStatus().list(logs));
+    row(MoveServiceGrpc.getDescribeMoveMethod())
+        .right(Right.ADMINISTER)
+        .log(r -> r.getLog())
+        .validate((node, r) -> MoveRequests.checkLog(r.getLog()))
+        .level(FormatLevel.EXPIRED_ERASURES)
+        .privileged()
+        .run(ANY_NODE, (node, r, logs) -> node.moveStatus().describe(r));
+    row(MoveServiceGrpc.getAdvanceMoveMethod())
+        .right(Right.ADMINISTER)
+        .log(r -> r.getLog())
+        .validate((node, r) -> MoveRequests.check(r))
+        .level(FormatLevel.EXPIRED_ERASURES)
+        .audit(r -> r.toBuilder().clearPeerMove().build())
+        .run(LEADER, (node, r, logs) -> node.moves().advance(r));
+    row(MoveServiceGrpc.getReadLogImageMethod())
+        .right(Right.ADMINISTER)
+        .log(r -> r.getLog())
+        .validate((node, r) -> MoveRequests.check(r))
+        .level(FormatLevel.EXPIRED_ERASURES)
+        .privileged()
+        .run(LEADER, (node, r, logs) -> node.images().read(r));
+    row(MoveServiceGrpc.getWriteLogImageMethod())
+        .right(Right.ADMINISTER)
+        .log(r -> r.getLog())
+        .validate((node, r) -> MoveRequests.check(r))
+        .level(FormatLevel.EXPIRED_ERASURES)
+        .privileged()
+        .run(LEADER, (node, r, logs) -> node.images().write(r));
   }
 
   private static void internal() {

@@ -5,7 +5,7 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,7 +53,7 @@ public final class LogMetrics {
         Stream.concat(
                 largest.stream().flatMap(one -> logs.find(one.log().name()).stream()),
                 next.stream())
-            .filter(log -> !log.dropped())
+            .filter(CatalogEntry::isReadable)
             .distinct()
             .map(log -> new Sized(log, logs.bytes(log)))
             .sorted(Comparator.comparingLong(Sized::bytes).reversed())
@@ -69,7 +69,7 @@ public final class LogMetrics {
     for (Sized one : largest) {
       try {
         samples.add(logs.reader(one.log()).head(), "log", one.log().name());
-      } catch (LogDroppedException e) {
+      } catch (LogGoneException e) {
         // The log was dropped after its size was read.
       }
     }

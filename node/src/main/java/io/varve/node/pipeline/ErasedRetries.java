@@ -7,7 +7,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.dedup.OriginRun;
@@ -81,7 +81,7 @@ final class ErasedRetries {
     } catch (StoreException e) {
       LOG.warn("cannot check an append for erased data; it enters the Raft log unchanged", e);
       return append;
-    } catch (LogClosedException | LogDroppedException e) {
+    } catch (LogClosedException | LogGoneException e) {
       // Raft or the state machine reports the cause.
       return append;
     }

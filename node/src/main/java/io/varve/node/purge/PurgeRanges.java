@@ -28,8 +28,8 @@ final class PurgeRanges {
   }
 
   void add(ErasureRecord record) {
-    // Expired events leave deleted rows anywhere.
-    everything |= record.dropped() || record.coversExpired();
+    // Deleted logs and expired events leave rows anywhere.
+    everything |= record.events().isEmpty() || record.coversExpired();
     int log = logs.find(record.log()).map(CatalogEntry::number).orElse(0);
     for (long position : record.events().keySet()) {
       spans

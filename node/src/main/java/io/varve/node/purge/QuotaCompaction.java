@@ -4,7 +4,7 @@ import io.varve.node.cluster.ClusterNode;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.store.compaction.TableRange;
 import java.util.HashMap;
@@ -74,7 +74,7 @@ final class QuotaCompaction {
   private RemovalTotals goneOf(CatalogEntry log) {
     try {
       return cluster.logs().reader(log).gone();
-    } catch (LogDroppedException e) {
+    } catch (LogGoneException e) {
       return RemovalTotals.NOTHING;
     }
   }

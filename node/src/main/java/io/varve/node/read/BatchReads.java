@@ -13,7 +13,7 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -67,7 +67,7 @@ final class BatchReads {
                 name, read.hasSource() ? source.getLogIdentity() : events.getLogIdentity())) {
           bytes += answer(read, logs.apply(name), answer);
         }
-      } catch (ErrorException | LogDroppedException refused) {
+      } catch (ErrorException | LogGoneException refused) {
         // Leave it unanswered: the individual RPC will report the error.
       }
       response.addAnswers(answer);

@@ -10,7 +10,7 @@ import io.varve.proto.v1.LogInfo;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 
 /** Lists the logs visible to a caller. */
 final class LogLists {
-  private static final CatalogEntry DEFAULT = new CatalogEntry(LogNames.DEFAULT, 0, 0, false);
 
   private final LogReader defaultLog;
   private final LogCatalog logs;
@@ -57,9 +56,13 @@ final class LogLists {
       if (one.startsWith(asked) || asked.startsWith(one)) {
         String prefix = one.length() > asked.length() ? one : asked;
         Stream.concat(
-                Stream.of(DEFAULT),
+                Stream.of(CatalogEntry.DEFAULT),
                 logs
-                    .list(prefix, request.getAfterLog(), LogNames.isPrefix(one) ? max + 1 : 1)
+                    .list(
+                        prefix,
+                        request.getAfterLog(),
+                        LogNames.isPrefix(one) ? max + 1 : 1,
+                        log -> log.isReadable() || log.hasMoved())
                     .stream())
             .filter(
                 log ->
@@ -78,7 +81,7 @@ final class LogLists {
   /** Describes a log; empty if it is unknown or dropped. */
   Optional<LogInfo> info(String name) {
     return LogNames.isDefault(name)
-        ? info(DEFAULT)
+        ? info(CatalogEntry.DEFAULT)
         : logs.find(name).filter(log -> !LogNames.isSystem(name)).flatMap(this::info);
   }
 
@@ -95,8 +98,21 @@ final class LogLists {
     }
     try {
       return Optional.of(info.setLogIdentity(reader.logIdentity()).setHead(reader.head()).build());
-    } catch (LogDroppedException e) {
-      return Optional.empty();
+    } catch (LogGoneException e) {
+      CatalogEntry now = e.log();
+      if (now.isReadable() && !now.equals(log)) {
+        return info(now);
+      }
+      // A moved log stays listed, because applications delete the data of a log that is not.
+      return Optional.of(now)
+          .filter(CatalogEntry::hasMoved)
+          .map(CatalogEntry::move)
+          .map(
+              move ->
+                  info.setMovedTo(move.getMovedTo())
+                      .setLogIdentity(move.getImage().getLogIdentity())
+                      .setHead(move.getImage().getHead())
+                      .build());
     }
   }
 }

@@ -5,7 +5,7 @@ import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
@@ -191,7 +191,7 @@ abstract class ServerStream<T> extends SerialTask {
       requireLog();
       return failure;
     } catch (RuntimeException why) {
-      return why instanceof LogDroppedException ? why : failure;
+      return why instanceof LogGoneException ? why : failure;
     }
   }
 

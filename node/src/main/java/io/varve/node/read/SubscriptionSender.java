@@ -6,7 +6,7 @@ import io.varve.proto.v1.CaughtUp;
 import io.varve.proto.v1.Checkpoint;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
@@ -81,7 +81,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   long lag() {
     try {
       return Math.max(0, reader.head() - sentUpTo);
-    } catch (LogDroppedException e) {
+    } catch (LogGoneException e) {
       return 0;
     }
   }

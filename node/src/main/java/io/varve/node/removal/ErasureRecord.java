@@ -16,6 +16,7 @@ import io.varve.proto.v1.Origin;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -68,6 +69,8 @@ public record ErasureRecord(
   private static final String ERASED = "EventsErased";
   private static final String DROPPED = "LogDropped";
 
+  private static final String COPY_DELETED = "LogCopyDeleted";
+
   public static final SystemRecords<ErasureRecord> ALL =
       new SystemRecords<>(SystemSource.ERASURES.source(), OnMalformed.SKIP, ErasureRecord::decode);
 
@@ -78,6 +81,47 @@ public record ErasureRecord(
         .event();
   }
 
+  /** The event that has a move's deleted copy purged. A restore erases nothing for it. */
+  public static NewEvent ofDeletedCopy(String log) {
+    return ofDrop(log).toBuilder().setType(COPY_DELETED).build();
+  }
+
+  /**
+   * The record of erased events for the cluster that gets their log; empty for any other event. Its
+   * key tells whether that cluster has it already.
+   *
+   * @param as the log's name there. No older backup has a new name, so only devices' numbers matter
+   *     then
+   */
+  public static Optional<NewEvent> forImage(StoredEvent event, String log, String as) {
+    // Saves parsing the records of other logs while this one is sealed.
+    if (!event.type().equals(ERASED)
+        || !event.data().startsWith(ByteString.copyFromUtf8("{\"log\":\"" + log + "\""))) {
+      return Optional.empty();
+    }
+    return ALL.decode(event)
+        .filter(record -> log.equals(as) || !record.origins.isEmpty())
+        .map(
+            record ->
+                log.equals(as)
+                    ? record.event().toBuilder().clearTags().addAllTags(event.tags())
+                    : new ErasureRecord(
+                            as,
+                            false,
+                            record.events,
+                            Map.of(),
+                            0,
+                            record.origins,
+                            "",
+                            List.of(),
+                            Map.of())
+                        .event().toBuilder())
+        .map(
+            copy ->
+                copy.setKey(as + " " + Hashing.sha256().hashBytes(copy.getData().toByteArray()))
+                    .build());
+  }
+
   /** Decodes a record; empty for an event that a client wrote before the source was reserved. */
   public static Optional<ErasureRecord> parse(String type, ByteString data) {
     return ALL.decode(type, "", data);
@@ -85,7 +129,7 @@ public record ErasureRecord(
 
   private static Optional<ErasureRecord> decode(RawRecord event) throws IOException {
     String type = event.type();
-    if (!type.equals(ERASED) && !type.equals(DROPPED)) {
+    if (!type.equals(ERASED) && !type.equals(DROPPED) && !type.equals(COPY_DELETED)) {
       return Optional.empty();
     }
     JsonNode json = RecordJson.read(event.data());

@@ -298,7 +298,8 @@ public final class ErasureReplay {
     return LeaderContext.find(name, core.reader(), core.logs());
   }
 
-  private void activate(FormatLevel level) {
+  /** Raises the store's format level, if it is lower. */
+  public void activate(FormatLevel level) {
     if (!level.isIn(core.reader().formatLevel())) {
       apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), level);
     }
@@ -320,7 +321,7 @@ public final class ErasureReplay {
     apply(command, FormatLevel.LOGS);
   }
 
-  private void apply(Command.Builder command, FormatLevel level) {
+  public void apply(Command.Builder command, FormatLevel level) {
     core.apply(
         core.appliedTerm(),
         core.appliedIndex() + 1,

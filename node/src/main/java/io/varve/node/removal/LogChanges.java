@@ -84,7 +84,7 @@ public final class LogChanges {
     return CreateLogsResponse.newBuilder().addAllCreated(missing).build();
   }
 
-  /** Looks up a log; throws if it was dropped. */
+  /** Looks up a log; throws if its name is taken by one that is not here. */
   private Optional<CatalogEntry> alive(String name) {
     Optional<CatalogEntry> log = logs.find(name);
     if (log.filter(CatalogEntry::dropped).isPresent()) {
@@ -94,13 +94,22 @@ public final class LogChanges {
               + name
               + "\" was dropped, and its name is never used again: old tokens and retries would reach the new log");
     }
-    return log;
+    if (log.filter(CatalogEntry::hasMoved).isPresent()) {
+      throw new ErrorException(Errors.notOpen(log.get()));
+    }
+    if (log.filter(CatalogEntry::isArriving).isPresent()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          "the name \"" + name + "\" is reserved for a log that is being moved or restored here");
+    }
+    return log.filter(CatalogEntry::isReadable);
   }
 
   public DropLogResponse drop(DropLogRequest request) {
     leader.requireLead();
     CatalogEntry log =
         logs.find(request.getName())
+            .filter(found -> !found.isVacant())
             .orElseThrow(() -> new ErrorException(Errors.noLog(request.getName())));
     if (!log.dropped()) {
       leader.replicate(

@@ -11,8 +11,9 @@ import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Rule;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.expiry.ExpiryPass;
@@ -160,7 +161,7 @@ public final class RetentionJob implements AutoCloseable {
           applyingNanos +=
               follow(rules.getKey(), new ExpiryPass(log.get(), rules.getValue(), now, this::rest));
         }
-      } catch (LogDroppedException e) {
+      } catch (LogGoneException e) {
         // A dropped log has nothing to expire.
       }
     }
@@ -171,7 +172,9 @@ public final class RetentionJob implements AutoCloseable {
   /** Returns how long the commands took. */
   private long follow(String log, ExpiryPass pass) {
     long nanos = 0;
-    for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
+    for (List<Stretch> next = pass.next();
+        !next.isEmpty() && leader.logs().find(log).filter(CatalogEntry::isMoving).isEmpty();
+        next = pass.next()) {
       long began = job.nanoTime();
       leader.replicate(
           Command.newBuilder()

@@ -11,6 +11,8 @@ import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterRecords;
 import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.records.CommandFactory;
+import io.varve.node.records.MoveRecord;
+import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.RestoreRecords.Restored;
 import io.varve.proto.peer.v1.Belonging;
@@ -104,6 +106,7 @@ public final class Restoration {
    * @param erasedAgain the number of restored events that were erased again
    * @param droppedAgain the restored logs that were dropped again
    * @param toRepeat the erasures that only the operator can repeat
+   * @param moved the restored logs that are not served, because they have moved or were sealed
    */
   public record Result(
       UUID clusterId,
@@ -115,7 +118,8 @@ public final class Restoration {
       List<String> members,
       long erasedAgain,
       List<String> droppedAgain,
-      List<ErasureReplay.ToRepeat> toRepeat) {
+      List<ErasureReplay.ToRepeat> toRepeat,
+      List<String> moved) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -202,19 +206,27 @@ public final class Restoration {
     Map<String, RestoreResult> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
     RestoreResult taken = logs.get(LogNames.DEFAULT);
+    List<NewEvent> laterMoves = new ArrayList<>();
     List<NewEvent> revoked = new ArrayList<>();
     revocations.read(
         taken.position(),
         event -> {
-          if (!event.getSource().equals(SystemSource.ERASURES.source())) {
+          if (event.getSource().equals(SystemSource.MOVES.source())) {
+            laterMoves.add(repeated(event));
+          } else if (!event.getSource().equals(SystemSource.ERASURES.source())) {
             revoked.add(repeated(event));
           }
         });
     ErasureReplay replay;
+    List<String> moved;
     long head;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       note(core, logs, revoked);
       replay = replayErasures(core, logs, revocations);
+      MoveReplay moves = new MoveReplay(core);
+      laterMoves.forEach(moves::add);
+      moved = moves.finish(replay);
+      purge(core);
       head = core.reader().head();
       beginRaftLog(core);
     }
@@ -234,7 +246,8 @@ public final class Restoration {
         config.memberIds(),
         replay.erased(),
         replay.dropped(),
-        replay.toRepeat());
+        replay.toRepeat(),
+        moved);
   }
 
   private ErasureReplay replayErasures(
@@ -255,14 +268,17 @@ public final class Restoration {
         record -> replay.repeat(repeated(record), spared::contains));
     replay.finish();
     RestoredGroups.forgetDropped(core, replay::apply);
-    // Even if nothing was replayed: the backed-up node may not have purged its files yet.
-    if (core.reader().version(SystemSource.ERASURES.source()) > 0) {
+    return replay;
+  }
+
+  /** Even if nothing was replayed: the backed-up node may not have purged its files yet. */
+  private static void purge(StoreCore core) {
+    if (ErasureRecord.ALL.version(core.reader()) > 0 || MoveRecord.ALL.version(core.reader()) > 0) {
       try (StoreRewriter files = core.rewriting()) {
         files.everything();
         files.manifest();
       }
     }
-    return replay;
   }
 
   private void beginRaftLog(StoreCore core) throws IOException {
@@ -288,6 +304,21 @@ public final class Restoration {
         .setData(event.getData())
         .setOccurred(event.hasOccurred() ? event.getOccurred() : event.getRecorded())
         .build();
+  }
+
+  /**
+   * Records the restore in a log that {@link RestoredStore#beginLog} has cut, and adjusts its
+   * groups and notices.
+   */
+  public static void noteInLog(
+      StoreCore core, String name, RestoreResult log, ErasureReplay replay) {
+    replay.apply(
+        CommandFactory.append(
+            name,
+            Append.newBuilder().addEvents(RestoreRecords.event(restored(log))),
+            Instant.now()));
+    RestoredGroups.cutBack(core, Map.of(name, log.position()), replay::apply);
+    replay.replaceCutNotices(name, log.firstUnnoticed(), log.position());
   }
 
   private static Restored restored(RestoreResult log) {

@@ -71,7 +71,7 @@ public final class RestoreRecords {
   }
 
   /** The event that records a restore. */
-  static NewEvent event(Restored restored) {
+  public static NewEvent event(Restored restored) {
     return event(
         RESTORED,
         RecordJson.object()

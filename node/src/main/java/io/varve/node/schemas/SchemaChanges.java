@@ -1,5 +1,6 @@
 package io.varve.node.schemas;
 
+import com.google.common.hash.Hashing;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.RawRecord;
 import io.varve.node.schemas.SchemaRequests.Offered;
@@ -16,6 +17,7 @@ import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.proto.v1.SetSchemaModeResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -119,5 +121,34 @@ public final class SchemaChanges {
                 .setGeneration(entry.generation())
                 .setDefinitionBytes(entry.event().data()))
         .build();
+  }
+
+  /**
+   * One line for each schema that a log of this name gets from its prefixes, and one for their
+   * mode.
+   */
+  public List<String> inherited(String log) {
+    List<String> prefixes =
+        SchemaRecords.including(log).stream().filter(scope -> !scope.equals(log)).toList();
+    List<String> lines = new ArrayList<>();
+    prefixes.stream()
+        .flatMap(scope -> records.all(scope, ""))
+        .forEach(
+            schema ->
+                lines.add(
+                    "the schema of %s, generation %d, for %s (SHA-256 %.12s)"
+                        .formatted(
+                            schema.type(),
+                            schema.generation(),
+                            schema.scope(),
+                            Hashing.sha256().hashBytes(schema.event().data().toByteArray()))));
+    SchemaMode mode =
+        prefixes.isEmpty()
+            ? SchemaMode.SCHEMA_MODE_ENFORCE
+            : records.mode(prefixes.get(prefixes.size() - 1));
+    if (mode != SchemaMode.SCHEMA_MODE_ENFORCE) {
+      lines.add(mode + " for its prefix");
+    }
+    return lines;
   }
 }

@@ -5,9 +5,10 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.StoreDiskException;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -51,6 +52,8 @@ public final class Errors {
       case ERROR_CODE_EVENTS_MISSING ->
           // Older clients treat OUT_OF_RANGE as a lagging node, and would retry forever.
           error.setCode(ErrorCode.ERROR_CODE_INVALID_ARGUMENT).setPreciseCode(code);
+      case ERROR_CODE_LOG_MOVED ->
+          error.setCode(ErrorCode.ERROR_CODE_FAILED_PRECONDITION).setPreciseCode(code);
       default -> {}
     }
     return error.build();
@@ -72,8 +75,8 @@ public final class Errors {
     if (failure instanceof ErrorException known) {
       return known.error();
     }
-    if (failure instanceof LogDroppedException dropped) {
-      return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", String.valueOf(dropped.getMessage()));
+    if (failure instanceof LogGoneException gone) {
+      return notOpen(gone.log());
     }
     if (failure instanceof LogClosedException) {
       return of(
@@ -99,6 +102,21 @@ public final class Errors {
     return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", LogNames.notFound(name));
   }
 
+  /** The error for a log that a call could not use, by its state now. */
+  public static Error notOpen(CatalogEntry log) {
+    if (log.hasMoved()) {
+      String cluster = log.move().getMovedTo();
+      return of(ErrorCode.ERROR_CODE_LOG_MOVED, "log", LogNames.moved(log.name(), cluster))
+          .toBuilder()
+          .setMovedTo(cluster)
+          .build();
+    }
+    // Clients retry OVERLOADED without leaving the node, so other logs are not disturbed.
+    return log.isReadable()
+        ? of(ErrorCode.ERROR_CODE_OVERLOADED, "log", LogNames.sealed(log.name()))
+        : noLog(log.name());
+  }
+
   private static ErrorCode code(AppendOutcome.Refusal refusal) {
     return switch (refusal) {
       case INVALID_ARGUMENT -> ErrorCode.ERROR_CODE_INVALID_ARGUMENT;
@@ -109,6 +127,7 @@ public final class Errors {
       case OUT_OF_RANGE -> ErrorCode.ERROR_CODE_OUT_OF_RANGE;
       case SCOPE_TOO_WIDE -> ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE;
       case LOG_NOT_FOUND -> ErrorCode.ERROR_CODE_LOG_NOT_FOUND;
+      case LOG_MOVING -> ErrorCode.ERROR_CODE_OVERLOADED;
       case NOT_FOUNDED -> ErrorCode.ERROR_CODE_UNAVAILABLE;
     };
   }

@@ -2,6 +2,7 @@ package io.varve.statemachine.core;
 
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.command.AppendBytes;
@@ -54,13 +55,21 @@ final class ActiveLogCache {
   /** Decides an append to a log. */
   AppendOutcome decide(String name, AppendBytes append, long recordedMicros) {
     LogCore log = use(name);
-    return log == null
-        ? new AppendOutcome.Refused(
-            AppendOutcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name))
-        : log.decide(append, recordedMicros);
+    if (log != null) {
+      return log.decide(append, recordedMicros);
+    }
+    return isMoving(name)
+        ? new AppendOutcome.Refused(AppendOutcome.Refusal.LOG_MOVING, "log", LogNames.sealed(name))
+        : new AppendOutcome.Refused(
+            AppendOutcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name));
   }
 
-  /** Loads a log for the current entry; null if there is no such log. */
+  /** Whether a move keeps a log from taking changes. */
+  boolean isMoving(String name) {
+    return catalog.find(name).filter(CatalogEntry::isMoving).isPresent();
+  }
+
+  /** Loads a log for the current entry; null unless it is open. */
   @Nullable LogCore use(String name) {
     ActiveLog log = active.computeIfAbsent(name, this::wake);
     if (log == null) {
@@ -75,13 +84,13 @@ final class ActiveLogCache {
   private @Nullable ActiveLog wake(String name) {
     return catalog
         .find(name)
-        .filter(entry -> !entry.dropped())
+        .filter(CatalogEntry::isOpen)
         .map(staged::wake)
         .map(log -> new ActiveLog(new LogCore(log, new IdsInStore(log), plain)))
         .orElse(null);
   }
 
-  void dropped(String name) {
+  void evict(String name) {
     ActiveLog gone = active.remove(name);
     weight -= gone == null ? 0 : gone.weight;
   }

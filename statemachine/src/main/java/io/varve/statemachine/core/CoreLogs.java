@@ -3,12 +3,15 @@ package io.varve.statemachine.core;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
+import io.varve.statemachine.LogImage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.StoredImage;
 import io.varve.statemachine.store.column.CatalogColumn;
 import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.read.LogSizes;
 import io.varve.statemachine.store.read.PublishedState;
@@ -18,6 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Reads the non-default logs of a {@link StoreCore} directly from its store. */
@@ -32,6 +38,8 @@ final class CoreLogs implements LogCatalog {
   private final LogStore store;
   private final Supplier<PublishedState> published;
 
+  private volatile long moveEpoch;
+
   // Guarded by this.
   private final Deque<Change> changes = new ArrayDeque<>();
   private long forgottenUpTo;
@@ -40,6 +48,25 @@ final class CoreLogs implements LogCatalog {
     this.store = store;
     this.published = published;
     this.forgottenUpTo = published.get().appliedIndex();
+    this.moveEpoch = forgottenUpTo;
+  }
+
+  /**
+   * Records that an entry changed a move state. Call after it is written, and before it is
+   * published.
+   */
+  void moved(long index) {
+    moveEpoch = index;
+  }
+
+  @Override
+  public long moveEpoch() {
+    return moveEpoch;
+  }
+
+  @Override
+  public <T> T readImage(CatalogEntry log, Function<LogImage, T> read) {
+    return store.reading(() -> read.apply(new StoredImage(store.log(log.number()))));
   }
 
   /** Records the logs that an entry changed. Must be called before its index is published. */
@@ -70,14 +97,18 @@ final class CoreLogs implements LogCatalog {
   }
 
   @Override
-  public List<CatalogEntry> list(String prefix, String after, int max) {
-    int limit = max == Integer.MAX_VALUE ? max : max + 1;
-    return store
-        .reading(() -> store.catalog().list(prefix, after, limit, store.scanReads()))
-        .stream()
-        .filter(log -> !LogNames.isSystem(log.name()))
-        .limit(max)
-        .toList();
+  public List<CatalogEntry> list(
+      String prefix, String after, int max, Predicate<CatalogEntry> filter) {
+    return store.reading(
+        () ->
+            store
+                .catalog()
+                .list(
+                    prefix,
+                    after,
+                    max,
+                    filter.and(log -> !LogNames.isSystem(log.name())),
+                    store.scanReads()));
   }
 
   @Override
@@ -96,14 +127,24 @@ final class CoreLogs implements LogCatalog {
   public LogReader reader(CatalogEntry entry) {
     LogColumns log = store.log(entry.number());
     Optional<LogSettings> settings = store.reading(log::settings);
+    AtomicLong checkedEpoch = new AtomicLong(Long.MIN_VALUE);
     return new CommittedLog(
         log,
-        () ->
-            new PublishedState(
-                store
-                    .reading(log.meta()::findState)
-                    .orElseThrow(() -> new LogDroppedException(entry.name())),
-                settings,
-                published.get().formatLevel()));
+        () -> {
+          long epoch = moveEpoch;
+          Optional<StoreState> state = store.reading(log.meta()::findState);
+          if (state.isEmpty() || checkedEpoch.get() != epoch) {
+            CatalogEntry now = find(entry.name()).orElse(entry);
+            // The log may have moved away and back, or been reopened under another identity.
+            if (state.isEmpty()
+                || !now.isReadable()
+                || (checkedEpoch.get() != Long.MIN_VALUE
+                    && !store.reading(log::settings).equals(settings))) {
+              throw new LogGoneException(now);
+            }
+            checkedEpoch.set(epoch);
+          }
+          return new PublishedState(state.get(), settings, published.get().formatLevel());
+        });
   }
 }

@@ -6,11 +6,13 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.replicated.v1.Stamped;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ApplyResult;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
@@ -134,10 +136,14 @@ public final class StoreCore implements AutoCloseable {
     failed = true;
     ApplyResult applied = decide(command);
     StoreState state = staged.commit(term, index);
-    Set<String> changed =
-        applied instanceof ApplyResult.LogsChanged listed
-            ? Set.copyOf(listed.names())
-            : others.published();
+    Set<String> changed = others.published();
+    if (applied instanceof ApplyResult.LogsChanged listed) {
+      changed = Set.copyOf(listed.names());
+    }
+    if (applied instanceof ApplyResult.Moved moved) {
+      changed = Set.of(moved.name());
+      logs.moved(index);
+    }
     if (!changed.isEmpty()) {
       logs.changed(index, changed);
     }
@@ -173,7 +179,7 @@ public final class StoreCore implements AutoCloseable {
       case DROP_LOG -> {
         requireActive(FormatLevel.LOGS.number());
         String name = command.getDropLog().getName();
-        others.dropped(name);
+        others.evict(name);
         boolean dropped = staged.drop(name);
         if (dropped) {
           staged.seedSalts(command.getDropLog().getStamped().getSaltSeed());
@@ -181,6 +187,7 @@ public final class StoreCore implements AutoCloseable {
         }
         yield new ApplyResult.LogsChanged(dropped ? List.of(name) : List.of());
       }
+      case MOVE_LOG -> move(command.getMoveLog());
       case ERASE -> erase(command.getErase());
       case EXPIRE -> expire(command.getExpire());
       case REMOVE_MARKS -> {
@@ -209,10 +216,36 @@ public final class StoreCore implements AutoCloseable {
     return new ApplyResult.Appends(outcomes);
   }
 
+  private ApplyResult move(MoveLog step) {
+    requireActive(FormatLevel.EXPIRED_ERASURES.number());
+    others.evict(step.getName());
+    Optional<CatalogEntry> entry = staged.move(step);
+    if (entry.isPresent()) {
+      long now = step.getStamped().getRecordedMicros();
+      ByteString seed = step.getStamped().getSaltSeed();
+      staged.seedSalts(seed);
+      step.getRecordsList().forEach(record -> log.staged().appendOwn(record, encoded, now));
+      step.getGroupRecordsList()
+          .forEach(record -> named(LogNames.GROUPS).orElseThrow().appendOwn(record, encoded, now));
+      if (step.hasRestoreRecord()) {
+        StagedLog reopened = staged.wake(entry.get());
+        staged.use(reopened);
+        reopened.found(reopened.settings().orElseThrow().of(step.getName(), seed));
+        reopened.appendOwn(step.getRestoreRecord(), encoded, now);
+      }
+    }
+    return entry.isPresent() && step.getExpected().getState() != step.getNext().getState()
+        ? new ApplyResult.Moved(step.getName())
+        : new ApplyResult.LogsChanged(List.of());
+  }
+
   private ApplyResult erase(Erase erase) {
     requireActive(
         (erase.getWholeSourcesCount() > 0 ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS)
             .number());
+    if (others.isMoving(erase.getLog())) {
+      return new ApplyResult.Removed();
+    }
     staged.seedSalts(erase.getStamped().getSaltSeed());
     Runnable record = () -> record(erase.getStamped());
     named(erase.getLog())

@@ -2,12 +2,15 @@ package io.varve.statemachine.snapshot;
 
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogImage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.core.StoreCore;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The logs of the newest generation of a store. */
@@ -42,8 +45,9 @@ final class SwitchingLogs implements LogCatalog {
   }
 
   @Override
-  public List<CatalogEntry> list(String prefix, String after, int max) {
-    return generations.read(core -> core.logs().list(prefix, after, max));
+  public List<CatalogEntry> list(
+      String prefix, String after, int max, Predicate<CatalogEntry> filter) {
+    return generations.read(core -> core.logs().list(prefix, after, max, filter));
   }
 
   @Override
@@ -59,5 +63,15 @@ final class SwitchingLogs implements LogCatalog {
   @Override
   public Optional<Set<String>> changedAfter(long index) {
     return generations.read(core -> core.logs().changedAfter(index));
+  }
+
+  @Override
+  public long moveEpoch() {
+    return generations.read(core -> core.logs().moveEpoch());
+  }
+
+  @Override
+  public <T> T readImage(CatalogEntry log, Function<LogImage, T> read) {
+    return generations.read(core -> core.logs().readImage(log, read));
   }
 }

@@ -20,10 +20,8 @@ import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.column.SourcesColumn;
 import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.rocksdb.Batch;
-import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -93,14 +91,9 @@ public record LogColumns(
 
   /** Deletes all rows of the log. Its lists must have no tails. */
   public void deleteAll(Batch batch) {
-    for (Column column :
-        List.of(
-            events, appends, landings, appendIds, sources, names, latest, origins, byOrigin,
-            meta)) {
-      column.deleteAll(batch, column.range());
+    for (LogSection section : LogSection.values()) {
+      section.column(this).deleteAll(batch, section.range(this));
     }
-    store.bySource().deleteAll(batch, KeyRange.lists(number));
-    store.labels().deleteAll(batch, KeyRange.lists(number));
   }
 
   /** The current totals of erased and expired events. */

@@ -47,6 +47,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -377,9 +378,13 @@ public final class LogStore implements AutoCloseable {
     return number == 0 ? defaultLog : new LogColumns(this, number, families);
   }
 
-  /** The non-default logs that are not dropped, in name order. */
+  /** The non-default logs that the store has completely, in name order. */
   public List<CatalogEntry> otherLogs() {
-    return catalog.list("", "", Integer.MAX_VALUE, scanReads);
+    return otherLogs(CatalogEntry::isComplete);
+  }
+
+  public List<CatalogEntry> otherLogs(Predicate<CatalogEntry> filter) {
+    return catalog.list("", "", Integer.MAX_VALUE, filter, scanReads);
   }
 
   /** The default log, followed by the {@link #otherLogs}. */

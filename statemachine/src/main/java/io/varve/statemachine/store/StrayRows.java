@@ -1,7 +1,9 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
+import io.varve.statemachine.store.column.LatestColumn;
 import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.index.BySourceColumn;
 import io.varve.statemachine.store.index.LabelsColumn;
@@ -14,18 +16,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.rocksdb.RocksIterator;
 
 /** Finds rows that lie outside the key ranges of all logs. */
 final class StrayRows {
   private static final Set<String> LISTS =
-      Set.of(BySourceColumn.NAME, LabelsColumn.NAME, ByOriginColumn.NAME);
+      Set.of(BySourceColumn.NAME, LabelsColumn.NAME, LatestColumn.NAME, ByOriginColumn.NAME);
 
   private StrayRows() {}
 
   /** Reports the column family and first key of each run of stray rows. */
   static void find(LogStore store, BiConsumer<String, byte[]> stray) {
-    List<Integer> logs = store.allLogs().stream().map(LogColumns::number).toList();
+    List<Integer> logs =
+        Stream.concat(
+                Stream.of(0),
+                store.otherLogs(CatalogEntry::hasRows).stream().map(CatalogEntry::number))
+            .toList();
     new TreeMap<>(store.families())
         .forEach(
             (name, family) -> {

@@ -13,7 +13,7 @@ import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.StoreCore;
@@ -226,7 +226,7 @@ class ManyLogsTest {
     if (tenant.dropped) {
       assertThat(replica.logs().find(tenant.name).orElseThrow().dropped()).isTrue();
       assertThatThrownBy(() -> reader(tenant.name, replica.reader(), replica.logs()).head())
-          .isInstanceOf(LogDroppedException.class);
+          .isInstanceOf(LogGoneException.class);
     } else {
       assertThat(differences(tenant.model, reader(tenant.name, replica.reader(), replica.logs())))
           .as(tenant.name)

@@ -172,7 +172,8 @@ public record Failure(
       case ERROR_CODE_SEQUENCE_GAP ->
           new SequenceGapException(message, error.getExpectedSequence());
       case ERROR_CODE_PERMISSION_DENIED -> new PermissionDeniedException(message, field);
-      case ERROR_CODE_FAILED_PRECONDITION -> new FailedPreconditionException(message);
+      case ERROR_CODE_FAILED_PRECONDITION, ERROR_CODE_LOG_MOVED ->
+          new FailedPreconditionException(message);
       case ERROR_CODE_INTERNAL, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED ->
           new InternalException(message, null);
     };

@@ -1,8 +1,12 @@
 package io.varve.statemachine.store.column;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.varve.proto.v1.LogMove;
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.rocksdb.ReadOptions;
 
 /** In {@code meta}: the non-default logs, and which of them have unwritten index tails. */
@@ -28,6 +33,7 @@ public final class CatalogColumn extends Column {
    * Log counters.
    *
    * @param made the logs ever created, which is also the number of the newest
+   * @param dropped how many of those numbers have no readable log
    */
   public record Counts(int made, int dropped) {}
 
@@ -43,17 +49,31 @@ public final class CatalogColumn extends Column {
   public void put(Batch batch, CatalogEntry log) {
     byte[] key = key(log.name());
     put(batch, key.length).write(key);
-    ByteWriter value = batch.value(2 * Long.BYTES + 1);
+    ByteString move =
+        log.move().equals(CatalogEntry.NEVER_MOVED) ? ByteString.EMPTY : log.move().toByteString();
+    ByteWriter value = batch.value(2 * Long.BYTES + 1 + move.size());
     value.writeLong(log.number());
     value.writeLong(log.createdMicros());
     value.writeByte(log.dropped() ? 1 : 0);
+    value.write(move);
+  }
+
+  /** Replaces an entry, and updates the counts. At most once in a batch. */
+  public void replace(Batch batch, CatalogEntry before, CatalogEntry after) {
+    Counts counts = counts();
+    int made = Math.max(counts.made(), after.number());
+    int readable =
+        counts.made() - counts.dropped() + Boolean.compare(after.isReadable(), before.isReadable());
+    put(batch, after);
+    put(batch, new Counts(made, made - readable));
   }
 
   public Optional<CatalogEntry> find(String name) {
     return Optional.ofNullable(get(key(name))).map(value -> decode(name, value));
   }
 
-  public List<CatalogEntry> list(String prefix, String after, int max, ReadOptions options) {
+  public List<CatalogEntry> list(
+      String prefix, String after, int max, Predicate<CatalogEntry> filter, ReadOptions options) {
     List<CatalogEntry> logs = new ArrayList<>();
     PrefixScan scan = new PrefixScan(key(prefix), key(after));
     try (RowIterator rows = rows(options)) {
@@ -61,7 +81,7 @@ public final class CatalogColumn extends Column {
         byte[] key = rows.key();
         CatalogEntry log =
             decode(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), rows.value());
-        if (!log.dropped()) {
+        if (filter.test(log)) {
           logs.add(log);
         }
       }
@@ -75,7 +95,18 @@ public final class CatalogColumn extends Column {
 
   private static CatalogEntry decode(String name, byte[] value) {
     ByteReader in = new ByteReader(value);
-    return new CatalogEntry(name, (int) in.readLong(), in.readLong(), in.readByte() != 0);
+    try {
+      return new CatalogEntry(
+          name,
+          (int) in.readLong(),
+          in.readLong(),
+          in.readByte() != 0,
+          in.remaining() == 0
+              ? CatalogEntry.NEVER_MOVED
+              : LogMove.parseFrom(in.readBytes(in.remaining())));
+    } catch (InvalidProtocolBufferException e) {
+      throw new StoreException("the catalog entry of the log " + name + " is malformed", e);
+    }
   }
 
   public Counts counts() {

@@ -8,6 +8,7 @@ import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.RowIterator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.rocksdb.ReadOptions;
@@ -45,19 +46,23 @@ public final class LandingsColumn extends Column {
     try (RowIterator rows = rows(options)) {
       rows.seek(Keys.of(position));
       if (rows.isValid()) {
-        ByteReader in = new ByteReader(rows.value());
-        long recorded = 0;
-        for (long at = Keys.first(rows.key()); in.remaining() > 0; at--) {
-          Landing landing =
-              new Landing(in.readString(), in.readVarint(), recorded + in.readSignedVarint());
-          if (at == position) {
-            return Optional.of(landing);
-          }
-          recorded = landing.recordedMicros();
-        }
+        return decode(rows.value()).stream().skip(Keys.first(rows.key()) - position).findFirst();
       }
       return Optional.empty();
     }
+  }
+
+  /** The landings of a row, the newest first. */
+  public static List<Landing> decode(byte[] row) {
+    List<Landing> landings = new ArrayList<>();
+    long recorded = 0;
+    for (ByteReader in = new ByteReader(row); in.remaining() > 0; ) {
+      Landing landing =
+          new Landing(in.readString(), in.readVarint(), recorded + in.readSignedVarint());
+      landings.add(landing);
+      recorded = landing.recordedMicros();
+    }
+    return landings;
   }
 
   /** Deletes the rows that end at or below a position. */

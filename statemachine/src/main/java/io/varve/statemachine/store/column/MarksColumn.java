@@ -22,7 +22,10 @@ import org.rocksdb.ReadOptions;
 public final class MarksColumn extends Column {
   private static final byte MARK = 11;
 
-  /** Sorts after every key of a group: the length of a log name never starts with this byte. */
+  /**
+   * Sorts after every key of a group: neither the length of a log name nor a source starts with
+   * this byte.
+   */
   private static final byte[] AFTER_ALL = {(byte) 0xFF};
 
   public MarksColumn(Family meta, int log) {
@@ -70,16 +73,33 @@ public final class MarksColumn extends Column {
   public void forEachMark(ReadOptions options, Consumer<Reaction> mark) {
     try (RowIterator rows = rows(options)) {
       for (rows.seek(new byte[] {MARK}); rows.isValid() && has(rows.key()); rows.next()) {
-        ByteReader in = new ByteReader(rows.key());
-        in.skip(1);
-        mark.accept(
-            Reaction.newBuilder()
-                .setGroupId(in.readBytes(AppendStructure.ID_BYTES))
-                .setLog(in.readString())
-                .setSourceBytes(in.readBytes(in.remaining()))
-                .setVersion(Keys.first(rows.value()))
-                .build());
+        mark.accept(decode(rows.key(), rows.value()));
       }
     }
+  }
+
+  /** Visits the first mark of each group and consumed log. */
+  public void forEachConsumedLog(ReadOptions options, Consumer<Reaction> first) {
+    try (RowIterator rows = rows(options)) {
+      for (rows.seek(new byte[] {MARK}); rows.isValid() && has(rows.key()); ) {
+        Reaction mark = decode(rows.key(), rows.value());
+        first.accept(mark);
+        rows.seek(
+            key(mark.toBuilder().clearSource().build())
+                .concat(ByteString.copyFrom(AFTER_ALL))
+                .toByteArray());
+      }
+    }
+  }
+
+  static Reaction decode(byte[] key, byte[] value) {
+    ByteReader in = new ByteReader(key);
+    in.skip(1);
+    return Reaction.newBuilder()
+        .setGroupId(in.readBytes(AppendStructure.ID_BYTES))
+        .setLog(in.readString())
+        .setSourceBytes(in.readBytes(in.remaining()))
+        .setVersion(Keys.first(value))
+        .build();
   }
 }

@@ -10,6 +10,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.rocksdb.ReadOptions;
@@ -158,5 +159,21 @@ public final class MetaColumn extends Column {
     }
     long position = ByteReader.longAt(key, 1);
     return position > 0 && position <= head && position % CHAIN_INTERVAL == 0;
+  }
+
+  /**
+   * Whether a row is well-formed for a non-default log. May throw if it is not. Settings are
+   * decoded when read.
+   */
+  public static boolean isWellFormed(byte[] key, byte[] value) {
+    if (MarksColumn.has(key)) {
+      return value.length == Long.BYTES && MarksColumn.decode(key, value).getVersion() >= 0;
+    }
+    return RemovalsColumn.isWellFormed(key, value)
+        || Arrays.equals(key, SETTINGS_KEY)
+        || (Arrays.equals(key, STATE_KEY) && readState(new ByteReader(value)).head() >= 0)
+        || (key[0] == CHAIN_KEY_PREFIX
+            && isExpected(key, Long.MAX_VALUE)
+            && value.length == ChainHasher.BYTES);
   }
 }

@@ -45,6 +45,16 @@ public final class RemovalsColumn extends Column {
     return key.length > 0 && key[0] >= HOLE && key[0] <= TOTALS;
   }
 
+  static boolean isWellFormed(byte[] key, byte[] value) {
+    return switch (key[0]) {
+      case HOLE ->
+          key.length == 1 + Long.BYTES && value.length == 2 * Long.BYTES + 2 * ChainHasher.BYTES;
+      case MARK -> key.length > 1 && value.length == Long.BYTES;
+      case TOTALS -> key.length == 1 && value.length == 5 * Long.BYTES;
+      default -> false;
+    };
+  }
+
   public RemovalTotals totals(ReadOptions options) {
     byte[] value = get(options, new byte[] {TOTALS});
     if (value == null) {

@@ -3,6 +3,7 @@ package io.varve.statemachine.store.compaction;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.LatestColumn;
+import io.varve.statemachine.store.column.MetaColumn;
 import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import java.util.Arrays;
@@ -40,7 +41,8 @@ public final class TableRange {
 
   /** The column families that have labels, keys or digests. */
   public static List<TableRange> derived() {
-    return Stream.of(NamesColumn.NAME, LatestColumn.NAME, AppendsColumn.NAME)
+    // The catalog held a key of each of the others while a log arrived.
+    return Stream.of(NamesColumn.NAME, LatestColumn.NAME, AppendsColumn.NAME, MetaColumn.NAME)
         .map(TableRange::whole)
         .toList();
   }

@@ -10,6 +10,7 @@ import io.varve.statemachine.store.rocksdb.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -110,14 +111,33 @@ public abstract class ListColumn extends Column {
 
   public final void put(Batch batch, long list, ListBlock block, int from, int to) {
     value.clear();
-    writeFirst(block.get(from), value);
-    for (int i = from + 1; i < to; i++) {
-      value.writeVarint(block.get(i) - block.get(i - 1));
-    }
+    encode(block, from, to, value);
     ByteWriter key = put(batch, 2 * Long.BYTES);
     key.writeLong(list);
     key.writeLong(place(block, from));
     batch.value(value.size()).write(value.array(), 0, value.size());
+  }
+
+  private void encode(ListBlock block, int from, int to, ByteWriter row) {
+    writeFirst(block.get(from), row);
+    for (int i = from + 1; i < to; i++) {
+      row.writeVarint(block.get(i) - block.get(i - 1));
+    }
+  }
+
+  /**
+   * The value of a row for the part of a block from one of its places on; empty if it has no such
+   * place.
+   */
+  public final Optional<byte[]> rest(ListBlock block, long place) {
+    for (int from = 0; from < block.size(); from++) {
+      if (place(block, from) == place) {
+        ByteWriter row = new ByteWriter(1 << 10);
+        encode(block, from, block.size(), row);
+        return Optional.of(row.toByteArray());
+      }
+    }
+    return Optional.empty();
   }
 
   public final void delete(Batch batch, long list, ListBlock block) {

@@ -1,15 +1,18 @@
 package io.varve.statemachine.store.restore;
 
+import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Origin;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.column.MarksColumn;
 import io.varve.statemachine.store.column.OriginName;
 import io.varve.statemachine.store.column.OriginsColumn;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.rocksdb.Batch;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * One log in the copy of a backup. Its repairs write to the store directly, so they come after the
@@ -81,6 +84,29 @@ public final class RestoredLog {
             }
           });
     }
+    log.store().writeAndClear(batch);
+  }
+
+  /** Gives the marks of reactions within this log the name and the group ids of its copy. */
+  public void renameMarks(String from, String to, UnaryOperator<ByteString> groupId) {
+    log.marks()
+        .forEachMark(
+            log.store().wholeReads(),
+            mark -> {
+              if (mark.getLog().equals(from)) {
+                log.marks().delete(batch, MarksColumn.key(mark).toByteArray());
+                log.marks()
+                    .put(
+                        batch,
+                        MarksColumn.key(
+                            mark.toBuilder()
+                                .setLog(to)
+                                .setGroupId(groupId.apply(mark.getGroupId()))
+                                .build()),
+                        mark.getVersion());
+                log.store().writeIfLarge(batch);
+              }
+            });
     log.store().writeAndClear(batch);
   }
 }

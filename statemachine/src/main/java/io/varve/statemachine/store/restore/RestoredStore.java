@@ -1,6 +1,8 @@
 package io.varve.statemachine.store.restore;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.v1.LogMove;
+import io.varve.proto.v1.MoveState;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
@@ -86,6 +88,7 @@ public final class RestoredStore {
               .toList(),
           until);
       new ListTails(store, options).writeNow();
+      endMoves(store);
       Map<String, RestoreResult> taken = new LinkedHashMap<>();
       taken.put(
           LogNames.DEFAULT,
@@ -95,9 +98,7 @@ public final class RestoredStore {
               new LogSettings(
                   logIdentity, settings.log(), settings.dedupWindow(), settings.scopeStepLimit())));
       for (CatalogEntry other : others) {
-        taken.put(
-            other.name(),
-            begin(store.log(other.number()), until, settings.of(other.name(), logIdentity)));
+        taken.put(other.name(), begin(store.log(other.number()), until, other.name(), logIdentity));
       }
       // The groups log cannot be rewound, as its older records have expired. The node rewinds the
       // groups.
@@ -105,14 +106,59 @@ public final class RestoredStore {
           .catalog()
           .find(LogNames.GROUPS)
           .ifPresent(
-              own ->
-                  begin(
-                      store.log(own.number()),
-                      RestorePoint.NEWEST,
-                      settings.of(own.name(), logIdentity)));
-      lowerMarks(store);
+              own -> begin(store.log(own.number()), RestorePoint.NEWEST, own.name(), logIdentity));
+      store.allLogs().forEach(RestoredStore::lowerMarks);
       return taken;
     }
+  }
+
+  /**
+   * Like {@link #begin}, for one non-default log, which must be complete.
+   *
+   * @param as the name that its image will have
+   */
+  public static RestoreResult beginLog(
+      Path directory, String name, String as, RestorePoint until, ByteString identitySeed) {
+    StoreOptions options = StoreOptions.defaults();
+    try (LogStore store = LogStore.open(directory, options)) {
+      LogColumns log = store.log(store.catalog().find(name).orElseThrow().number());
+      requireAnyEvent(List.of(log), until);
+      new ListTails(store, options).writeNow();
+      RestoreResult result = begin(log, until, as, identitySeed);
+      lowerMarks(log);
+      return result;
+    }
+  }
+
+  /**
+   * Opens the complete logs of a copy and deletes the arriving ones. The caller must replay the
+   * recorded moves.
+   */
+  public static void endMoves(Path directory) {
+    try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {
+      endMoves(store);
+    }
+  }
+
+  private static void endMoves(LogStore store) {
+    Batch batch = new Batch();
+    for (CatalogEntry log : store.otherLogs(one -> one.hasRows() && !one.isOpen())) {
+      LogMove.Builder move = log.move().toBuilder();
+      if (log.isArriving()) {
+        store.log(log.number()).deleteAll(batch);
+        move.clearState().clearProgress();
+      } else {
+        move.setState(MoveState.MOVE_STATE_OPEN).clearMovedTo();
+      }
+      store.catalog().replace(batch, log, log.with(move.build()));
+      store.writeAndClear(batch);
+    }
+  }
+
+  /** Keeps the log's own settings, which are another cluster's if it has moved here. */
+  private static RestoreResult begin(
+      LogColumns log, RestorePoint until, String name, ByteString identitySeed) {
+    return begin(log, until, log.settings().orElseThrow().of(name, identitySeed));
   }
 
   private static RestoreResult begin(LogColumns log, RestorePoint until, LogSettings settings) {
@@ -144,28 +190,31 @@ public final class RestoredStore {
   }
 
   /** Caps marks at their source's version; a higher mark would suppress reactions to new events. */
-  private static void lowerMarks(LogStore store) {
-    for (LogColumns log : store.allLogs()) {
-      Batch batch = new Batch();
-      log.marks()
-          .forEachMark(
-              store.wholeReads(),
-              mark -> {
-                Optional<LogColumns> read =
-                    LogNames.isDefault(mark.getLog())
-                        ? Optional.of(Intents.isVerdict(mark) ? log : store.defaultLog())
-                        : store
-                            .catalog()
-                            .find(mark.getLog())
-                            .map(entry -> store.log(entry.number()));
-                long version =
-                    read.map(of -> new CommittedLog(of).version(mark.getSource())).orElse(0L);
-                if (version < mark.getVersion()) {
-                  log.marks().put(batch, MarksColumn.key(mark), version);
-                }
-              });
-      store.write(batch);
-    }
+  private static void lowerMarks(LogColumns log) {
+    LogStore store = log.store();
+    Batch batch = new Batch();
+    log.marks()
+        .forEachMark(
+            store.wholeReads(),
+            mark -> {
+              Optional<LogColumns> read =
+                  LogNames.isDefault(mark.getLog())
+                      ? Optional.of(Intents.isVerdict(mark) ? log : store.defaultLog())
+                      : store
+                          .catalog()
+                          .find(mark.getLog())
+                          .filter(entry -> entry.isComplete() || entry.dropped())
+                          .map(entry -> store.log(entry.number()));
+              // A log that is in another cluster has not been cut.
+              long version =
+                  read.map(of -> new CommittedLog(of).version(mark.getSource()))
+                      .orElse(mark.getVersion());
+              if (version < mark.getVersion()) {
+                log.marks().put(batch, MarksColumn.key(mark), version);
+                store.writeIfLarge(batch);
+              }
+            });
+    store.write(batch);
   }
 
   private static void requireAnyEvent(List<LogColumns> logs, RestorePoint until) {

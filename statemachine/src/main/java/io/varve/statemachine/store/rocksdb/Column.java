@@ -48,6 +48,12 @@ public abstract class Column {
     batch.value(Long.BYTES).writeLong(value);
   }
 
+  /** Puts a row that is already encoded. */
+  public final void putEncoded(Batch batch, byte[] key, byte[] value) {
+    put(batch, key.length).write(key);
+    batch.value(value.length).write(value);
+  }
+
   public final void delete(Batch batch, byte[] key) {
     batch.delete(id, range.whole(key));
   }
@@ -139,7 +145,11 @@ public abstract class Column {
   }
 
   public final RowIterator rows(ReadOptions options) {
-    return new RowIterator(iterator(options), range);
+    return rows(range, options);
+  }
+
+  public final RowIterator rows(KeyRange part, ReadOptions options) {
+    return new RowIterator(iterator(options), part);
   }
 
   /** Visits every row, in key order. */
@@ -149,7 +159,7 @@ public abstract class Column {
 
   /** Visits every row in a range of this column family, in key order. */
   public final void forEach(KeyRange part, ReadOptions options, BiConsumer<byte[], byte[]> row) {
-    try (RowIterator rows = new RowIterator(iterator(options), part)) {
+    try (RowIterator rows = rows(part, options)) {
       for (rows.seekToFirst(); rows.isValid(); rows.next()) {
         row.accept(rows.key(), rows.value());
       }

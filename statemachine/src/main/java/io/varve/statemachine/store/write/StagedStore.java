@@ -1,13 +1,15 @@
 package io.varve.statemachine.store.write;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.MoveLog;
+import io.varve.proto.v1.LogMove;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.store.ListTails;
-import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.StoredImage;
 import io.varve.statemachine.store.codec.Salts;
 import io.varve.statemachine.store.column.CatalogColumn;
 import io.varve.statemachine.store.column.LogSettings;
@@ -71,11 +73,16 @@ public final class StagedStore implements AutoCloseable {
     List<String> made = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
       int number = counts.made() + made.size() + 1;
+      Optional<CatalogEntry> before = store.catalog().find(name);
       if (LogNames.isName(name)
           && !LogNames.isDefault(name)
           && number <= CatalogEntry.MAX_LOGS
-          && store.catalog().find(name).isEmpty()) {
-        store.catalog().put(batch, new CatalogEntry(name, number, createdMicros, false));
+          && before.map(CatalogEntry::isVacant).orElse(true)) {
+        LogMove move =
+            CatalogEntry.NEVER_MOVED.toBuilder()
+                .setNumber(before.map(entry -> entry.move().getNumber()).orElse(0L))
+                .build();
+        store.catalog().put(batch, new CatalogEntry(name, number, createdMicros, false, move));
         MetaColumn meta = store.log(number).meta();
         meta.putState(batch, StoreState.empty());
         meta.putSettings(batch, like.of(name, identitySeed));
@@ -88,27 +95,72 @@ public final class StagedStore implements AutoCloseable {
     return made;
   }
 
-  /** Deletes a log, and returns whether it existed. Must come first in an entry. */
+  /** Deletes a log unless it is moving, and returns whether it did. Must come first in an entry. */
   public boolean drop(String name) {
-    Optional<CatalogEntry> found = store.catalog().find(name).filter(entry -> !entry.dropped());
+    Optional<CatalogEntry> found =
+        store
+            .catalog()
+            .find(name)
+            .filter(entry -> entry.isOpen() || !(entry.dropped() || entry.hasRows()));
     found.ifPresent(
-        entry -> {
-          tails.writeNow();
-          store.log(entry.number()).deleteAll(batch);
-          store
-              .catalog()
-              .put(batch, new CatalogEntry(name, entry.number(), entry.createdMicros(), true));
-          CatalogColumn.Counts counts = store.catalog().counts();
-          store.catalog().put(batch, new CatalogColumn.Counts(counts.made(), counts.dropped() + 1));
-        });
+        entry ->
+            replace(
+                entry,
+                new CatalogEntry(name, entry.number(), entry.createdMicros(), true, entry.move())));
     return found.isPresent();
   }
 
-  /** Deletes a consumer group's marks in all logs. */
+  /**
+   * Changes a log's move state and writes its rows, if the state is as expected. Must come first in
+   * an entry.
+   */
+  public Optional<CatalogEntry> move(MoveLog step) {
+    String name = step.getName();
+    CatalogEntry before =
+        store
+            .catalog()
+            .find(name)
+            .orElse(new CatalogEntry(name, 0, 0, false, LogMove.getDefaultInstance()));
+    CatalogEntry after = before.with(step.getNext());
+    if (before.number() == 0 || (after.isArriving() && !before.isArriving())) {
+      after =
+          new CatalogEntry(
+              name,
+              store.catalog().counts().made() + 1,
+              step.getCreatedMicros(),
+              false,
+              step.getNext());
+    }
+    if ((before.dropped() && step.getNext().getState() != step.getExpected().getState())
+        || !before.move().equals(step.getExpected())
+        || after.number() > CatalogEntry.MAX_LOGS) {
+      return Optional.empty();
+    }
+    replace(before, after);
+    if (!step.getRows().isEmpty()) {
+      new StoredImage(store.log(after.number()))
+          .write(step.getExpected().getProgress().getSection(), step.getRows(), batch);
+    }
+    return Optional.of(after);
+  }
+
+  private void replace(CatalogEntry before, CatalogEntry after) {
+    if (before.isOpen()) {
+      // Neither an image nor a deletion covers index tails.
+      tails.writeNow();
+    }
+    if (before.hasRows() && !after.hasRows()) {
+      store.log(before.number()).deleteAll(batch);
+    }
+    store.catalog().replace(batch, before, after);
+  }
+
+  /** Deletes a consumer group's marks in all open logs. */
   public void removeMarks(ByteString groupId) {
     if (groupId.size() == AppendStructure.ID_BYTES) {
-      for (LogColumns one : store.allLogs()) {
-        one.marks().deleteGroup(batch, groupId, store.scanReads());
+      store.defaultLog().marks().deleteGroup(batch, groupId, store.scanReads());
+      for (CatalogEntry open : store.otherLogs(CatalogEntry::isOpen)) {
+        store.log(open.number()).marks().deleteGroup(batch, groupId, store.scanReads());
       }
     }
   }

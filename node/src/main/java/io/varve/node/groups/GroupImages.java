@@ -1,0 +1,77 @@
+package io.varve.node.groups;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.GroupProgress;
+import io.varve.proto.replicated.v1.ImageGroup;
+import io.varve.proto.v1.Group;
+import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogReader;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the groups of a log's image. Thread-safe. */
+public final class GroupImages {
+  private GroupImages() {}
+
+  /** The prefix groups that deliver a log of this name. */
+  public static List<Group> prefixGroups(LogReader defaultLog, LogCatalog logs, String log) {
+    return GroupRecords.of(defaultLog, logs)
+        .map(records -> records.ofPrefixesOf(log).toList())
+        .orElse(List.of());
+  }
+
+  /**
+   * Reads the next group with its progress.
+   *
+   * @param as the log's name in the image
+   * @param after the {@link #key} of the previous group, or empty
+   */
+  public static Optional<ImageGroup> next(
+      LogReader defaultLog, LogCatalog logs, String log, String as, String after) {
+    return GroupRecords.of(defaultLog, logs)
+        .flatMap(
+            records ->
+                Stream.concat(records.ofLog(log), records.ofPrefixesOf(log))
+                    .filter(
+                        group ->
+                            as.startsWith(group.getName().getLogPrefix())
+                                && key(group).compareTo(after) > 0)
+                    .min(Comparator.comparing(GroupImages::key))
+                    .map(group -> image(records, group, log, as)));
+  }
+
+  /** Identifies a group among those of one log. */
+  public static String key(Group group) {
+    return group.getName().getLogPrefix() + "* " + group.getName().getName();
+  }
+
+  /** The group id of a renamed copy's marks, which must outlive the original's group. */
+  public static ByteString idInCopy(ByteString id, String as) {
+    return ByteString.copyFrom(
+        Hashing.sha256().hashBytes(id.concat(ByteString.copyFromUtf8(as)).toByteArray()).asBytes(),
+        0,
+        id.size());
+  }
+
+  private static ImageGroup image(GroupRecords records, Group group, String log, String as) {
+    GroupRecords.Stored stored = records.progress(GroupRecords.progressPrefix(group) + log);
+    ByteString markId = log.equals(as) ? stored.markId(group) : idInCopy(stored.markId(group), as);
+    ImageGroup.Builder image =
+        ImageGroup.newBuilder().setGroup(group).setDeliveryNumber(records.reservedNumbers());
+    if (group.getName().getLogPrefix().isEmpty()) {
+      image.getGroupBuilder().setId(markId).getNameBuilder().setLog(as);
+    }
+    GroupProgress.Builder progress =
+        image
+            .getProgressBuilder()
+            .setWhole(true)
+            .setScanned(stored.scanned())
+            .putAllSkipped(stored.skipped())
+            .setMarkId(markId);
+    stored.behind().forEach(source -> progress.addBehind(source.toBuilder().clearDelivery()));
+    return image.build();
+  }
+}

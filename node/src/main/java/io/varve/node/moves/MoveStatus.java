@@ -1,0 +1,180 @@
+package io.varve.node.moves;
+
+import io.varve.node.backup.BackupRecords;
+import io.varve.node.groups.GroupImages;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.metrics.MetricType;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.metrics.Samples;
+import io.varve.node.records.MoveRecord;
+import io.varve.node.schemas.SchemaChanges;
+import io.varve.proto.v1.DescribeMoveRequest;
+import io.varve.proto.v1.DescribeMoveResponse;
+import io.varve.proto.v1.FormerCluster;
+import io.varve.proto.v1.GetErasureStatusResponse;
+import io.varve.proto.v1.ListMovesResponse;
+import io.varve.proto.v1.LogMove;
+import io.varve.proto.v1.LogMoveOrBuilder;
+import io.varve.proto.v1.MoveState;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogImage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reports moves. Works on any node. Thread-safe; blocks its caller. */
+public final class MoveStatus {
+  private static final int MAX_LISTED = 1_000;
+  private static final int MAX_LINKED = 100;
+  private static final List<MoveState> UNFINISHED =
+      List.of(
+          MoveState.MOVE_STATE_SEALED,
+          MoveState.MOVE_STATE_ARRIVING,
+          MoveState.MOVE_STATE_RELEASED);
+
+  private final LeaderContext leader;
+  private final SchemaChanges schemas;
+  private final Supplier<List<MoveRecord>> unfinished;
+
+  public MoveStatus(LeaderContext leader, SchemaChanges schemas) {
+    this.leader = leader;
+    this.schemas = schemas;
+    this.unfinished =
+        MoveRecord.ALL.follow(
+            leader.defaultLog(),
+            all ->
+                all.filter(record -> UNFINISHED.contains(record.move().getState()))
+                    .sorted(
+                        Comparator.comparing(
+                                (MoveRecord record) ->
+                                    record.move().getState() == MoveState.MOVE_STATE_RELEASED)
+                            .thenComparingLong(MoveRecord::position))
+                    .toList());
+  }
+
+  /** A state as messages, JSON and metrics name it. */
+  public static String word(LogMoveOrBuilder move) {
+    return switch (move.getState()) {
+      case MOVE_STATE_OPEN -> "open";
+      case MOVE_STATE_SEALED -> "sealed";
+      case MOVE_STATE_RELEASED -> "released";
+      case MOVE_STATE_ARRIVING -> "arriving";
+      case MOVE_STATE_UNSPECIFIED, UNRECOGNIZED -> move.getMovedTo().isEmpty() ? "absent" : "moved";
+    };
+  }
+
+  public static Instant since(LogMove move) {
+    return Instant.ofEpochSecond(move.getSince().getSeconds(), move.getSince().getNanos());
+  }
+
+  /** Registers the gauge that shows stuck moves. */
+  public void measure(Metrics metrics) {
+    metrics.samples(
+        "varve_log_move_seconds",
+        MetricType.GAUGE,
+        "For how long the oldest unfinished move has been in a state; 0 = none is.",
+        () -> {
+          Samples samples = new Samples();
+          for (MoveState state : UNFINISHED) {
+            long seconds =
+                unfinished.get().stream()
+                    .map(MoveRecord::move)
+                    .filter(move -> move.getState() == state)
+                    .mapToLong(
+                        move ->
+                            Math.max(1, Duration.between(since(move), leader.now()).toSeconds()))
+                    .max()
+                    .orElse(0);
+            samples.add(seconds, "state", word(LogMove.newBuilder().setState(state)));
+          }
+          return samples;
+        });
+  }
+
+  public ListMovesResponse list(Predicate<String> visible) {
+    leader.catchUp();
+    ListMovesResponse.Builder response = ListMovesResponse.newBuilder();
+    unfinished.get().stream()
+        .filter(record -> visible.test(record.log()))
+        .limit(MAX_LISTED)
+        .forEach(record -> response.putMoves(record.log(), record.move()));
+    return response.build();
+  }
+
+  public DescribeMoveResponse describe(DescribeMoveRequest request) {
+    leader.catchUp();
+    String name = request.getLog();
+    Optional<CatalogEntry> log = leader.logs().find(name);
+    DescribeMoveResponse.Builder response =
+        DescribeMoveResponse.newBuilder()
+            .setBackedUp(
+                BackupRecords.lastHead(leader.defaultLog())
+                    >= MoveRecord.ALL
+                        .get(leader.defaultLog(), name)
+                        .map(MoveRecord::position)
+                        .orElse(0L));
+    log.ifPresent(entry -> response.setMove(entry.move()).setDropped(entry.dropped()));
+    if (request.getWithContext()) {
+      response
+          .getContextBuilder()
+          .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
+          .addAllPrefixSchemas(schemas.inherited(name))
+          .addAllLinkedLogs(
+              log.filter(CatalogEntry::isReadable).map(this::linkedLogs).orElse(List.of()));
+    }
+    return response.build();
+  }
+
+  private List<String> linkedLogs(CatalogEntry log) {
+    LogCatalog logs = leader.logs();
+    Stream<String> reacting =
+        Stream.concat(
+                Stream.of(CatalogEntry.DEFAULT), logs.list("", "", Integer.MAX_VALUE).stream())
+            .filter(other -> logs.readImage(other, LogImage::logsReactedTo).contains(log.name()))
+            .map(CatalogEntry::name);
+    return Stream.concat(logs.readImage(log, LogImage::logsReactedTo).stream(), reacting)
+        .filter(
+            name ->
+                !name.equals(log.name()) && logs.find(name).filter(CatalogEntry::dropped).isEmpty())
+        .distinct()
+        .limit(MAX_LINKED)
+        .sorted()
+        .toList();
+  }
+
+  /** Adds the clusters that had the caller's logs before, which this cluster cannot purge. */
+  public GetErasureStatusResponse withFormerClusters(
+      GetErasureStatusResponse status, Predicate<String> visible) {
+    return status.toBuilder()
+        .addAllFormerClusters(
+            MoveRecord.ALL
+                .all(leader.defaultLog(), "")
+                .filter(
+                    record -> visible.test(record.log()) && record.move().getMovedTo().isEmpty())
+                .flatMap(MoveStatus::formerClusters)
+                .sorted(Comparator.comparing(former -> !former.getHasCopy()))
+                .limit(MAX_LISTED)
+                .toList())
+        .build();
+  }
+
+  private static Stream<FormerCluster> formerClusters(MoveRecord record) {
+    List<String> clusters = record.move().getFormerClustersList();
+    return clusters.stream()
+        .map(
+            id ->
+                FormerCluster.newBuilder()
+                    .setLog(record.log())
+                    .setClusterId(id)
+                    .setHasCopy(
+                        record.move().getFormerCopy()
+                            && id.equals(clusters.get(clusters.size() - 1)))
+                    .build());
+  }
+}

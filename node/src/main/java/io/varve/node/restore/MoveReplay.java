@@ -1,0 +1,98 @@
+package io.varve.node.restore;
+
+import io.varve.node.records.MoveRecord;
+import io.varve.node.removal.ErasureReplay;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.MoveLog;
+import io.varve.proto.v1.LogMove;
+import io.varve.proto.v1.MoveState;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.core.StoreCore;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides which logs of a restored store have moved away. The highest move number wins. Not
+ * thread-safe.
+ */
+public final class MoveReplay {
+  /** The order of the states within one move. */
+  private static final List<MoveState> ORDER =
+      List.of(
+          MoveState.MOVE_STATE_ARRIVING,
+          MoveState.MOVE_STATE_SEALED,
+          MoveState.MOVE_STATE_RELEASED,
+          MoveState.MOVE_STATE_UNSPECIFIED,
+          MoveState.MOVE_STATE_OPEN);
+
+  private static final Comparator<LogMove> AGE =
+      Comparator.comparingLong(LogMove::getNumber)
+          .thenComparingInt(move -> ORDER.indexOf(move.getState()));
+
+  private final StoreCore core;
+  private final Map<String, LogMove> newest = new TreeMap<>();
+
+  /**
+   * Starts with the store's own records. Its moves must have been {@linkplain
+   * RestoredStore#endMoves ended}.
+   */
+  public MoveReplay(StoreCore core) {
+    this.core = core;
+    MoveRecord.ALL.all(core.reader(), "").forEach(this::add);
+  }
+
+  /** Adds a record that the store lacks; ignores other events. */
+  public void add(NewEvent event) {
+    MoveRecord.ALL.decode(event.getType(), event.getKey(), event.getData()).ifPresent(this::add);
+  }
+
+  private void add(MoveRecord record) {
+    newest.merge(
+        record.log(),
+        record.move(),
+        (known, later) -> AGE.compare(later, known) >= 0 ? later : known);
+  }
+
+  /** The cluster to which a log has moved, or may have, since a seal's outcome is unknown. */
+  public Optional<String> movedTo(String log) {
+    return Optional.ofNullable(newest.get(log))
+        .map(
+            move ->
+                move.getState() == MoveState.MOVE_STATE_SEALED ? move.getPeer() : move.getMovedTo())
+        .filter(cluster -> !cluster.isEmpty());
+  }
+
+  /** Writes the resulting states. Returns the logs that the store has but does not serve. */
+  List<String> finish(ErasureReplay store) {
+    List<String> released = new ArrayList<>();
+    newest.forEach(
+        (name, recorded) -> {
+          Optional<CatalogEntry> entry = core.logs().find(name);
+          LogMove current = entry.map(CatalogEntry::move).orElse(LogMove.getDefaultInstance());
+          LogMove.Builder next = recorded.toBuilder().setMovedTo(movedTo(name).orElse(""));
+          if (entry.filter(CatalogEntry::isComplete).isEmpty()) {
+            next.clearState().setMovedTo(movedTo(name).orElse(current.getMovedTo()));
+            // A copy in another cluster is the only one now, and must not be finished.
+            if (recorded.getMovedTo().isEmpty()) {
+              next.clearArrival().clearFormerCopy();
+            }
+          } else if (movedTo(name).isPresent()) {
+            next.setState(MoveState.MOVE_STATE_RELEASED);
+            released.add(name);
+          } else {
+            next.setState(MoveState.MOVE_STATE_OPEN);
+          }
+          MoveLog.Builder step = MoveRecord.step(name, current, next, Instant.now());
+          store.activate(FormatLevel.EXPIRED_ERASURES);
+          store.apply(Command.newBuilder().setMoveLog(step), FormatLevel.EXPIRED_ERASURES);
+        });
+    return released;
+  }
+}
