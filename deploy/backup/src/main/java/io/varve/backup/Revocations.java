@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads the revocations stored alongside a target's backups, so that restoring an earlier state
- * does not bring back revoked access. Erasures and drops count as revocations here.
+ * does not bring back revoked access. Erasures, drops and moves count as revocations here.
  */
 public final class Revocations {
 
@@ -37,6 +37,7 @@ public final class Revocations {
                   .setSource(SystemSource.ACCESS.source())
                   .addTypes(AccessToken.REVOKED))
           .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.ERASURES.source()))
+          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.MOVES.source()))
           .build();
 
   /** About 600,000 of the smallest records, whose hashes take 60 MiB. */

@@ -50,6 +50,7 @@ import io.varve.cli.logs.LogDescribeCommand;
 import io.varve.cli.logs.LogDropCommand;
 import io.varve.cli.logs.LogLimitCommand;
 import io.varve.cli.logs.LogListCommand;
+import io.varve.cli.moves.LogMoveCommand;
 import io.varve.cli.removal.EraseCommand;
 import io.varve.cli.removal.EraseStatusCommand;
 import io.varve.cli.removal.RuleCommand;
@@ -162,6 +163,7 @@ final class Subcommands {
               .addSubcommand(new LogDescribeCommand(globals, console))
               .addSubcommand(new LogLimitCommand(globals, console))
               .addSubcommand(new LogRestoreCommand(globals, console))
+              .addSubcommand(new LogMoveCommand(globals, console))
               .addSubcommand(new LogDropCommand(globals, console));
       case "group" ->
           new CommandLine(new GroupCommand())

@@ -13,29 +13,39 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.moves.MoveSide;
 import io.varve.cli.transfer.LogCopy;
 import io.varve.client.EventStream;
+import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
+import io.varve.client.json.Json;
+import io.varve.node.groups.GroupImages;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
+import io.varve.node.restore.MoveReplay;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoreRecords;
+import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestoreCut;
 import io.varve.statemachine.store.restore.RestoreException;
-import io.varve.statemachine.store.restore.RestorePoint;
+import io.varve.statemachine.store.restore.RestoredStore;
+import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -48,12 +58,12 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Copy one log out of a backup into a new log of the running cluster.",
-      "Fetches the whole backup to this machine. If interrupted, run it again to resume."
+      "Fetches the whole backup to this machine. If interrupted, run it again."
     },
     footer = {
       "",
       "Examples:",
-      "  varve log restore /mnt/backups/varve --from tenant-acme --as tenant-acme-2"
+      "  varve log restore /mnt/backups/varve --from tenant-acme --as tenant-acme-2 --exact"
     })
 public final class LogRestoreCommand extends ClientCommand {
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
@@ -68,11 +78,7 @@ public final class LogRestoreCommand extends ClientCommand {
   @Option(names = "--as", paramLabel = "NAME", description = "Name of the new log. Required.")
   private String as = "";
 
-  @Option(
-      names = "--until-position",
-      paramLabel = "P",
-      description = "Omit events after this position.")
-  private long until = Long.MAX_VALUE;
+  @Mixin private final RestorePointOptions until = new RestorePointOptions();
 
   @Option(
       names = "--work-directory",
@@ -87,6 +93,18 @@ public final class LogRestoreCommand extends ClientCommand {
       description = "Restore the log even if it was dropped after the backup.")
   private boolean spare;
 
+  @Option(
+      names = "--exact",
+      description =
+          "Keep positions, versions, devices' origins, settings and group progress. Recommended; needs format level 5.")
+  private boolean exact;
+
+  @Option(
+      names = "--force",
+      description =
+          "Restore the log even if it has moved to another cluster, whose erasures are not repeated.")
+  private boolean force;
+
   public LogRestoreCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -99,8 +117,12 @@ public final class LogRestoreCommand extends ClientCommand {
     if (LogNames.isDefault(as)) {
       throw new UsageException("--as must name a new log, not default");
     }
-    if (until < 1) {
-      throw new UsageException("--until-position must be 1 or more: " + until);
+    if (until.point().recordedMicros() != Long.MAX_VALUE && !exact) {
+      throw new UsageException("--until-time needs --exact");
+    }
+    if (exact && LogNames.isDefault(from)) {
+      throw new UsageException(
+          "--exact cannot copy the log default, which keeps the cluster's records");
     }
   }
 
@@ -109,9 +131,18 @@ public final class LogRestoreCommand extends ClientCommand {
     try (BackupTarget target = at.open(output.console())) {
       Backups backups = new Backups(target);
       Backup backup = chosen.findSole(backups, output);
-      try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output);
-          StoreCore store = StoreCore.open(scratch.store(), StoreOptions.defaults())) {
-        restore(store, backup, target, client, output);
+      RestorePointOptions.requireTime(backup, until.point());
+      Optional<ExactCopy> copy =
+          exact ? Optional.of(new ExactCopy(client, as, force)) : Optional.empty();
+      try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output)) {
+        RestoredStore.endMoves(scratch.store());
+        if (copy.isPresent()) {
+          restoreRows(scratch.store(), copy.get(), backup, target, client, output);
+        } else {
+          try (StoreCore store = open(scratch.store())) {
+            restoreEvents(store, backup, target, client, output);
+          }
+        }
       } catch (RestoreException | StoreException e) {
         throw CommandException.refused("cannot restore " + backup.name() + ": " + e.getMessage());
       }
@@ -121,15 +152,88 @@ public final class LogRestoreCommand extends ClientCommand {
     }
   }
 
-  private void restore(
+  private static StoreCore open(Path store) {
+    return StoreCore.open(store, StoreOptions.defaults());
+  }
+
+  private void restoreRows(
+      Path directory,
+      ExactCopy copy,
+      Backup backup,
+      BackupTarget target,
+      VarveClient client,
+      Output output)
+      throws IOException {
+    try (StoreCore store = open(directory)) {
+      long newest = reader(store, backup).recordedMicros();
+      if (until.point().recordedMicros() != Long.MAX_VALUE) {
+        RestorePointOptions.requireClock(
+            backup,
+            RestoreReport.instant(newest),
+            "the newest event of " + from,
+            "Use --until-position");
+      }
+    }
+    RestoreResult cut =
+        RestoredStore.beginLog(directory, from, as, until.point(), CommandFactory.seed());
+    List<ErasureReplay.ToRepeat> toRepeat;
+    try (StoreCore store = open(directory)) {
+      ErasureReplay replay = new ErasureReplay(store);
+      Restoration.noteInLog(store, from, cut, replay);
+      toRepeat = replayErasures(store, replay, backup.logIdentity(), target, client);
+    }
+    // Closing has written the index tails.
+    try (StoreCore store = open(directory)) {
+      List<String> groups =
+          warnOfGroups(
+              client, GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
+      RestoreReport.printExact(
+          backup, from, as, cut, copy.send(store, from, output), toRepeat, groups, output);
+    }
+  }
+
+  /**
+   * Names the prefix groups that will get the whole copy: all but those whose progress it keeps.
+   */
+  private List<String> warnOfGroups(VarveClient client, List<Group> kept, Output output) {
+    List<String> names = new ArrayList<>();
+    try {
+      MoveSide.of(client, as).prefixGroups().stream()
+          .filter(
+              group ->
+                  kept.stream()
+                      .noneMatch(
+                          one ->
+                              one.getName().equals(group.getName())
+                                  && one.getFilter().equals(group.getFilter())))
+          .forEach(group -> names.add(group.getName().getName()));
+    } catch (PermissionDeniedException e) {
+      output.remark(
+          "Warning: this token cannot list groups. Any prefix group of "
+              + as
+              + " gets all its events again.");
+    }
+    if (!names.isEmpty()) {
+      output.remark(
+          "Warning: these groups get every event of "
+              + as
+              + " again, and react again: "
+              + String.join(", ", names)
+              + (exact ? "." : ". --exact keeps their progress."));
+    }
+    return names;
+  }
+
+  private void restoreEvents(
       StoreCore store, Backup backup, BackupTarget target, VarveClient client, Output output)
       throws IOException {
     LogReader log = reader(store, backup);
     RestoreCut cut = store.restored(from).cut();
-    long position = cut.position(RestorePoint.at(until));
+    long position = cut.position(until.point());
     boolean maySplit = cut.maySplitAppend(position);
     List<ErasureReplay.ToRepeat> toRepeat =
-        replayErasures(store, backup.logIdentity(), target, client);
+        replayErasures(store, new ErasureReplay(store), backup.logIdentity(), target, client);
+    List<String> groups = warnOfGroups(client, List.of(), output);
     client.logs().create(as);
     new LogCopy(log, cut, position)
         .into(
@@ -138,6 +242,7 @@ public final class LogRestoreCommand extends ClientCommand {
             out -> {
               RestoreReport.writeDoubts(out, backup, from, position, maySplit);
               RestoreReport.writeToRepeat(out, toRepeat);
+              Json.writeTexts(out, "groupsFromStart", groups);
             },
             RestoreReport.doubts(backup, from, position, maySplit)
                 + RestoreReport.toRepeat(toRepeat));
@@ -150,11 +255,13 @@ public final class LogRestoreCommand extends ClientCommand {
    * @return the erasures that the operator must repeat in the new log
    */
   private List<ErasureReplay.ToRepeat> replayErasures(
-      StoreCore store, UUID backedUp, BackupTarget target, VarveClient client) throws IOException {
+      StoreCore store, ErasureReplay replay, UUID backedUp, BackupTarget target, VarveClient client)
+      throws IOException {
     long head = store.reader().head();
-    ErasureReplay replay = new ErasureReplay(store);
+    MoveReplay moves = new MoveReplay(store);
     Consumer<NewEvent> repeat =
         record -> {
+          moves.add(record);
           if (ErasureRecord.parse(record.getType(), record.getData())
               .filter(one -> one.log().equals(from))
               .isPresent()) {
@@ -168,14 +275,25 @@ public final class LogRestoreCommand extends ClientCommand {
     Lineage lineage = Lineage.read(target);
     UUID running = client.head().logIdentity();
     if (identities(client).stream().anyMatch(identity -> lineage.related(identity, backedUp))) {
-      try (EventStream later =
-          client.read(
-              ReadOptions.builder()
-                  .source(SystemSource.ERASURES.source())
-                  .fromPosition(running.equals(backedUp) ? head + 1 : 1)
-                  .build())) {
-        later.forEach(event -> repeat.accept(Convert.event(event.toNewEvent())));
+      for (SystemSource source : List.of(SystemSource.ERASURES, SystemSource.MOVES)) {
+        try (EventStream later =
+            client.read(
+                ReadOptions.builder()
+                    .source(source.source())
+                    .fromPosition(running.equals(backedUp) ? head + 1 : 1)
+                    .build())) {
+          later.forEach(event -> repeat.accept(Convert.event(event.toNewEvent())));
+        }
       }
+    }
+    if (moves.movedTo(from).isPresent() && !force) {
+      throw CommandException.invalid(
+          "the log "
+              + from
+              + " has moved to the cluster "
+              + moves.movedTo(from).get()
+              + ", whose erasures cannot be repeated. Use that cluster's backups, or --force",
+          "--from");
     }
     if (!replay.dropped().isEmpty()) {
       throw CommandException.invalid(
@@ -199,7 +317,7 @@ public final class LogRestoreCommand extends ClientCommand {
             store
                 .logs()
                 .find(from)
-                .filter(log -> !log.dropped())
+                .filter(CatalogEntry::isOpen)
                 .orElseThrow(
                     () ->
                         CommandException.invalid(

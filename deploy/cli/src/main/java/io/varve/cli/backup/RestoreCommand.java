@@ -11,28 +11,17 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.ProgressBar;
-import io.varve.cli.command.UsageException;
 import io.varve.cli.servers.NodeConfigOptions;
-import io.varve.client.json.Json;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.restore.Restoration;
-import io.varve.sources.LogNames;
-import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.StoreException;
-import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestorePoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,26 +44,13 @@ import picocli.CommandLine.Option;
     })
 public final class RestoreCommand implements Callable<Integer> {
 
-  /** A larger difference means a wrong clock, not ordinary skew. */
-  private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(2);
-
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
 
   @Mixin private final ChosenBackup chosen = new ChosenBackup();
 
   @Mixin private final NodeConfigOptions node = new NodeConfigOptions();
 
-  @Option(
-      names = "--until-position",
-      paramLabel = "P",
-      description = "Omit events after this position.")
-  private @Nullable Long position;
-
-  @Option(
-      names = "--until-time",
-      paramLabel = "TIME",
-      description = "Omit events recorded after this time, such as 2026-12-22T03:00:00Z.")
-  private @Nullable String time;
+  @Mixin private final RestorePointOptions point = new RestorePointOptions();
 
   @Option(
       names = "--spare",
@@ -93,12 +69,12 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Output output = new Output(console, globals.json());
-    RestorePoint until = until();
+    RestorePoint until = point.point();
     ClusterConfig config = node.load(console.environment()).cluster();
     try (BackupTarget target = at.open(console)) {
       Backups backups = new Backups(target);
       Backup backup = chosen.findSole(backups, output);
-      requireTime(backup, until);
+      RestorePointOptions.requireTime(backup, until);
       ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
       var revocations = new Revocations(target).lackedBy(backup.logIdentity());
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
@@ -107,69 +83,6 @@ public final class RestoreCommand implements Callable<Integer> {
       return ExitCode.DONE.code();
     } catch (IOException e) {
       throw at.failed(e);
-    }
-  }
-
-  private RestorePoint until() {
-    if (position != null && time != null) {
-      throw new UsageException("--until-position and --until-time exclude each other");
-    }
-    if (position != null) {
-      if (position < 1) {
-        throw new UsageException("--until-position must be 1 or more: " + position);
-      }
-      return RestorePoint.at(position);
-    }
-    if (time == null) {
-      return RestorePoint.NEWEST;
-    }
-    try {
-      return RestorePoint.recordedBy(micros(Instant.parse(time)));
-    } catch (DateTimeParseException | ArithmeticException e) {
-      throw new UsageException("--until-time is no time such as 2026-12-22T03:00:00Z: " + time);
-    }
-  }
-
-  /** Rejects a restore time after the backup, which lacks the events up to that time. */
-  private static void requireTime(Backup backup, RestorePoint until) {
-    if (until.recordedMicros() == Long.MAX_VALUE) {
-      return;
-    }
-    Instant taken = backup.takenAtTheEarliest();
-    backup
-        .recorded()
-        .ifPresent(
-            newest -> requireClock(backup, newest, "its newest event", "Use --until-position"));
-    if (until.recordedMicros() > micros(taken)) {
-      throw CommandException.invalid(
-          "backup " + backup.name() + " was taken before that, at " + Json.time(taken),
-          "--until-time");
-    }
-  }
-
-  private static void requireClocksOfOtherLogs(Backup backup, Path store) {
-    try (StoreContents contents = StoreContents.open(store, row -> {})) {
-      for (CatalogEntry log : contents.otherLogs()) {
-        try (StoreContents other = contents.of(log)) {
-          if (!LogNames.isSystem(log.name())) {
-            requireClock(
-                backup,
-                RestoreReport.instant(other.state().recordedMicros()),
-                "the newest event of " + log.name(),
-                "Restore a whole backup");
-          }
-        }
-      }
-    }
-  }
-
-  private static void requireClock(Backup backup, Instant newest, String event, String advice) {
-    Instant taken = backup.takenAtTheEarliest();
-    if (newest.isAfter(taken.plus(CLOCKS_DIFFER))) {
-      throw CommandException.invalid(
-          "backup %s was taken at %s, and %s is recorded at %s: a clock was wrong, so recorded times do not say what was written when. %s"
-              .formatted(backup.name(), Json.time(taken), event, Json.time(newest), advice),
-          "--until-time");
     }
   }
 
@@ -192,8 +105,8 @@ public final class RestoreCommand implements Callable<Integer> {
               // A retry would fail too, so keep nothing to resume from.
               throw CommandException.refused(String.valueOf(e.getMessage()));
             }
-            if (time != null) {
-              requireClocksOfOtherLogs(backup, directory);
+            if (until.recordedMicros() != Long.MAX_VALUE) {
+              RestorePointOptions.requireClocksOfOtherLogs(backup, directory);
             }
           },
           until,
@@ -208,9 +121,5 @@ public final class RestoreCommand implements Callable<Integer> {
     } finally {
       progress.clear();
     }
-  }
-
-  private static long micros(Instant time) {
-    return ChronoUnit.MICROS.between(Instant.EPOCH, time);
   }
 }

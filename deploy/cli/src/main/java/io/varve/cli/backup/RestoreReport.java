@@ -7,8 +7,10 @@ import io.varve.cli.text.Counts;
 import io.varve.client.json.Json;
 import io.varve.client.text.Printable;
 import io.varve.node.config.ClusterConfig;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.Restoration;
+import io.varve.proto.v1.ImageSummary;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** What the restore commands print. */
@@ -52,6 +55,7 @@ final class RestoreReport {
           out.writeNumberField("revokedAgain", result.revokedAgain());
           out.writeNumberField("erasedAgain", result.erasedAgain());
           Json.writeTexts(out, "droppedAgain", result.droppedAgain());
+          Json.writeTexts(out, "moved", result.moved());
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
           writeToRepeat(out, result.toRepeat());
           writeLogs(out, backup, result);
@@ -77,6 +81,66 @@ final class RestoreReport {
                 : ", then " + String.join(", ", others) + " with empty data directories"));
   }
 
+  static void printExact(
+      Backup backup,
+      String from,
+      String as,
+      RestoreResult log,
+      ImageSummary copy,
+      List<ErasureReplay.ToRepeat> toRepeat,
+      List<String> groupsFromStart,
+      Output output) {
+    UUID identity = NodeIdentity.uuid(copy.getLogIdentity());
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "restored");
+          out.writeStringField("log", as);
+          out.writeStringField("logIdentity", identity.toString());
+          out.writeNumberField("head", copy.getHead());
+          writeCut(out, backup, from, log);
+          Json.writeTexts(out, "lackingKeys", log.lackingKeys());
+          writeToRepeat(out, toRepeat);
+          Json.writeTexts(out, "groupsFromStart", groupsFromStart);
+        },
+        as
+            + " is restored "
+            + cutText(backup, from, log)
+            + "\nIts identity is "
+            + identity
+            + "."
+            + lackingKeysText(log.lackingKeys())
+            + toRepeat(toRepeat));
+  }
+
+  private static void writeCut(JsonGenerator out, Backup backup, String name, RestoreResult log)
+      throws IOException {
+    out.writeNumberField("position", log.position());
+    out.writeNumberField("kept", log.kept());
+    out.writeNumberField("cut", log.cut());
+    out.writeStringField("chainHash", HexFormat.of().formatHex(log.chainHash().toByteArray()));
+    writeDoubts(out, backup, name, log.position(), log.maySplitAppend());
+  }
+
+  private static String cutText(Backup backup, String name, RestoreResult log) {
+    return "up to position "
+        + log.position()
+        + ", "
+        + Counts.of(log.kept(), "event")
+        + " kept, "
+        + log.cut()
+        + " cut"
+        + doubts(backup, name, log.position(), log.maySplitAppend());
+  }
+
+  private static String lackingKeysText(List<String> sources) {
+    return sources.isEmpty()
+        ? ""
+        : "\nKeys of these sources may lack their value of that time, as it has expired:"
+            + sources.stream()
+                .map(source -> "\n  " + Printable.line(source))
+                .collect(Collectors.joining());
+  }
+
   static Instant instant(long micros) {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
   }
@@ -97,11 +161,13 @@ final class RestoreReport {
           .append(String.join(", ", result.droppedAgain()))
           .append('.');
     }
-    if (!lackingKeys(result).isEmpty()) {
-      text.append("\nKeys of these sources may lack their value of that time, as it has expired:");
-      lackingKeys(result).forEach(source -> text.append("\n  ").append(Printable.line(source)));
+    if (!result.moved().isEmpty()) {
+      text.append(
+              "\nLogs that have moved or were sealed, and are not served (see 'varve log move --reopen'): ")
+          .append(String.join(", ", result.moved()))
+          .append('.');
     }
-    return text + toRepeat(result.toRepeat());
+    return text + lackingKeysText(lackingKeys(result)) + toRepeat(result.toRepeat());
   }
 
   private static List<String> lackingKeys(Restoration.Result result) {
@@ -122,14 +188,9 @@ final class RestoreReport {
       throws IOException {
     out.writeArrayFieldStart("logs");
     for (Map.Entry<String, RestoreResult> log : logs(result).entrySet()) {
-      RestoreResult taken = log.getValue();
       out.writeStartObject();
       out.writeStringField("log", log.getKey());
-      out.writeNumberField("position", taken.position());
-      out.writeNumberField("kept", taken.kept());
-      out.writeNumberField("cut", taken.cut());
-      out.writeStringField("chainHash", HexFormat.of().formatHex(taken.chainHash().toByteArray()));
-      writeDoubts(out, backup, log.getKey(), taken.position(), taken.maySplitAppend());
+      writeCut(out, backup, log.getKey(), log.getValue());
       out.writeEndObject();
     }
     out.writeEndArray();
@@ -138,19 +199,7 @@ final class RestoreReport {
   private static String logLines(Backup backup, Restoration.Result result) {
     StringBuilder text = new StringBuilder();
     logs(result)
-        .forEach(
-            (name, log) ->
-                text.append(
-                        "\n  "
-                            + name
-                            + ": up to position "
-                            + log.position()
-                            + ", "
-                            + Counts.of(log.kept(), "event")
-                            + " kept, "
-                            + log.cut()
-                            + " cut")
-                    .append(doubts(backup, name, log.position(), log.maySplitAppend())));
+        .forEach((name, log) -> text.append("\n  " + name + ": " + cutText(backup, name, log)));
     return text.toString();
   }
 

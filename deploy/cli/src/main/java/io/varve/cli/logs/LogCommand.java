@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "log",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Create, list, limit, restore and drop logs.")
+    description = "Create, list, limit, restore, move and drop logs.")
 public final class LogCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

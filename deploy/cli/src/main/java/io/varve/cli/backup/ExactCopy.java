@@ -1,0 +1,104 @@
+package io.varve.cli.backup;
+
+import static io.varve.cli.moves.MoveSide.step;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_UNSPECIFIED;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_OPEN;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_RESERVE;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.ProgressBar;
+import io.varve.cli.moves.MoveSide;
+import io.varve.client.VarveClient;
+import io.varve.node.groups.GroupImages;
+import io.varve.node.moves.ImageReader;
+import io.varve.node.moves.MoveStatus;
+import io.varve.proto.v1.DescribeMoveResponse;
+import io.varve.proto.v1.ImageChunk;
+import io.varve.proto.v1.ImageProgress;
+import io.varve.proto.v1.ImageSummary;
+import io.varve.proto.v1.LogMove;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogImage;
+import io.varve.statemachine.core.StoreCore;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends the image of a backup's log to the running cluster, where it is invisible until it is
+ * complete.
+ */
+final class ExactCopy {
+  private final MoveSide cluster;
+  private final String as;
+
+  /** Refuses a name that is taken, before the backup is fetched. */
+  ExactCopy(VarveClient client, String as, boolean force) {
+    this.cluster = MoveSide.of(client, as);
+    this.as = as;
+    DescribeMoveResponse known = cluster.describe(false);
+    LogMove move = known.getMove();
+    boolean vacant = move.getState() == MOVE_STATE_UNSPECIFIED || isFromBackup(move);
+    if (known.getDropped() || !vacant || (!move.getMovedTo().isEmpty() && !force)) {
+      throw CommandException.invalid(
+          "--as must name a new log, and "
+              + as
+              + " is "
+              + (known.getDropped() ? "dropped" : MoveStatus.word(move))
+              + " in this cluster",
+          "--as");
+    }
+  }
+
+  private static boolean isFromBackup(LogMove move) {
+    return move.getState() == MOVE_STATE_ARRIVING && move.getPeer().isEmpty();
+  }
+
+  /** Copies a log of a store that nothing changes any more, and returns the copy's summary. */
+  ImageSummary send(StoreCore store, String from, Output output) {
+    CatalogEntry log = store.logs().find(from).orElseThrow();
+    cluster
+        .lackOfSpace(store.logs().bytes(log))
+        .ifPresent(
+            why -> {
+              throw CommandException.refused(why);
+            });
+    if (!from.equals(as)) {
+      store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));
+    }
+    LogMove before = cluster.state();
+    if (isFromBackup(before)) {
+      // An interrupted copy has another identity, and may lack newer erasures.
+      cluster.advance(step(MOVE_STEP_DISCARD, before.getNumber()));
+    }
+    long number = before.getNumber() + 1;
+    ImageReader image = new ImageReader(store.reader(), store.logs(), log, as);
+    double events = store.logs().readImage(log, LogImage::events);
+    ProgressBar bar = new ProgressBar(output).alsoInLogs();
+    // Chunks of a concurrent restore must not be mixed with these.
+    Set<ImageProgress> own = new HashSet<>(Set.of(ImageProgress.getDefaultInstance()));
+    LogMove arrived =
+        cluster.receive(
+            cluster.advance(step(MOVE_STEP_RESERVE, number)),
+            at -> {
+              requireOwn(own.remove(at));
+              ImageChunk chunk = image.read(at);
+              own.add(chunk.getTo());
+              return CompletableFuture.completedFuture(chunk);
+            },
+            true,
+            done -> bar.show(done, done / events));
+    bar.clear();
+    requireOwn(own.contains(arrived.getProgress()));
+    return cluster.advance(step(MOVE_STEP_OPEN, number)).getImage();
+  }
+
+  private void requireOwn(boolean isOwn) {
+    if (!isOwn) {
+      throw CommandException.refused("another command is restoring " + as);
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package io.varve.cli.moves;
+
+import static io.varve.cli.moves.MoveSide.step;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_REOPEN;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.ProgressBar;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.text.Sizes;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.json.Json;
+import io.varve.node.moves.MoveStatus;
+import io.varve.proto.v1.LogMove;
+import io.varve.sources.LogNames;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve log move}: moves a log to another cluster. */
+@Command(
+    name = "move",
+    sortOptions = false,
+    description = {
+      "Move a log to another cluster, with its identity, settings and group progress.",
+      "Its writers wait while it is copied. Without an action, only checks the move and estimates the pause. If interrupted, run it again to resume."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  varve log move tenant-acme --to b1:4700 --yes",
+      "  varve log move tenant-acme --to b1:4700 --finish"
+    })
+public final class LogMoveCommand extends ClientCommand {
+  /** Outlasts a leader change, because the log stays sealed if the command gives up. */
+  static final Duration DEADLINE = Duration.ofSeconds(60);
+
+  @Parameters(paramLabel = "NAME", description = "The log.")
+  private String name = "";
+
+  @Mixin private final TargetOptions to = new TargetOptions();
+
+  @Option(names = "--yes", description = "Move the log.")
+  private boolean yes;
+
+  @Option(
+      names = "--abort",
+      description =
+          "Unseal the log and discard the partial copy. Without --to, acts on this cluster only.")
+  private boolean abort;
+
+  @Option(
+      names = "--finish",
+      description = "Delete and purge this cluster's copy of the moved log.")
+  private boolean finish;
+
+  @Option(
+      names = "--reopen",
+      description =
+          "Serve this cluster's copy again under a new identity, if the target is lost. Needs --force.")
+  private boolean reopen;
+
+  @Option(names = "--force", description = "Accept the risks that the command has named.")
+  private boolean force;
+
+  private final GlobalOptions globals;
+
+  public LogMoveCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+    this.globals = globals;
+  }
+
+  @Override
+  protected void check() {
+    if (Stream.of(yes, abort, finish, reopen).filter(given -> given).count() > 1) {
+      throw new UsageException("--yes, --abort, --finish and --reopen exclude each other");
+    }
+    if (LogNames.isDefault(name)) {
+      throw new UsageException(
+          "NAME: the log default keeps the cluster's records, and never moves");
+    }
+    if (!abort && reopen == to.isGiven()) {
+      throw new UsageException(
+          reopen ? "--reopen takes no --to" : "name the other cluster with --to");
+    }
+  }
+
+  @Override
+  protected VarveClient.Builder configure(VarveClient.Builder builder) {
+    return builder.deadline(globals.deadline(DEADLINE));
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    MoveSide source = MoveSide.of(client, name);
+    if (reopen) {
+      reopen(source, output);
+    } else if (!to.isGiven()) {
+      abortHere(source, output);
+    } else {
+      try (VarveClient other = to.connect(globals, output.console().environment())) {
+        MoveSide target = MoveSide.of(other, name);
+        try {
+          run(new LogMover(source, target, force), output);
+        } catch (VarveException e) {
+          if (target.hasFailedWith(e)) {
+            output.remark("This error is from the cluster at --to:");
+          }
+          throw e;
+        }
+      }
+    }
+    return ExitCode.DONE;
+  }
+
+  private void run(LogMover mover, Output output) {
+    if (yes) {
+      move(mover, output);
+    } else if (abort) {
+      reportAbort(mover.abort(), "", output);
+    } else if (finish) {
+      mover.finish();
+      report(
+          "finished",
+          "this cluster's copy is deleted; 'varve erase status' shows when it is purged. Back this cluster up, so that a restore knows of the move",
+          output);
+    } else {
+      plan(mover, output);
+    }
+  }
+
+  private void plan(LogMover mover, Output output) {
+    String movedTo = mover.source().state().getMovedTo();
+    if (!movedTo.isEmpty()) {
+      throw CommandException.refused(
+          name
+              + " was already released to the cluster "
+              + movedTo
+              + "; --yes completes that move, and --finish deletes this copy");
+    }
+    MovePlan plan = MovePlan.of(mover.source(), mover.target());
+    if (!force) {
+      plan.requireNoRisks();
+    }
+    List<String> groups = plan.groupsToCreate().stream().map(MovePlan::name).toList();
+    output.result(
+        out -> {
+          writeOutcome(out, "planned");
+          out.writeNumberField("head", plan.log().getHead());
+          out.writeNumberField("bytes", plan.log().getBytes());
+          out.writeNumberField("estimatedPauseSeconds", plan.pauseSeconds());
+          Json.writeTexts(out, "risks", plan.risks());
+        },
+        "%s can move: head %d, %s. Its writers would wait for roughly %d s.%s%nNothing was done: add --yes."
+            .formatted(
+                name,
+                plan.log().getHead(),
+                Sizes.text(plan.log().getBytes()),
+                plan.pauseSeconds(),
+                groups.isEmpty()
+                    ? ""
+                    : " The target would get " + String.join(", ", groups) + "."));
+  }
+
+  private void move(LogMover mover, Output output) {
+    double head = Math.max(1, mover.source().info().getHead());
+    ProgressBar bar = new ProgressBar(output).alsoInLogs();
+    AtomicBoolean copying = new AtomicBoolean();
+    LogMove moved;
+    try {
+      moved =
+          mover.move(
+              events -> {
+                copying.set(true);
+                bar.show(events, events / head);
+              });
+    } catch (VarveException | CommandException e) {
+      if (copying.get()) {
+        output.remark(
+            name + " may take no appends until this command is repeated, or run with --abort.");
+      }
+      throw e;
+    } finally {
+      bar.clear();
+    }
+    output.result(
+        out -> {
+          writeOutcome(out, "moved");
+          out.writeStringField("movedTo", moved.getMovedTo());
+          out.writeNumberField("head", moved.getImage().getHead());
+          out.writeStringField(
+              "chainHash", HexFormat.of().formatHex(moved.getImage().getChainHash().toByteArray()));
+          out.writeNumberField("seconds", Math.round(bar.seconds() * 1e3) / 1e3);
+        },
+        String.format(
+            Locale.ROOT,
+            "%s: moved at position %d, in %.1f s.%nBack up both clusters now, so that a restore knows of the move. Then delete this cluster's copy with --finish.",
+            name,
+            moved.getImage().getHead(),
+            bar.seconds()));
+  }
+
+  /** For when the other cluster is lost, or the log was arriving from a backup. */
+  private void abortHere(MoveSide side, Output output) {
+    LogMove move = side.state();
+    if (move.getState() == MOVE_STATE_ARRIVING) {
+      if (!move.getPeer().isEmpty() && !force) {
+        throw CommandException.refused(
+            name
+                + " is arriving from the cluster "
+                + move.getPeer()
+                + ", which may have released it. Abort there, with --to; if that cluster is lost, add --force");
+      }
+      side.advance(step(MOVE_STEP_DISCARD, move.getNumber()));
+      reportAbort(true, "", output);
+    } else if (move.getMovedTo().isEmpty()) {
+      reportAbort(
+          LogMover.unseal(side),
+          ". The target keeps its partial copy until you repeat this with --to",
+          output);
+    } else {
+      throw LogMover.tooLate(side);
+    }
+  }
+
+  private void reopen(MoveSide side, Output output) {
+    LogMove move = side.state();
+    if (move.getState() != MOVE_STATE_RELEASED) {
+      throw CommandException.refused(
+          name + " is " + MoveStatus.word(move) + " here; only a released copy can be reopened");
+    }
+    String risk =
+        "lacks the events appended in the cluster "
+            + move.getMovedTo()
+            + ", and erasures made there are not repeated";
+    if (!force) {
+      throw CommandException.refused(
+          "this copy of " + name + " " + risk + ". Nothing was done: add --force");
+    }
+    side.advance(step(MOVE_STEP_REOPEN, move.getNumber() + 1));
+    report("reopened", "reopened under a new identity. It " + risk, output);
+  }
+
+  private void reportAbort(boolean aborted, String more, Output output) {
+    report(
+        aborted ? "aborted" : "unchanged",
+        aborted ? "the move is aborted" + more : "no move is under way",
+        output);
+  }
+
+  private void report(String outcome, String text, Output output) {
+    output.result(out -> writeOutcome(out, outcome), name + ": " + text + ".");
+  }
+
+  private void writeOutcome(JsonGenerator out, String outcome) throws IOException {
+    out.writeStringField("outcome", outcome);
+    out.writeStringField("log", name);
+  }
+}
