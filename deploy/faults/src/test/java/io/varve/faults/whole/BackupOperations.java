@@ -24,7 +24,7 @@ final class BackupOperations {
       String name, List<ExpectedLog> logs, Map<String, Instant> schemas, Set<String> destroyed) {}
 
   private final World world;
-  private final String target;
+  final String target;
   private final List<Saved> backups = new ArrayList<>();
   private final Removals recorded = new Removals();
 
@@ -33,7 +33,7 @@ final class BackupOperations {
     this.target = target.toString();
   }
 
-  void backUp() {
+  String backUp() {
     String name = world.run("backup", target).done().get("backup").asText();
     world.note("  backup", backups.size());
     backups.add(
@@ -44,6 +44,7 @@ final class BackupOperations {
             Set.copyOf(world.destroyed)));
     world.unrecorded.moveTo(recorded);
     world.run("backup", "verify", target, "--backup=" + name).done();
+    return name;
   }
 
   /** Loses the cluster, and restores the newest backup or an older one, whole or to a time. */
@@ -185,6 +186,7 @@ final class BackupOperations {
     long until = world.pick(log.written).position();
     String copy = world.newName("copy");
     world.note(" ", log.name, "of backup", backups.indexOf(backup), "up to position", until);
+    boolean exact = !log.name.equals("default") && world.random.nextInt(4) > 0;
     Cli.Result result =
         world.run(
             "log",
@@ -193,6 +195,7 @@ final class BackupOperations {
             "--backup=" + backup.name,
             "--from=" + log.name,
             "--as=" + copy,
+            "--exact=" + exact,
             "--until-position=" + until);
     if (log.splitsAppend(until)) {
       assertThat(result.err())
@@ -210,6 +213,12 @@ final class BackupOperations {
           .as("the copied log")
           .isEqualTo(log.live().stream().map(Written::marker).toList());
       known.forEach(removals -> revived(log, removals, report));
+      if (exact) {
+        ExpectedLog same = log.copy(copy);
+        Checks.reads(world.client(same), same);
+        new WriteOperations(world).retryAll(same);
+        new WriteOperations(world).react(same);
+      }
       world.client.logs().drop(copy);
     }
   }

@@ -57,7 +57,11 @@ final class ExpectedLog {
   }
 
   ExpectedLog copy() {
-    ExpectedLog copy = new ExpectedLog(name);
+    return copy(name);
+  }
+
+  ExpectedLog copy(String as) {
+    ExpectedLog copy = new ExpectedLog(as);
     copy.written.addAll(written);
     copy.erased.addAll(erased);
     copy.expired.addAll(expired);

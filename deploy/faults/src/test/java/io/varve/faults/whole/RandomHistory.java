@@ -27,11 +27,12 @@ final class RandomHistory {
   private final RemovalOperations removals;
   private final List<Operation> weighted = new ArrayList<>();
 
-  private RandomHistory(World world, Path target) {
+  private RandomHistory(World world, Path directory) {
     this.world = world;
     writes = new WriteOperations(world);
     removals = new RemovalOperations(world);
-    BackupOperations backups = new BackupOperations(world, target);
+    BackupOperations backups = new BackupOperations(world, directory.resolve("backups"));
+    add(2, "move", false, new MoveOperations(world, backups, directory)::thereAndBack);
     add(30, "append", true, writes::append);
     add(14, "push", true, writes::push);
     add(8, "retry", true, writes::retry);
@@ -57,10 +58,10 @@ final class RandomHistory {
   }
 
   /** Starts the nodes and runs one history. A failure has the seed and the steps so far. */
-  static void run(Deployment nodes, Path target, long seed, int steps) {
+  static void run(Deployment nodes, Path directory, long seed, int steps) {
     try (World world = new World(nodes, seed)) {
       try {
-        new RandomHistory(world, target).run(steps);
+        new RandomHistory(world, directory).run(steps);
       } catch (AssertionError | IOException | RuntimeException e) {
         throw new AssertionError(
             "-Dvarve.faults.seed=" + seed + " fails after:\n" + String.join("\n", world.transcript),

@@ -20,7 +20,7 @@ class WholeSystemTest {
   @MethodSource("seeds")
   void clusterAgreesWithTheModel(long seed, @TempDir Path directory) {
     try (InProcessNodes nodes = new InProcessNodes(directory, seed % 4 == 0 ? 3 : 1)) {
-      RandomHistory.run(nodes, directory.resolve("backups"), seed, 120);
+      RandomHistory.run(nodes, directory, seed, 120);
     }
   }
 }

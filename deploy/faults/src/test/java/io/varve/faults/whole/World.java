@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,8 +44,8 @@ final class World implements AutoCloseable {
   String buffer = "buffer";
 
   VarveClient client;
-  final List<String> transcript = new ArrayList<>();
-  private int names;
+  List<String> transcript = new ArrayList<>();
+  private AtomicInteger names = new AtomicInteger();
 
   World(Deployment nodes, long seed) {
     this.nodes = nodes;
@@ -52,6 +53,16 @@ final class World implements AutoCloseable {
     nodes.start();
     client = connect(nodes.target()).build();
     logs.put("default", new ExpectedLog("default"));
+  }
+
+  /** Starts another cluster that takes part in this history. */
+  World another(Deployment others) {
+    World other = new World(others, random.nextLong());
+    other.transcript = transcript;
+    other.names = names;
+    other.buffer = buffer;
+    other.schemas.putAll(schemas);
+    return other;
   }
 
   static VarveClient.Builder connect(String target) {
@@ -67,7 +78,7 @@ final class World implements AutoCloseable {
   }
 
   String newName(String prefix) {
-    return prefix + "-" + ++names;
+    return prefix + "-" + names.incrementAndGet();
   }
 
   void note(Object... words) {

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The operations that add to logs. */
 final class WriteOperations {
   static final String DEVICE = "device";
+  static final String SCHEMA = "{\"type\":\"object\"}";
   private static final String REACTIONS = "reactions";
   private static final GroupSettings GROUP =
       GroupSettings.defaults().withFilter(Filter.tags("user:1")).withAttempts(1);
@@ -79,27 +80,41 @@ final class WriteOperations {
 
   /** Repeats an append or push, whatever has become of its events. */
   void retry(ExpectedLog log) {
-    List<Written> repeatable =
-        log.where(
-            event ->
-                !log.cut.contains(event.request())
-                    && log.where(other -> other.request().equals(event.request())).size()
-                        == event.request().events().size());
+    List<Written> repeatable = repeatable(log);
     if (!repeatable.isEmpty()) {
       Written event = world.pick(repeatable);
-      world.note("  position", event.position());
-      AppendResult.Appended again = world.client(log).append(event.request()).orThrow();
-      assertThat(again.replayed() || again.doneBefore())
-          .as("the retry is recognized: %s", again)
-          .isTrue();
+      world.note(" position", event.position());
+      resend(log, event.request());
     }
+  }
+
+  void retryAll(ExpectedLog log) {
+    repeatable(log).stream()
+        .map(Written::request)
+        .distinct()
+        .forEach(request -> resend(log, request));
+  }
+
+  private static List<Written> repeatable(ExpectedLog log) {
+    return log.where(
+        event ->
+            !log.cut.contains(event.request())
+                && log.where(other -> other.request().equals(event.request())).size()
+                    == event.request().events().size());
+  }
+
+  private void resend(ExpectedLog log, AppendRequest request) {
+    AppendResult.Appended again = world.client(log).append(request).orThrow();
+    assertThat(again.replayed() || again.doneBefore())
+        .as("the retry is recognized: %s", again)
+        .isTrue();
   }
 
   /** Checks the schemas so far, and adds one. */
   void schema(ExpectedLog log) {
     if (log.name.equals("default")) {
       String type = world.newName("Strict");
-      world.client.schemas().ofPrefix("tenant-").add(type, "{\"type\":\"object\"}");
+      world.client.schemas().ofPrefix("tenant-").add(type, SCHEMA);
       world.schemas.put(
           type,
           World.read(
@@ -156,9 +171,13 @@ final class WriteOperations {
    * Runs a group until it is idle, sometimes from the start again. Each event gets one reaction.
    */
   void react(ExpectedLog log) {
+    react(log, world.random.nextBoolean());
+  }
+
+  void react(ExpectedLog log, boolean rewind) {
     VarveClient client = world.client(log);
     client.groups().create("group", GROUP);
-    if (world.random.nextBoolean()) {
+    if (rewind) {
       client.groups().rewind("group", GroupStart.first());
     }
     Map<String, AppendRequest> sent = new ConcurrentHashMap<>();
