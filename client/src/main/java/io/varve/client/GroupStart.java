@@ -1,6 +1,8 @@
 package io.varve.client;
 
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 
 /** Where a consumer group starts when it is created or rewound. */
 public sealed interface GroupStart {
@@ -12,6 +14,31 @@ public sealed interface GroupStart {
   /** Starts after the current head. */
   static GroupStart head() {
     return Edge.HEAD;
+  }
+
+  /**
+   * Parses {@code first}, {@code head}, a position from 1, or an RFC 3339 time, ignoring case.
+   * Positions and times are inclusive.
+   *
+   * @throws IllegalArgumentException if the text is none of these
+   */
+  static GroupStart parse(String text) {
+    if (text.equalsIgnoreCase("first")) {
+      return first();
+    }
+    if (text.equalsIgnoreCase("head")) {
+      return head();
+    }
+    if (text.matches("[1-9][0-9]{0,17}")) {
+      return new AfterPosition(Long.parseLong(text) - 1);
+    }
+    try {
+      return new AfterTime(OffsetDateTime.parse(text).toInstant().minusNanos(1));
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException(
+          "start must be first, head, a position from 1, or a time such as 2026-01-31T12:00:00Z: "
+              + text);
+    }
   }
 
   /** An end of the log. */

@@ -4,8 +4,6 @@ import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +39,9 @@ record GroupProperties(
     if (start != null && !create) {
       throw new IllegalArgumentException("start applies only to a new group, and create is false");
     }
-    if (parseStart(start) instanceof GroupStart.AfterPosition && logPrefix != null) {
+    if (start != null
+        && GroupStart.parse(start) instanceof GroupStart.AfterPosition
+        && logPrefix != null) {
       throw new IllegalArgumentException("start cannot be a position with log-prefix");
     }
   }
@@ -89,27 +89,7 @@ record GroupProperties(
   }
 
   GroupStart groupStart() {
-    return parseStart(start);
-  }
-
-  /** Positions and times are inclusive, as with {@code varve group create --from}. */
-  private static GroupStart parseStart(@Nullable String text) {
-    if (text == null || text.equalsIgnoreCase("first")) {
-      return GroupStart.first();
-    }
-    if (text.equalsIgnoreCase("head")) {
-      return GroupStart.head();
-    }
-    if (text.matches("[1-9][0-9]{0,17}")) {
-      return new GroupStart.AfterPosition(Long.parseLong(text) - 1);
-    }
-    try {
-      return new GroupStart.AfterTime(OffsetDateTime.parse(text).toInstant().minusNanos(1));
-    } catch (DateTimeParseException e) {
-      throw new IllegalArgumentException(
-          "start must be first, head, a position from 1, or a time such as 2026-01-31T12:00:00Z: "
-              + text);
-    }
+    return start == null ? GroupStart.first() : GroupStart.parse(start);
   }
 
   /**

@@ -35,7 +35,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
 
   @Option(
       names = "--from",
-      paramLabel = GroupStartParser.LABEL,
+      paramLabel = START_LABEL,
       description = "Where a new group starts. Default: first.")
   private String from = "first";
 
@@ -55,7 +55,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
   @Override
   protected void check() {
     selection.check();
-    GroupStartParser.parse("--from", from);
+    start("--from", from);
     settings();
   }
 
@@ -63,7 +63,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
   protected ExitCode run(VarveClient client, Output output) {
     Groups groups = groups(client);
     GroupSettings settings = settings();
-    GroupStart start = GroupStartParser.parse("--from", from);
+    GroupStart start = start("--from", from);
     // The node does not compare an unset retry interval, so an explicit "off" is compared here.
     boolean retryOff = flags.given().retryParked().filter(Duration::isZero).isPresent();
     Optional<GroupSettings> previous = update || retryOff ? existing(groups) : Optional.empty();

@@ -31,7 +31,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
 
   @Option(
       names = "--to",
-      paramLabel = GroupStartParser.LABEL,
+      paramLabel = START_LABEL,
       description = "The next event to deliver. Default: first.")
   private String to = "first";
 
@@ -44,13 +44,13 @@ public final class GroupRewindCommand extends OneGroupCommand {
 
   @Override
   protected void check() {
-    GroupStartParser.parse("--to", to);
+    start("--to", to);
   }
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     refuseAmbiguousLog(output);
-    GroupStart start = GroupStartParser.parse("--to", to);
+    GroupStart start = start("--to", to);
     boolean future =
         start instanceof GroupStart.AfterTime after && after.time().isAfter(Instant.now());
     String place = future ? "head, because " + to + " is in the future" : to;

@@ -6,6 +6,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
@@ -15,6 +16,8 @@ import picocli.CommandLine.Parameters;
 
 /** Base class for commands on one group, which belongs to a log or a log prefix. */
 abstract class OneGroupCommand extends EventsCommand {
+  static final String START_LABEL = "first|head|POSITION|TIME";
+
   @Parameters(index = "0", paramLabel = "NAME", description = "The group.")
   private String name = "";
 
@@ -70,6 +73,14 @@ abstract class OneGroupCommand extends EventsCommand {
           "VARVE_LOG does not apply with --log-prefix: add --log "
               + log
               + " for that log, or unset VARVE_LOG for all");
+    }
+  }
+
+  static GroupStart start(String flag, String text) {
+    try {
+      return GroupStart.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(flag + ": " + e.getMessage());
     }
   }
 }

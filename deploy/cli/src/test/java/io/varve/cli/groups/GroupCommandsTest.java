@@ -223,8 +223,8 @@ class GroupCommandsTest {
           """
           group create g --attempts=0                 | --attempts must be 1 or more
           group create g --backoff=soon               | --backoff must be like
-          group create g --from=0                     | --from is first, head
-          group rewind g --to=yesterday               | --to is first, head
+          group create g --from=0                     | --from: start must be first, head
+          group rewind g --to=yesterday               | --to: start must be first, head
           group skip g --source=s --log-prefix=t-     | --log must say
           group skip g                                | either --source or --all
           group skip g --all --source=s               | either --source or --all
