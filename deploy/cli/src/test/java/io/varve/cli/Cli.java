@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs the command line in this process and keeps what it printed. */
@@ -38,6 +39,7 @@ public final class Cli {
   private byte[] input = new byte[0];
   private boolean terminal;
   private String outputFailure = "";
+  private final AtomicInteger failedWrites = new AtomicInteger();
 
   /** Sets an environment variable. */
   public Cli with(String name, String value) {
@@ -54,6 +56,11 @@ public final class Cli {
   public Cli unwritable(String why) {
     outputFailure = why;
     return this;
+  }
+
+  /** How many writes to an {@link #unwritable} output were attempted. */
+  public int failedWrites() {
+    return failedWrites.get();
   }
 
   /** Sets several. */
@@ -172,6 +179,7 @@ public final class Cli {
       return new OutputStream() {
         @Override
         public void write(int any) throws IOException {
+          failedWrites.incrementAndGet();
           throw new IOException(outputFailure);
         }
       };

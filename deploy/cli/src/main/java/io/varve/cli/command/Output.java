@@ -51,8 +51,8 @@ public final class Output {
     console.out().flush();
   }
 
-  /** Whether writing to standard output has failed. */
+  /** Whether writing to standard output has failed. Does not flush. */
   public boolean abandoned() {
-    return console.out().checkError();
+    return console.out().hasFailed();
   }
 }

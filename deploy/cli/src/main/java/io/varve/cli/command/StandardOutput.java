@@ -23,6 +23,11 @@ public final class StandardOutput extends PrintStream {
     this.watched = watched;
   }
 
+  /** Whether a write has failed. Does not flush, so it can be called for every line. */
+  public boolean hasFailed() {
+    return watched.failure != null;
+  }
+
   /** Flushes, and returns the message of any write failure. */
   public Optional<String> failure() {
     flush();

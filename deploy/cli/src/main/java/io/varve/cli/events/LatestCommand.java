@@ -32,9 +32,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class LatestCommand extends EventsCommand {
 
-  /** Events between checks for a closed standard output. */
-  private static final int CHECK_EVERY = 1_000;
-
   @Parameters(paramLabel = "S", description = "The event source.")
   private String source = "";
 
@@ -65,7 +62,8 @@ public final class LatestCommand extends EventsCommand {
       long keys = 0;
       for (Event event : events) {
         output.event(event);
-        if (++keys % CHECK_EVERY == 0 && output.abandoned()) {
+        keys++;
+        if (output.abandoned()) {
           return ExitCode.DONE;
         }
       }

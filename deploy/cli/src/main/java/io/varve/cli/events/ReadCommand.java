@@ -31,9 +31,6 @@ import picocli.CommandLine.Option;
     })
 public final class ReadCommand extends EventsCommand {
 
-  /** Events between checks for a closed standard output. */
-  private static final int CHECK_EVERY = 1_000;
-
   @Mixin private EventSelection selection = new EventSelection();
 
   @Option(
@@ -84,11 +81,11 @@ public final class ReadCommand extends EventsCommand {
     if (local) {
       options.consistency(ReadConsistency.local());
     }
-    long count = 0;
+
     try (EventStream events = client.read(options.build())) {
       for (Event event : events) {
         output.event(event);
-        if (++count % CHECK_EVERY == 0 && output.abandoned()) {
+        if (output.abandoned()) {
           break;
         }
       }

@@ -39,7 +39,7 @@ public final class TailCommand extends EventsCommand {
   /** Output is flushed after this long without an event. */
   private static final Duration QUIET = Duration.ofMillis(20);
 
-  /** Interval between checks for a closed standard output. */
+  /** Interval between checks for a stop request. */
   private static final Duration CHECK = Duration.ofSeconds(1);
 
   private static final String HEAD = "head";
@@ -92,12 +92,10 @@ public final class TailCommand extends EventsCommand {
   private void print(SubscriptionStream stream, Output output, AtomicBoolean stopped) {
     long left = limit == null ? Long.MAX_VALUE : limit;
     boolean unseen = false;
-    while (left > 0 && !stopped.get()) {
+    while (left > 0 && !stopped.get() && !output.abandoned()) {
       Optional<SubscriptionItem> item = stream.poll(unseen ? QUIET : CHECK);
       if (item.isEmpty() || item.get() instanceof SubscriptionItem.CaughtUp) {
-        if (output.abandoned()) { // Flushes, too.
-          return;
-        }
+        output.flush();
         unseen = false;
       } else if (item.get() instanceof Event event) {
         output.event(event);

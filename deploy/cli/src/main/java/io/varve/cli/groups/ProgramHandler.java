@@ -6,10 +6,8 @@ import io.varve.cli.command.Console;
 import io.varve.client.Event;
 import io.varve.client.Reaction;
 import io.varve.client.groups.Delivered;
-import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
 import io.varve.client.json.EventJson;
-import io.varve.client.text.Printable;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs a program for each event, and kills it when the handler is interrupted. Thread-safe. */
-final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
+final class ProgramHandler implements ConsumerCommand.Handler {
   private static final int ERROR_CHARACTERS = 300;
 
   /** A child of the program may keep its output open. */
@@ -92,14 +90,19 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
               .join()
               .strip();
       if (exitCode != 0) {
-        String why = "exit code " + exitCode + (said.isEmpty() ? "" : ": " + said);
-        report("refused", event, why);
-        throw new Refusal(why);
+        throw refusal(delivered, "exit code " + exitCode + (said.isEmpty() ? "" : ": " + said));
+      }
+      if (console.out().hasFailed()) {
+        throw refusal(delivered, "the program's output cannot be written");
       }
     } catch (InterruptedException e) {
       // Kill first, because printing can block.
       ProcessTree.kill(process);
-      report("cancelled", event, "the delivery timed out or was withdrawn; the program was killed");
+      ConsumerCommand.report(
+          console,
+          "cancelled",
+          delivered,
+          "the delivery timed out or was withdrawn; the program was killed");
       throw e;
     } finally {
       ProcessTree.kill(process);
@@ -107,9 +110,9 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
     }
   }
 
-  private void report(String outcome, Event event, String why) {
-    String line = outcome + " version " + event.version() + " of " + event.source() + ": " + why;
-    console.err().println(Printable.line(line));
+  private Refusal refusal(Delivered delivered, String why) {
+    ConsumerCommand.report(console, "refused", delivered, why);
+    return new Refusal(why);
   }
 
   private static void feed(Process process, Event event) {

@@ -46,9 +46,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExportCommand extends EventsCommand {
 
-  /** Events between checks for an output failure. */
-  private static final int CHECK_EVERY = 1_000;
-
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE|-",
@@ -162,7 +159,7 @@ public final class ExportCommand extends EventsCommand {
           }
           write(event, line);
           progress.show(events, (double) (event.position() - begin + 1) / (head - begin + 1));
-          if (events % CHECK_EVERY == 0) {
+          if (output.abandoned()) {
             requireWritten();
           }
         }

@@ -7,10 +7,13 @@ import io.varve.cli.SharedCluster;
 import io.varve.client.json.Json;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Output that cannot be written fails the command, and users' text in it stays text. */
 @ExtendWith(SharedCluster.class)
@@ -46,6 +49,39 @@ class OutputTest {
 
     assertThat(cli.run("read").exit()).isZero();
     assertThat(cli.run("export").err()).contains("the export is not complete");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read --source", "tail --source", "export --source", "latest"})
+  void aClosedPipeStopsReading(String command, Cli cli) {
+    appendBacklog(cli);
+
+    cli.unwritable("Broken pipe").run((command + " " + source).split(" "));
+
+    assertThat(cli.failedWrites()).as("one line and its line break").isBetween(1, 2);
+  }
+
+  @Test
+  void aClosedPipeStopsAConsumerWithoutAcknowledging(Cli cli, Cli piped) {
+    appendBacklog(cli);
+    cli.run("group", "create", source, "--source", source, "--json").done();
+
+    Cli.Result result =
+        piped.unwritable("Broken pipe").run("group", "consume", source, "--", "cat");
+
+    assertThat(result.err()).containsOnlyOnce("output cannot be written");
+    assertThat(cli.run("group", "describe", source, "--json").done().get("waiting").asInt())
+        .isEqualTo(20);
+    cli.run("group", "delete", source, "--yes", "--json").done();
+  }
+
+  private void appendBacklog(Cli cli) {
+    String events =
+        IntStream.range(0, 20)
+            .mapToObj(
+                key -> "{\"source\":\"%s\",\"type\":\"T\",\"key\":\"%d\"}\n".formatted(source, key))
+            .collect(Collectors.joining());
+    cli.input(events).run("import", "--json", "--as", source).done();
   }
 
   @Test
