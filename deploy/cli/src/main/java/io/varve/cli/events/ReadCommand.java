@@ -6,6 +6,7 @@ import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.command.SinceFlag;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -25,13 +26,15 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  varve read --source account-7",
+      "  varve read --source account-7 --since 2h",
       "  varve read --backward --limit 10",
       "  varve read --json --filter '{\"anyOf\":[{\"types\":[\"MoneyDeposited\"]}]}' --from 1001"
     })
 public final class ReadCommand extends EventsCommand {
 
   @Mixin private EventSelection selection = new EventSelection();
+
+  @Mixin private SinceFlag since = new SinceFlag();
 
   @Option(
       names = "--from",
@@ -68,7 +71,8 @@ public final class ReadCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    ReadOptions.Builder options = selection.read();
+    long first = since.firstPosition(client, consistency());
+    ReadOptions.Builder options = selection.read().consistency(consistency());
     if (from != null) {
       options.fromPosition(from);
     }
@@ -77,19 +81,38 @@ public final class ReadCommand extends EventsCommand {
     }
     if (backward) {
       options.backward();
+    } else if (first > (from == null ? 1 : from)) {
+      options.fromPosition(first);
     }
-    if (local) {
-      options.consistency(ReadConsistency.local());
-    }
-
     try (EventStream events = client.read(options.build())) {
       for (Event event : events) {
-        output.event(event);
+        if (backward && first > 1 && event.position() < first) {
+          // A backward gap marker has the position of its low end, so it may reach past the time.
+          if (event.isMissing() && startsWithGap(client, first)) {
+            output.event(event);
+          }
+          break;
+        }
+        if (since.includes(event)) {
+          output.event(event);
+        }
         if (output.abandoned()) {
           break;
         }
       }
     }
     return ExitCode.DONE;
+  }
+
+  private boolean startsWithGap(VarveClient client, long position) {
+    ReadOptions one =
+        selection.read().consistency(consistency()).fromPosition(position).limit(1).build();
+    try (EventStream events = client.read(one)) {
+      return events.stream().anyMatch(Event::isMissing);
+    }
+  }
+
+  private ReadConsistency consistency() {
+    return local ? ReadConsistency.local() : ReadConsistency.linearizable();
   }
 }

@@ -6,8 +6,10 @@ import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.command.SinceFlag;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
+import io.varve.client.ReadConsistency;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionStream;
@@ -46,6 +48,8 @@ public final class TailCommand extends EventsCommand {
 
   @Mixin private EventSelection selection = new EventSelection();
 
+  @Mixin private SinceFlag since = new SinceFlag();
+
   @Option(
       names = "--from",
       paramLabel = "P|head",
@@ -65,7 +69,9 @@ public final class TailCommand extends EventsCommand {
     if (limit != null && limit < 1) {
       throw new UsageException("--limit must be 1 or more: " + limit);
     }
-    start(SubscribeOptions.builder());
+    if (!HEAD.equals(from)) {
+      fromPosition();
+    }
   }
 
   @Override
@@ -73,7 +79,12 @@ public final class TailCommand extends EventsCommand {
     SubscribeOptions.Builder options = SubscribeOptions.builder().tellMissing();
     selection.source().ifPresent(options::source);
     selection.filter().ifPresent(options::filter);
-    start(options);
+    if (HEAD.equals(from)) {
+      options.afterHead();
+    } else {
+      long first = since.firstPosition(client, ReadConsistency.linearizable());
+      options.afterPosition(Math.max(fromPosition(), first) - 1);
+    }
     AtomicBoolean stopped = new AtomicBoolean();
     output
         .console()
@@ -97,7 +108,7 @@ public final class TailCommand extends EventsCommand {
       if (item.isEmpty() || item.get() instanceof SubscriptionItem.CaughtUp) {
         output.flush();
         unseen = false;
-      } else if (item.get() instanceof Event event) {
+      } else if (item.get() instanceof Event event && since.includes(event)) {
         output.event(event);
         unseen = true;
         left--;
@@ -105,19 +116,14 @@ public final class TailCommand extends EventsCommand {
     }
   }
 
-  private void start(SubscribeOptions.Builder options) {
+  private long fromPosition() {
     if (from == null) {
-      return;
-    }
-    if (from.equals(HEAD)) {
-      options.afterHead();
-      return;
+      return 1;
     }
     try {
       long position = Long.parseLong(from);
       if (position >= 1) {
-        options.afterPosition(position - 1);
-        return;
+        return position;
       }
     } catch (NumberFormatException e) {
       // Reported below.

@@ -8,9 +8,11 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.ProgressBar;
+import io.varve.cli.command.SinceFlag;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -69,6 +71,8 @@ public final class ExportCommand extends EventsCommand {
 
   @Mixin private EventSelection selection = new EventSelection();
 
+  @Mixin private SinceFlag since = new SinceFlag();
+
   public ExportCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -90,7 +94,7 @@ public final class ExportCommand extends EventsCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     if (file.equals("-")) {
-      new Run(output, line -> {}, true).export(client, selection, from == null ? 1 : from, "");
+      new Run(output, line -> {}, true).export(client, firstPosition(client), "");
       return ExitCode.DONE;
     }
     Path path = Path.of(file);
@@ -98,9 +102,10 @@ public final class ExportCommand extends EventsCommand {
       throw CommandException.refused(path + " exists; --append goes on with it");
     }
     try (ExportFile lines = ExportFile.open(path)) {
-      long first = from == null ? lines.lastPosition() + 1 : from;
+      // A resumed export ignores --since: an age would leave a gap in the file.
+      long first = lines.lastPosition() > 0 ? lines.lastPosition() + 1 : firstPosition(client);
       Run run = new Run(output, lines::write, false);
-      run.export(client, selection, first, lines.lastLine());
+      run.export(client, first, lines.lastLine());
       lines.force();
       run.report(path);
     } catch (IOException e) {
@@ -109,12 +114,17 @@ public final class ExportCommand extends EventsCommand {
     return ExitCode.DONE;
   }
 
+  private long firstPosition(VarveClient client) {
+    return Math.max(
+        from == null ? 1 : from, since.firstPosition(client, ReadConsistency.linearizable()));
+  }
+
   @FunctionalInterface
   private interface Lines {
     void write(String line) throws IOException;
   }
 
-  private static final class Run {
+  private final class Run {
     private final Output output;
     private final Lines lines;
     private final boolean standardOutput;
@@ -136,7 +146,7 @@ public final class ExportCommand extends EventsCommand {
      * @param first the first position to write
      * @param before the line already exported for the previous position; empty = none
      */
-    void export(VarveClient client, EventSelection selection, long first, String before) {
+    void export(VarveClient client, long first, String before) {
       long begin = before.isEmpty() ? first : first - 1;
       long head = client.head().position();
       if (begin > head) {
@@ -157,7 +167,9 @@ public final class ExportCommand extends EventsCommand {
             }
             continue;
           }
-          write(event, line);
+          if (!before.isEmpty() || since.includes(event)) {
+            write(event, line);
+          }
           progress.show(events, (double) (event.position() - begin + 1) / (head - begin + 1));
           if (output.abandoned()) {
             requireWritten();
