@@ -85,6 +85,7 @@
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <xz.version>1.10</xz.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
 
     <!--
       The oldest Protocol Buffers that an application may have beside the client: generated code runs on newer ones, and
@@ -420,6 +421,11 @@
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.standardwebhooks</groupId>
+        <artifactId>standardwebhooks</artifactId>
+        <version>${standardwebhooks.version}</version>
       </dependency>
 
       <dependency>

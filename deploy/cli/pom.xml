@@ -87,6 +87,12 @@
       <artifactId>jackson-dataformat-xml</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Verifies the signatures of varve group forward. -->
+    <dependency>
+      <groupId>com.standardwebhooks</groupId>
+      <artifactId>standardwebhooks</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The data of released versions, which is kept as .tar.xz. -->
     <dependency>
       <groupId>org.apache.commons</groupId>

@@ -39,6 +39,7 @@ import io.varve.cli.groups.GroupConsumeCommand;
 import io.varve.cli.groups.GroupCreateCommand;
 import io.varve.cli.groups.GroupDeleteCommand;
 import io.varve.cli.groups.GroupDescribeCommand;
+import io.varve.cli.groups.GroupForwardCommand;
 import io.varve.cli.groups.GroupListCommand;
 import io.varve.cli.groups.GroupResumeCommand;
 import io.varve.cli.groups.GroupRewindCommand;
@@ -172,6 +173,7 @@ final class Subcommands {
               .addSubcommand(new GroupListCommand(globals, console))
               .addSubcommand(new GroupDescribeCommand(globals, console))
               .addSubcommand(new GroupConsumeCommand(globals, console))
+              .addSubcommand(new GroupForwardCommand(globals, console))
               .addSubcommand(new GroupResumeCommand(globals, console))
               .addSubcommand(new GroupSkipCommand(globals, console))
               .addSubcommand(new GroupRewindCommand(globals, console))

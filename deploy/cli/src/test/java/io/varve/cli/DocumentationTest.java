@@ -141,6 +141,7 @@ class DocumentationTest {
             "group list",
             "group describe",
             "group consume",
+            "group forward",
             "group resume",
             "group skip",
             "group rewind",

@@ -33,6 +33,7 @@ class HelpExamplesTest {
         "cluster replace",
         "cluster promote",
         "cluster transfer-leader",
+        "group forward",
         "certs",
         "access create",
         "access list",

@@ -12,6 +12,7 @@ import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
 import io.varve.client.text.Printable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -101,6 +102,12 @@ abstract class ConsumerCommand extends OneGroupCommand {
         started.join().close();
       }
     }
+  }
+
+  /** Prints a refusal, and returns it for the handler to throw. */
+  static Refusal refusal(Console console, Delivered delivered, String why) {
+    report(console, "refused", delivered, why);
+    return new Refusal(why);
   }
 
   /** Prints why an event was not acknowledged. */

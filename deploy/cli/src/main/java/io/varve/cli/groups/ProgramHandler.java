@@ -6,7 +6,6 @@ import io.varve.cli.command.Console;
 import io.varve.client.Event;
 import io.varve.client.Reaction;
 import io.varve.client.groups.Delivered;
-import io.varve.client.groups.Refusal;
 import io.varve.client.json.EventJson;
 import java.io.File;
 import java.io.IOException;
@@ -90,10 +89,11 @@ final class ProgramHandler implements ConsumerCommand.Handler {
               .join()
               .strip();
       if (exitCode != 0) {
-        throw refusal(delivered, "exit code " + exitCode + (said.isEmpty() ? "" : ": " + said));
+        throw ConsumerCommand.refusal(
+            console, delivered, "exit code " + exitCode + (said.isEmpty() ? "" : ": " + said));
       }
       if (console.out().hasFailed()) {
-        throw refusal(delivered, "the program's output cannot be written");
+        throw ConsumerCommand.refusal(console, delivered, "the program's output cannot be written");
       }
     } catch (InterruptedException e) {
       // Kill first, because printing can block.
@@ -108,11 +108,6 @@ final class ProgramHandler implements ConsumerCommand.Handler {
       ProcessTree.kill(process);
       running.remove(process);
     }
-  }
-
-  private Refusal refusal(Delivered delivered, String why) {
-    ConsumerCommand.report(console, "refused", delivered, why);
-    return new Refusal(why);
   }
 
   private static void feed(Process process, Event event) {

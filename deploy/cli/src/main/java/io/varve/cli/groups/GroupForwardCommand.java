@@ -1,0 +1,70 @@
+package io.varve.cli.groups;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.UsageException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.concurrent.Future;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve group forward}: sends a group's events to a webhook. */
+@Command(
+    name = "forward",
+    sortOptions = false,
+    description = {
+      "POST each event of a group to a URL as JSON, signed by the Standard Webhooks scheme.",
+      "A 2xx status acknowledges the event. Any other refuses it, after waiting for Retry-After.",
+      "A request times out after the group's time to answer. Redirects are not followed."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  varve group forward shipping https://example.com/hook --secret-file webhook.secret"
+    })
+public final class GroupForwardCommand extends ConsumerCommand {
+  private static final int MAX_PORT = 65_535;
+
+  @Parameters(index = "1", paramLabel = "URL", description = "The http or https endpoint.")
+  private String url = "";
+
+  @Option(
+      names = "--secret-file",
+      required = true,
+      paramLabel = "FILE",
+      description = "File with the signing secret, whsec_BASE64; during a rotation, one per line.")
+  private Path secretFile = Path.of("");
+
+  public GroupForwardCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  Handler handler(Console console, Future<?> stopping) {
+    WebhookRequests requests =
+        new WebhookRequests(endpoint(), name(), WebhookSigner.read(secretFile));
+    return new WebhookHandler(requests, console, stopping);
+  }
+
+  /** Errors do not quote the URL, which may contain a credential. */
+  private URI endpoint() {
+    URI uri;
+    try {
+      uri = new URI(url);
+    } catch (URISyntaxException e) {
+      throw new UsageException("URL is malformed: " + e.getReason());
+    }
+    if (!url.matches("(?i)https?://.+") || uri.getHost() == null || uri.getPort() > MAX_PORT) {
+      throw new UsageException(
+          "URL must be http[s]://HOST[:PORT][/PATH], with only letters, digits, '-' and '.' in a host name");
+    }
+    if (uri.getRawUserInfo() != null) {
+      throw new UsageException(
+          "URL must not contain a user or password: the signature authenticates requests");
+    }
+    return uri;
+  }
+}
