@@ -1,0 +1,108 @@
+package io.varve.cli.groups;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.cli.DocumentedCommands;
+import io.varve.cli.SharedCluster;
+import io.varve.testing.Checkout;
+import io.varve.testing.Markdown;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of {@code docs/webhooks-and-sql.md}. */
+@Tag("system")
+@ExtendWith(SharedCluster.class)
+class WebhooksAndSqlPageTest {
+  @TempDir Path directory;
+  private final String log = "page-" + UUID.randomUUID();
+  private final Cli cli;
+
+  WebhooksAndSqlPageTest(Cli cli) {
+    this.cli = cli.with("VARVE_LOG", log);
+  }
+
+  @BeforeEach
+  void createLog() {
+    run("log create " + log);
+  }
+
+  @AfterEach
+  void dropLog() {
+    run("log drop --yes " + log);
+  }
+
+  private Cli.Result run(String command) {
+    Cli.Result result = cli.run((command + " --json --deadline=60").split(" "));
+    assertThat(result.exit()).as(result.toString()).isZero();
+    return result;
+  }
+
+  private static String block(int index) throws IOException {
+    return Markdown.blocks(Checkout.file("docs/webhooks-and-sql.md"), "sh").get(index);
+  }
+
+  private String shell(String script) throws Exception {
+    return new DocumentedCommands(directory)
+        .run(
+            script,
+            Map.of(
+                "HOME",
+                directory.toString(),
+                "VARVE_TARGET",
+                cli.variable("VARVE_TARGET"),
+                "VARVE_LOG",
+                log));
+  }
+
+  @Test
+  void theWebhookIsSignedWithTheGeneratedSecret() throws Exception {
+    try (WebhookReceiver receiver = new WebhookReceiver()) {
+      shell(block(0).replaceAll("http://\\S+", "'" + receiver.url() + "'"));
+
+      assertThat(receiver.requests)
+          .map(request -> request.field("source"))
+          .containsExactly("order-1");
+      receiver
+          .requests
+          .get(0)
+          .verify(Files.readString(directory.resolve("webhook.secret")).strip());
+    }
+  }
+
+  @Test
+  void theQueryCountsEveryJsonPayload() throws Exception {
+    String spaced = Base64.getEncoder().encodeToString("{ \"total\": 2.5 }".getBytes(UTF_8));
+    cli.input(
+        """
+        {"source":"expired","type":"OrderPlaced","data":{"total":100}}
+        {"source":"a","type":"OrderPlaced","data":{"total":40}}
+        {"source":"b","type":"OrderPlaced","dataBase64":"%s"}
+        {"source":"binary","type":"Photo","dataBase64":"/9j/"}
+        {"source":"text","type":"Note","dataBase64":"aGk="}
+        """
+            .formatted(spaced)
+            .replace("\"type\"", "\"recorded\":\"2026-03-01T23:59:59.5Z\",\"type\""));
+    run("import --as=orders --keep-recorded");
+    run("trim expired --up-to-version=1 --yes");
+    // The recipe must work offline.
+    Files.writeString(
+        directory.resolve(".duckdbrc"), "SET autoinstall_known_extensions = false;\n");
+
+    String printed =
+        shell(block(1).replace("\nSQL", "\nSELECT count(*), count(data) FROM events;\nSQL"));
+
+    assertThat(printed.lines()).contains("2026-03-01,2,42.50", "4,2");
+  }
+}
