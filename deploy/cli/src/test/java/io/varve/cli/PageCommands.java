@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The blocks of {@code varve} commands of a page, run in this process. Arguments have no blanks.
@@ -26,11 +27,18 @@ public final class PageCommands {
 
   /** Runs a block, each command of which must succeed, and returns what each printed. */
   public List<String> run(Cli cli, int block) throws IOException {
+    return run(cli, block, line -> line);
+  }
+
+  /** The same, with each line adapted first. */
+  public List<String> run(Cli cli, int block, UnaryOperator<String> adapt) throws IOException {
     List<String> printed = new ArrayList<>();
     for (String line : Markdown.blocks(page, "sh").get(block).strip().split("\n", -1)) {
       Cli.Result result =
           cli.run(
-              line.substring("varve ".length())
+              adapt
+                  .apply(line)
+                  .substring("varve ".length())
                   .replace("'", "")
                   .replace("acme.jsonl", directory.resolve("acme.jsonl").toString())
                   .replace("/mnt/backups/varve", directory.resolve("backups").toString())

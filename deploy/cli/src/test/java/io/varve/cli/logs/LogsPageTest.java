@@ -65,9 +65,15 @@ class LogsPageTest {
       assertThat(cli.run("log", "describe", "tenant-acme").exit()).isOne();
 
       run(cli, 4);
-      assertThat(run(cli, 4).get(0)).as("again").contains("imported nothing");
-      assertThat(cli.run("read", "--log", "tenant-acme-2").out()).isEqualTo(made.get(2));
+      assertThat(cli.run("read", "--log", "tenant-acme-2", "--limit=1").out())
+          .isEqualTo(made.get(2));
       String backups = directory.resolve("backups").toString();
+      String[] byEvents = {
+        "log", "restore", backups, "--from=tenant-acme", "--as=plain", "--spare"
+      };
+      assertThat(cli.run(byEvents).exit()).isZero();
+      assertThat(cli.run(byEvents).out()).as("again").contains("imported nothing");
+      assertThat(cli.run("read", "--log", "plain").out()).isEqualTo(made.get(2));
       assertThat(
               cli.run(
                       "log",
