@@ -337,8 +337,7 @@ class LogMoveTest {
   void checksFindTwoWritableCopiesALostMarkAndARevivedErasure() {
     move("--yes").done();
     source.run("log", "move", log.name, "--reopen", "--force").done();
-    source.client.close();
-    source.client = World.connect(source.nodes.target()).build();
+    source.reconnect();
     assertThatThrownBy(() -> MoveOperations.check(source, target, log))
         .hasMessageContaining("an append to the former cluster");
 

@@ -61,6 +61,7 @@ final class MoveOperations {
       if (home.random.nextInt(3) == 0) {
         home.note("  restores the target");
         away.restore(List.of(target));
+        home.reconnect();
         away.run("backup", target).done();
       }
       InterceptedCalls.repeatWhileKilled(faulty(home, away, log)::finish);

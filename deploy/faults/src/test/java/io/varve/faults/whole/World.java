@@ -65,6 +65,12 @@ final class World implements AutoCloseable {
     return other;
   }
 
+  /** Replaces the client, which would refuse a log under a new identity. */
+  void reconnect() {
+    client.close();
+    client = connect(nodes.target()).build();
+  }
+
   static VarveClient.Builder connect(String target) {
     return VarveClient.builder().target(target).deadline(Eventually.TIMEOUT);
   }
