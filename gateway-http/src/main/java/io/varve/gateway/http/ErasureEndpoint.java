@@ -110,14 +110,7 @@ final class ErasureEndpoint {
   }
 
   private String administrator(Exchange exchange) {
-    return exchange
-        .caller()
-        .clientId()
-        .filter(administrators::contains)
-        .orElseThrow(
-            () ->
-                Access.denied(
-                    "only the clients in the gateway's identity.administrators may erase", ""));
+    return Access.administratorId(exchange.caller(), administrators, "erase");
   }
 
   private static JsonNode parse(String text) {

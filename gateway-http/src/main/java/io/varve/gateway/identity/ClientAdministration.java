@@ -93,15 +93,7 @@ final class ClientAdministration {
   }
 
   private String administrator(Exchange exchange) {
-    return exchange
-        .caller()
-        .clientId()
-        .filter(administrators::contains)
-        .orElseThrow(
-            () ->
-                Access.denied(
-                    "only the clients in the gateway's identity.administrators may grant and revoke",
-                    ""));
+    return Access.administratorId(exchange.caller(), administrators, "grant and revoke");
   }
 
   private CompletableFuture<HttpResponse> change(

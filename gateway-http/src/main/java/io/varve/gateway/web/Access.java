@@ -11,6 +11,9 @@ import java.util.Set;
 
 /** Authorization checks. A failed check throws a 403 that gives the reason. */
 public final class Access {
+  /** Among the administrators, matches any client. For the demo; configuration files reject it. */
+  public static final String EVERY_CLIENT = "*";
+
   private Access() {}
 
   /** Requires read access to every source. */
@@ -42,9 +45,20 @@ public final class Access {
 
   /** Requires an administrator. Always passes in open mode, where callers have no id. */
   public static void requireAdministrator(Caller caller, Set<String> administrators, String what) {
-    if (caller.clientId().filter(id -> !administrators.contains(id)).isPresent()) {
-      throw denied("only the clients in the gateway's identity.administrators may " + what, "");
+    if (caller.clientId().isPresent()) {
+      administratorId(caller, administrators, what);
     }
+  }
+
+  /** Requires an administrator and returns its client id. Always fails in open mode. */
+  public static String administratorId(Caller caller, Set<String> administrators, String what) {
+    return caller
+        .clientId()
+        .filter(id -> administrators.contains(id) || administrators.contains(EVERY_CLIENT))
+        .orElseThrow(
+            () ->
+                denied(
+                    "only the clients in the gateway's identity.administrators may " + what, ""));
   }
 
   /** Requires read access to a source. Every client may read its own verdicts. */

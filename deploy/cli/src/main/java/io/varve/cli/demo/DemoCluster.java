@@ -5,6 +5,7 @@ import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.gateway.web.Access;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.config.HostAndPort;
@@ -133,12 +134,13 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Starts the gateway with self-registration and full grants, for local trials only. */
+  /** Starts the gateway with every client as an administrator, for local trials only. */
   public void startGateway() {
     IdentityOptions identity =
         IdentityOptions.keys(directory.signingKeys())
             .withCreateSigningKeys(true)
             .withSelfRegistration(true)
+            .withAdministrators(Set.of(Access.EVERY_CLIENT))
             .withDefaultGrants(
                 new Grants(
                     List.of("*"),

@@ -14,6 +14,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,6 +106,33 @@ class DemoCommandTest {
     assertThat(samePorts.exit()).isEqualTo(1);
     assertThat(samePorts.err()).startsWith("varve: port " + ports.base() + " is in use");
     assertThat(cli.run("head").exit()).isZero();
+  }
+
+  @Test
+  void everyClientIsAnAdministrator() throws Exception {
+    start(directory);
+    String gateway = "http://" + ports.httpAddress();
+    String token =
+        cli.run(
+                "token",
+                "get",
+                "--http",
+                gateway,
+                "--key",
+                directory.resolve("key.json").toString())
+            .out()
+            .strip();
+    assertThat(cli.run("group", "create", "g").exit()).isZero();
+
+    for (String path : List.of("groups/g/resume", "erasures/purge", "identity/revoke?user=u")) {
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create(gateway + "/v1/" + path))
+              .header("Authorization", "Bearer " + token)
+              .POST(HttpRequest.BodyPublishers.noBody())
+              .build();
+      var response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isIn(200, 204);
+    }
   }
 
   @Test

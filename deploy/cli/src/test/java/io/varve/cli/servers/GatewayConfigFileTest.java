@@ -238,6 +238,7 @@ class GatewayConfigFileTest {
         "identity.secureCookie=never | identity.secureCookie | is none of [over-tls,"
             + " over-tls-or-forwarded, always]",
         "limits.waiters=many  | limits.waiters | must be a whole number",
+        "identity.administrators=* | identity.administrators | thumbprint",
         "streams.bufferBytes=1MB | streams.bufferBytes | must be a number of bytes"
       })
   void mistakesAreNamedByTheirKey(String setting, String key, String reason) {
