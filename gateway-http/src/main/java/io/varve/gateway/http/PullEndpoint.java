@@ -16,8 +16,10 @@ import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Since;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -38,9 +40,18 @@ final class PullEndpoint implements Endpoint {
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     PullQuery query = PullQuery.of(exchange.query());
+    Optional<Since> since = Since.of(exchange.query());
     authorize(exchange.caller(), query);
     return ServedLogs.of(exchange)
-        .call(exchange.expectedIdentity(), client -> page(exchange, client, query))
+        .call(
+            exchange.expectedIdentity(),
+            client ->
+                since.isEmpty()
+                    ? page(exchange, client, query)
+                    : since
+                        .get()
+                        .position(client)
+                        .thenCompose(after -> page(exchange, client, query.startingAfter(after))))
         .thenApply(page -> answer(exchange, page));
   }
 

@@ -47,6 +47,7 @@ record PullQuery(
     "prefix",
     "after",
     "afterVersion",
+    "since",
     "before",
     "order",
     "limit",
@@ -67,11 +68,11 @@ record PullQuery(
 
   static PullQuery of(Query query) {
     boolean descending = query.word("order", "asc", "asc", "desc").equals("desc");
-    exclude(query, "source", "filter");
-    exclude(query, "after", "afterVersion");
-    exclude(query, "wait", "keyPrefix");
+    query.exclude("source", "filter");
+    query.exclude("after", "afterVersion");
+    query.exclude("wait", "keyPrefix");
     if (descending) {
-      for (String name : new String[] {"after", "afterVersion", "wait"}) {
+      for (String name : new String[] {"after", "afterVersion", "since", "wait"}) {
         if (query.has(name)) {
           throw ProblemException.invalid(
               name, "'" + name + "' does not go with order=desc: use 'before'");
@@ -152,6 +153,15 @@ record PullQuery(
 
   /** Returns a query that continues after {@code position} and must observe {@code atLeast}. */
   PullQuery continuedAfter(long position, long atLeast) {
+    return startingAfter(position, Duration.ZERO, ReadConsistency.atLeast(atLeast));
+  }
+
+  PullQuery startingAfter(long position) {
+    return startingAfter(position, pollTimeout, consistency);
+  }
+
+  private PullQuery startingAfter(
+      long position, Duration pollTimeout, ReadConsistency consistency) {
     return new PullQuery(
         source,
         filter,
@@ -160,16 +170,10 @@ record PullQuery(
         before,
         descending,
         limit,
-        Duration.ZERO,
-        ReadConsistency.atLeast(atLeast),
+        pollTimeout,
+        consistency,
         missing,
         erasures,
         keyPrefix);
-  }
-
-  private static void exclude(Query query, String one, String other) {
-    if (query.has(one) && query.has(other)) {
-      throw ProblemException.invalid(other, "'" + one + "' and '" + other + "' exclude each other");
-    }
   }
 }

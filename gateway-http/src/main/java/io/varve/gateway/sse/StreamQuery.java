@@ -6,6 +6,7 @@ import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
+import io.varve.gateway.web.Since;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.UUID;
  *
  * @param filter the filter as requested, before normalization
  * @param after the exclusive start position; empty means the head
+ * @param since replaces {@code after}; empty when a client resumes
  * @param afterField the parameter or header that supplied {@code after}, for error messages
  * @param logIdentity the expected log identity; empty accepts any
  * @param missing whether to send gap markers for expired events
@@ -27,6 +29,7 @@ record StreamQuery(
     FeedSelection selection,
     Optional<Filter> filter,
     OptionalLong after,
+    Optional<Since> since,
     String afterField,
     Optional<UUID> logIdentity,
     boolean missing,
@@ -51,6 +54,7 @@ record StreamQuery(
             "filter",
             "prefix",
             "after",
+            "since",
             "missing",
             "erasures",
             "ownClient",
@@ -84,6 +88,7 @@ record StreamQuery(
     // Validated even when a last event id overrides it.
     OptionalLong after =
         query.text("after").map(StreamQuery::after).orElseGet(() -> OptionalLong.of(0));
+    Optional<Since> since = Since.of(query);
     String afterField = "after";
     List<String> polyfills = query.all(LAST_EVENT_ID_PARAMETER);
     String resumed = polyfills.isEmpty() ? "" : polyfills.get(polyfills.size() - 1);
@@ -97,11 +102,13 @@ record StreamQuery(
     }
     if (!resumed.isEmpty()) {
       after = OptionalLong.of(position(resumed, afterField, "a position, 0 or more"));
+      since = Optional.empty();
     }
     return new StreamQuery(
         selection(sources, prefixes, filter, query.flag("erasures")),
         filter,
         after,
+        since,
         afterField,
         query.uuid("logIdentity"),
         query.flag("missing"),

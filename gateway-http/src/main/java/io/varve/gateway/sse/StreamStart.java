@@ -8,6 +8,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -33,7 +34,8 @@ record StreamStart(
   private static CompletableFuture<StreamStart> find(
       Supplier<LogHistory> current, StreamQuery query, int looks) {
     LogHistory history = current.get();
-    return look(history, query)
+    return after(history.client, query)
+        .thenCompose(after -> look(history, query, after))
         .exceptionallyCompose(
             failure -> {
               history.noticed(failure);
@@ -43,21 +45,31 @@ record StreamStart(
             });
   }
 
-  private static CompletableFuture<StreamStart> look(LogHistory history, StreamQuery query) {
+  private static CompletableFuture<OptionalLong> after(VarveClient client, StreamQuery query) {
+    return query
+        .since()
+        .map(since -> since.position(client).thenApply(OptionalLong::of))
+        .orElseGet(() -> CompletableFuture.completedFuture(query.after()));
+  }
+
+  private static CompletableFuture<StreamStart> look(
+      LogHistory history, StreamQuery query, OptionalLong after) {
     VarveClient client = history.client;
     return head(history)
         .thenCompose(
             head ->
-                query.after().orElse(0) > head
+                after.orElse(0) > head
                     // A local head may be stale.
                     ? client.headAsync(ReadConsistency.linearizable()).thenApply(Head::position)
                     : CompletableFuture.completedFuture(head))
         .thenCompose(head -> probe(client, query.filter(), head).thenApply(fine -> head))
-        .thenApply(head -> of(history, client.logIdentity().orElseThrow(), head, query));
+        .thenApply(
+            head ->
+                of(history, client.logIdentity().orElseThrow(), head, after.orElse(head), query));
   }
 
-  private static StreamStart of(LogHistory history, UUID identity, long head, StreamQuery query) {
-    long after = query.after().orElse(head);
+  private static StreamStart of(
+      LogHistory history, UUID identity, long head, long after, StreamQuery query) {
     Optional<String> reset = Optional.empty();
     if (query.logIdentity().isPresent() && !query.logIdentity().get().equals(identity)) {
       reset =

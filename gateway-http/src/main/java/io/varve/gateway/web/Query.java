@@ -110,6 +110,13 @@ public final class Query {
     return values.containsKey(name);
   }
 
+  /** Rejects a query that has both parameters. */
+  public void exclude(String one, String other) {
+    if (has(one) && has(other)) {
+      throw ProblemException.invalid(other, "'" + one + "' and '" + other + "' exclude each other");
+    }
+  }
+
   /** A whole number within bounds. */
   public OptionalLong number(String name, long min, long max) {
     Optional<String> text = text(name);
@@ -161,9 +168,7 @@ public final class Query {
     if (prefix.isEmpty()) {
       return filter;
     }
-    if (has("source")) {
-      throw ProblemException.invalid("prefix", "'source' and 'prefix' exclude each other");
-    }
+    exclude("source", "prefix");
     try {
       return Optional.of(filter.orElseGet(Filter::anyEvent).under(prefix.get()));
     } catch (IllegalArgumentException e) {
