@@ -113,6 +113,16 @@ final class ConsolePage {
             text);
   }
 
+  void pickLog(String name) {
+    awaitCount("#log-picker [value=" + name + "]", 1);
+    browser
+        .driver()
+        .executeScript(
+            "const picker = document.getElementById('log-picker'); picker.value = arguments[0];"
+                + " picker.dispatchEvent(new Event('change'));",
+            name);
+  }
+
   /** Presses keys, wherever the focus is. */
   void press(CharSequence... keys) {
     try {

@@ -326,7 +326,11 @@ class ConsolePageTest {
           .join();
 
       ConsolePage there = new ConsolePage(browser, open.uri()).open("/groups", "Groups");
+      there.awaitText(".groups .badge", "2 parked");
       there.click(".groups a", "mailer");
+      there.click(".parked tr:last-child a", "version 1");
+      there.awaitText(".facts", "order-2");
+      there.open("/groups?group=mailer", "Group mailer");
       there.awaitText(".parked", "order-2");
       assertThat(there.text(".parked")).contains("<img", "1 attempt");
       browser.screenshot("console-group");
@@ -344,6 +348,7 @@ class ConsolePageTest {
           log.groups().fetchAsync("mailer", "c", 1, 1, Eventually.TIMEOUT).join().get(0).number();
       log.groups().answerAsync("mailer", List.of(Answer.refuse(next, 0, HOSTILE))).join();
       there.awaitText(".failing", "<img");
+      there.awaitText(".group .badge", "1 failing");
       assertThat(there.text(".group")).contains("every 5");
     }
   }
@@ -537,6 +542,12 @@ class ConsolePageTest {
     page.press("2000-01-01T00:00", Keys.ENTER);
     page.awaitTitle("Log");
     browser.await(() -> "the first event", () -> firstOf50() == 1);
+
+    page.press("/");
+    page.press("2999-01-01", Keys.ENTER);
+    page.awaitText("#toast", "Nothing was recorded since then");
+    page.leaveField();
+
     page.press("/");
     page.press("account-1", Keys.ENTER);
     page.awaitTitle("account-1");
@@ -901,8 +912,62 @@ class ConsolePageTest {
     page.click(".logs a", "tenant-acme");
 
     page.awaitText("#view", "InvoiceSent");
-    page.awaitText(".now-head", "tenant-acme head 1");
+    page.awaitText(".now-head", "head 1");
+    assertThat(page.texts("#log-picker :checked")).containsExactly("tenant-acme");
     assertThat(page.text("#view")).doesNotContain("PixelPainted");
     assertThat(page.text("#notices")).isEmpty();
+  }
+
+  @Test
+  void pagesFollowThePickedLog() {
+    try (TestCluster node = TestCluster.whole(directory.resolve("picker"), 1).start().awaitReady();
+        VarveClient log =
+            VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
+        Gateway open = ConsoleGateways.open(node)) {
+      Device device = new Device();
+      log.append(
+          IdentityRecords.event(
+              IdentityRecords.CLIENT_REGISTERED,
+              ClientRecord.registered(device.clientKey(), Instant.now())));
+      log.append(NewEvent.builder("_varve/access", "AccessGranted").key("billing").build());
+      log.logs().create(List.of("tenant-a"));
+      VarveClient tenant = log.log("tenant-a");
+      tenant.groups().create("mailer", GroupSettings.defaults());
+
+      ConsolePage there = new ConsolePage(browser, open.uri()).open("/groups", "Groups");
+      there.pickLog("tenant-a");
+      there.awaitText(".groups .badge", "caught up");
+      tenant.append(NewEvent.builder("s", "T").build());
+      there.awaitText(".groups .badge", "no consumer");
+
+      there.click("nav.side a", "Overview");
+      there.awaitText(".ids", tenant.logIdentity().orElseThrow().toString());
+      browser.await(
+          () -> "the tenant's rate",
+          () -> {
+            tenant.append(NewEvent.builder("s", "T").build());
+            return there.text(".tile:nth-child(2) dd").matches("[1-9].*");
+          });
+
+      there.click("nav.side a", "Clients");
+      there.awaitText(".clients", device.clientId());
+      there.click("nav.side a", "Health");
+      there.awaitText(".acts", "billing");
+      assertThat(there.text("#notices")).isEmpty();
+      there.click(".acts a", "AccessGranted");
+      there.awaitText(".facts", "billing");
+    }
+  }
+
+  @Test
+  void unknownLogIsReportedAndOnlyValidNamesAreGranted() {
+    browser.driver().get(gateway.uri().resolve("/console/?log=gone").toString());
+    page.awaitText("#view .problem", "LOG_NOT_FOUND");
+
+    String command = "return (await import('/console/problems.js')).grantCommand";
+    assertThat(browser.run(command + "('c', 'tenant-a')"))
+        .asString()
+        .endsWith("--log default --log tenant-a");
+    assertThat(browser.run(command + "('c', 'a; b')")).asString().endsWith("--append '*'");
   }
 }

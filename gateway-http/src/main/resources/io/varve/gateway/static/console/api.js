@@ -70,7 +70,7 @@ export class Api extends EventTarget {
     return this.identity?.mode === 'keys' ? (this.identity.clientId ?? '') : '';
   }
 
-  /** GET with a query; answers the JSON. */
+  /** GET with a query, whose `log` overrides the chosen log; returns the JSON. */
   async get(path, query, options) {
     // Every list of events shows where some have expired.
     return (await this.exchange('GET', path, { query: { missing: path === 'events' || null, ...query }, ...options })).body;
@@ -124,7 +124,7 @@ export class Api extends EventTarget {
 
   #url(path, query) {
     const url = new URL(`v1/${path}`, this.#base);
-    for (const [name, value] of Object.entries({ ...query, log: OF_NO_LOG.test(path) ? '' : this.log })) {
+    for (const [name, value] of Object.entries({ log: OF_NO_LOG.test(path) ? '' : this.log, ...query })) {
       if (value === undefined || value === null || value === '') continue;
       for (const one of Array.isArray(value) ? value : [value]) url.searchParams.append(name, String(one));
     }
@@ -133,7 +133,7 @@ export class Api extends EventTarget {
 
   async #answer(response, { raw, signal } = {}) {
     // Answers that take no log tell the identity of the gateway's own.
-    const ofOurLog = !this.log || new URL(response.url).searchParams.has('log');
+    const ofOurLog = (new URL(response.url).searchParams.get('log') ?? '') === this.log;
     if (ofOurLog) this.#sees(response.headers.get('Varve-Log-Identity'));
     try {
       if (!response.ok) throw await problemOf(response);

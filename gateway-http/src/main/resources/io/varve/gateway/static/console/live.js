@@ -21,7 +21,9 @@ export class Live extends EventTarget {
   #samples = [];
   #timer = 0;
   #polling = false;
-  #chosenHead = null;
+  /** The chosen log's `{head, logIdentity}`; null until known. */
+  log = null;
+  logError = null;
   stats = null;
   cluster = null;
   statsError = null;
@@ -53,11 +55,9 @@ export class Live extends EventTarget {
     if (!this.#polling) this.#poll();
   }
 
-  /** The newest head that anybody told; null when nobody has. */
+  /** The chosen log's head; null until known. */
   get head() {
-    if (this.#api.log) return this.#chosenHead;
-    const heads = [this.stats?.head, this.cluster?.head].filter((head) => typeof head === 'number');
-    return heads.length ? Math.max(...heads) : null;
+    return this.log?.head ?? null;
   }
 
   get state() {
@@ -85,12 +85,13 @@ export class Live extends EventTarget {
 
   async #poll() {
     this.#polling = true;
-    const [stats, cluster, chosen] = await Promise.allSettled([
+    const [stats, cluster, log] = await Promise.allSettled([
       this.#api.get('stats', {}, { timeoutMs: TIMEOUT_MS }),
       this.#api.get('cluster', {}, { timeoutMs: TIMEOUT_MS }),
-      this.#api.log && this.#api.get('head', { consistency: 'local' }, { timeoutMs: TIMEOUT_MS }),
+      this.#api.get('head', { consistency: 'local' }, { timeoutMs: TIMEOUT_MS }),
     ]);
-    this.#chosenHead = chosen.value?.head ?? this.#chosenHead;
+    this.log = log.value ?? this.log;
+    this.logError = log.reason ?? null;
     this.statsError = stats.reason ?? null;
     this.clusterError = cluster.reason ?? null;
     if (stats.status === 'fulfilled') this.stats = readStats(stats.value);
@@ -101,7 +102,7 @@ export class Live extends EventTarget {
       this.answeredTime = new Date();
     }
     if (stats.status === 'fulfilled' && this.points.length === 0) await this.#recall();
-    if (stats.status === 'fulfilled') this.#sample(this.stats);
+    if (stats.status === 'fulfilled') this.#sample(this.stats, log.value);
     this.#tell();
     this.#polling = false;
     this.#timer = setTimeout(
@@ -115,12 +116,16 @@ export class Live extends EventTarget {
   /** What the gateway has seen before this page was opened. */
   async #recall() {
     const past = await this.#api.get('stats/history', {}, { timeoutMs: TIMEOUT_MS }).catch(() => ({ samples: [] }));
-    for (const sample of past.samples) this.#sample(readStats(sample), Date.parse(past.at) - Date.parse(sample.at));
+    for (const sample of past.samples) {
+      // The gateway samples only its own log's head.
+      const log = sample.logIdentity === this.log?.logIdentity ? sample : null;
+      this.#sample(readStats(sample), log, Date.parse(past.at) - Date.parse(sample.at));
+    }
   }
 
-  #sample(stats, agoMs = 0) {
+  #sample(stats, log, agoMs = 0) {
     const now = performance.now() - agoMs;
-    const sample = { at: now, ...flat(stats, agoMs === 0 ? this.cluster : null) };
+    const sample = { at: now, ...flat(stats, log) };
     this.#samples = this.#samples.filter((old) => now - old.at < 4 * RATE_WINDOW_MS);
     const past = [...this.#samples].reverse().find((old) => now - old.at >= RATE_WINDOW_MS * 0.8) ?? this.#samples[0];
     this.#samples.push(sample);
@@ -150,13 +155,13 @@ export function nodeName(node) {
 
 const number = (value) => (typeof value === 'number' && Number.isFinite(value) ? value : null);
 
-function flat(stats, cluster) {
+function flat(stats, log) {
   const counters = {};
   const gauges = {};
   const count = (name, value, epoch) => {
     if (number(value) !== null) counters[name] = { count: value, epoch };
   };
-  count('events', stats.head, stats.logIdentity);
+  count('events', log?.head, log?.logIdentity);
   count('gateway.push', stats.totals.pushes, stats.startedMs);
   count('gateway.pushed', stats.totals.pushedEvents, stats.startedMs);
   const pull = stats.routes.find((route) => route.route === 'pull');
@@ -175,8 +180,5 @@ function flat(stats, cluster) {
   gauges['append.p50'] = number(leader?.appendP50Ms);
   gauges['append.p99'] = number(leader?.appendP99Ms);
   gauges['sync.p99'] = number(leader?.syncP99Ms);
-  for (const member of cluster?.members ?? []) {
-    gauges[`lag.${member.id}`] = member.reachable === false ? null : number(member.lag);
-  }
   return { counters, gauges };
 }

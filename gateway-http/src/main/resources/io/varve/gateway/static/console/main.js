@@ -2,6 +2,7 @@
 import { Api, ProblemError, UnreachableError } from './api.js';
 import { digits, h, link, replace, setText, toast } from './dom.js';
 import { Live } from './live.js';
+import { startLogPicker } from './log-picker.js';
 import { positionAt, timeOf } from './moments.js';
 import { problemBlock } from './problems.js';
 import { isSource } from './sources.js';
@@ -80,7 +81,7 @@ function failed(error, again, signal) {
     live.addEventListener('change', told);
     signal.addEventListener('abort', () => live.removeEventListener('change', told));
   }
-  return problemBlock(error, { clientId: api.clientId, again });
+  return problemBlock(error, { clientId: api.clientId, log: api.log, again });
 }
 
 let started = false;
@@ -139,7 +140,6 @@ $('jump').addEventListener('submit', async (submit) => {
     toast(`The head is ${live.head}: nothing is at ${position} yet`);
   } else if (moment !== null) {
     try {
-      toast('Looking for that time …');
       const position = await positionAt(api, moment);
       if (position === null) toast('Nothing was recorded since then');
       else {
@@ -225,7 +225,7 @@ $('theme').addEventListener('click', () => {
   toast(`Theme: ${THEME_NAMES[next]}`);
 });
 
-if (api.log) setText($('now-log'), `${api.log} `);
+startLogPicker($('log-picker'), api, () => ENTRY[shown.name] ?? shown.name);
 tellTheme();
 show();
 started = true;

@@ -9,6 +9,7 @@ const HINTS = {
   OVERLOADED: 'The gateway or the cluster protects itself. Try again in a moment.',
   STORAGE_FULL: 'The disks of a majority of the members are full. What is in the log can still be read; appends are taken again as soon as somebody has freed or added disk space.',
   LOG_IDENTITY_MISMATCH: 'The cluster was restored or replaced: positions from before mean nothing in this log.',
+  LOG_NOT_FOUND: 'The log does not exist, the gateway does not serve it (setting "otherLogs"), or this browser has no grant for it (see Access).',
   OUT_OF_RANGE: 'The position is above the head, so it comes from another log, or from before a restore.',
   SCOPE_TOO_WIDE: 'Name narrower labels, or a newer "after".',
   CLIENT_REVOKED: 'An operator took this key out of use. Delete this site’s data in the browser to begin with a new key.',
@@ -20,19 +21,22 @@ export function command(text) {
   return h('div', { class: 'command' }, h('code', {}, text), copyButton(text, 'the command'));
 }
 
-/** The command that lets a client read and append everything. */
-export function grantCommand(clientId) {
-  return `varve token grant --client ${clientId} --read '*' --append '*'`;
+/** The command that lets a client read and append everything, in the default log and the chosen one. */
+export function grantCommand(clientId, log) {
+  // The name comes from the URL: it must be neither shell syntax nor a prefix.
+  const logs = /^[\w.-]*[a-z\d]$/i.test(log) && log !== 'default' ? ` --log default --log ${log}` : '';
+  return `varve token grant --client ${clientId} --read '*' --append '*'${logs}`;
 }
 
 /** A failure as a block: what, why, and what to do. `again()` is offered when it may help. */
-export function problemBlock(error, { clientId = '', again } = {}) {
+export function problemBlock(error, { clientId = '', log = '', again } = {}) {
   const parts = [];
   if (error instanceof ProblemError) {
     const { title, detail, code, field } = error.problem;
     parts.push(h('h3', {}, title || 'The gateway refused'));
     if (detail) parts.push(h('p', { class: 'detail' }, label(detail)));
-    if (error.status === 403 && clientId && code !== 'CLIENT_REVOKED') parts.push(...notGranted(clientId, code));
+    if (error.status === 403 && clientId && detail?.includes('identity.administrators')) parts.push(h('p', {}, 'This browser is client ', h('code', {}, clientId), '.'));
+    else if (error.status === 403 && clientId && code !== 'CLIENT_REVOKED') parts.push(...notGranted(clientId, log, code));
     else if (HINTS[code]) parts.push(h('p', {}, HINTS[code]));
     if (error.problem.failed) parts.push(failedList(error.problem.failed));
     parts.push(h('p', { class: 'fine' }, ['status ', h('code', {}, error.status), code ? [' · code ', h('code', {}, code)] : null, field ? [' · field ', h('code', {}, field)] : null]));
@@ -47,14 +51,14 @@ export function problemBlock(error, { clientId = '', again } = {}) {
   return h('div', { class: 'problem', role: 'alert' }, parts);
 }
 
-function notGranted(clientId, code) {
+function notGranted(clientId, log, code) {
   return [
     code === 'CLIENT_UNKNOWN'
       ? h('p', {}, 'This gateway does not let keys register themselves. Whoever registers this one needs its public key: see ', h('a', { href: link('access') }, 'Access'), '.')
       : null,
     h('p', {}, 'This browser is client ', h('code', { class: 'client-id' }, clientId), copyButton(clientId, 'the client id'),
       '. It may not do this until somebody who administers the cluster runs:'),
-    command(grantCommand(clientId)),
+    command(grantCommand(clientId, log)),
     h('p', { class: 'fine' }, 'Narrower: a prefix such as ', h('code', {}, "--read 'orders/'"), ' instead of ', h('code', {}, "'*'"),
       ', and no ', h('code', {}, '--append'), ' for who only looks. The overview, the log and the tail of everything need ', h('code', {}, "--read '*'"), '. What the browser may do: ',
       h('a', { href: link('access') }, 'Access'), '.'),

@@ -6,15 +6,13 @@ const number = (value) => (typeof value === 'number' && Number.isFinite(value) ?
 const millis = (micros) => (number(micros) === undefined ? undefined : micros / 1000);
 
 /**
- * `{logIdentity, head, startedMs, uptimeMs, routes: [{route, requests, refused, errors, p50Ms, p99Ms}],
+ * `{startedMs, uptimeMs, routes: [{route, requests, refused, errors, p50Ms, p99Ms}],
  * streams?: {open, upstreams, events, deliveryP50Ms, deliveryP99Ms}, nodes: [{address, reachable, id, …}]}`.
  * What the gateway does not say is undefined, never 0.
  */
 export function readStats(answer) {
   const startedMs = Date.parse(answer.gateway?.started);
   return {
-    logIdentity: answer.logIdentity,
-    head: number(answer.head),
     startedMs,
     atMs: Date.parse(answer.at),
     uptimeMs: Date.parse(answer.at) - startedMs,

@@ -48,7 +48,8 @@ function grantsForm(client, save) {
  */
 async function find(api, query, signal) {
   const user = query.get('user');
-  const ask = { source: '_varve/identity', prefix: `client/${query.get('id') ?? ''}`, limit: user ? 1000 : PAGE };
+  // Client records are in the gateway's own log, whichever log is chosen.
+  const ask = { log: '', source: '_varve/identity', prefix: `client/${query.get('id') ?? ''}`, limit: user ? 1000 : PAGE };
   /** @type {{key: string, data: Client}[]} */
   const found = [];
   for (let page = { events: found, more: true, lastKey: query.get('after') }; page.more && found.length < PAGE; ) {

@@ -17,16 +17,36 @@ const MOST_SHOWN = 50;
  */
 /** @typedef {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} Context */
 
-/** @param {Status} status */
-const waiting = ({ waiting: count, atLeast }) => `${atLeast ? 'at least ' : ''}${grouped(count)}`;
+const SUMMARY = ['State', 'Lag (events)', 'Lag (time)', 'Events parked'];
+
+/**
+ * Returns a badge for each problem, worst first, or one for a healthy group.
+ *
+ * @param {Status} status
+ */
+function state({ stalledLogs, parkedSources, failingSources, waiting, atLeast, consumers }) {
+  const behind = waiting > 0 || atLeast;
+  const badges = [];
+  if (stalledLogs.length > 0) badges.push(['bad', 'stalled']);
+  if (parkedSources > 0) badges.push(['bad', `${grouped(parkedSources)} parked`]);
+  if (failingSources > 0) badges.push(['warn', `${grouped(failingSources)} failing`]);
+  if (behind && consumers.length === 0) badges.push(['warn', 'no consumer']);
+  if (badges.length === 0) badges.push(['good', behind ? 'consuming' : 'caught up']);
+  return badges.map(([severity, text]) => [h('span', { class: `badge ${severity}` }, text), ' ']);
+}
 
 /** @param {Status} status */
-const oldest = ({ oldestSeconds }) => duration(oldestSeconds === undefined ? null : oldestSeconds * 1000);
+const summary = (status) => [
+  state(status),
+  `${status.atLeast ? 'at least ' : ''}${grouped(status.waiting)}`,
+  duration(status.oldestSeconds === undefined ? null : status.oldestSeconds * 1000),
+  grouped(status.parkedEvents),
+];
 
 /** @param {Pick<Failing, 'source' | 'version' | 'position'>} failure */
 const failedAt = ({ source, version, position }) => [
   source ? h('a', { href: link('source', { source }) }, label(source)) : 'expired events',
-  h('a', { href: link('event', { position }) }, `version ${version}`),
+  h('a', { href: link(`event/${position}`) }, `version ${version}`),
 ];
 
 /**
@@ -45,10 +65,10 @@ async function allGroups(context) {
   for (const group of groups.slice(0, MOST_SHOWN)) {
     const status = await describe(context, group);
     const name = h('a', { href: link('groups', { group: group.group, logPrefix: group.logPrefix }), 'data-focus': group.group }, label(group.group));
-    rows.push([[name, group.logPrefix && label(` of ${group.logPrefix}*`)], waiting(status), oldest(status), digits(status.consumers.length), digits(status.failingSources), digits(status.parkedSources)]);
+    rows.push([[name, group.logPrefix && label(` of ${group.logPrefix}*`)], ...summary(status), digits(status.consumers.length)]);
   }
   return h('div', { class: 'card groups' },
-    table(['Group', 'Waiting', 'Oldest', 'Consumers', 'Failing', 'Parked'], rows, 'No group delivers this log. “varve group create NAME” makes one.'),
+    table(['Group', ...SUMMARY, 'Consumers'], rows, `This log has no groups. Create one with “varve group create NAME${context.api.log && ` --log ${context.api.log}`}”.`),
     groups.length > MOST_SHOWN && h('p', { class: 'fine pad' }, `The first ${MOST_SHOWN} of ${grouped(groups.length)}.`));
 }
 
@@ -79,8 +99,8 @@ function oneGroup(status, act) {
   return [
     status.stalledLogs.length > 0 && h('div', { class: 'notice bad', role: 'alert' },
       h('p', {}, `Nothing is delivered: ${grouped(status.maxBehind)} sources are parked, which is this group’s limit.`)),
-    h('div', { class: 'card group' }, table(['Waiting', 'Oldest', 'Done up to', 'Events', 'Retry parked'],
-      [[waiting(status), oldest(status), digits(status.checkpoint), status.filter ? label(JSON.stringify(status.filter)) : 'all',
+    h('div', { class: 'card group' }, table([...SUMMARY, 'Done up to', 'Events', 'Retry parked'],
+      [[...summary(status), digits(status.checkpoint), status.filter ? label(JSON.stringify(status.filter)) : 'all',
         status.retryParkedMillis ? `every ${duration(status.retryParkedMillis)}` : 'off']], '')),
     h('h2', {}, 'Consumers'),
     h('div', { class: 'card consumers' }, table(['Name', 'Open deliveries'], status.consumers.map(({ name, open }) => [label(name), digits(open)]), 'None is connected.')),

@@ -1,9 +1,10 @@
 // @ts-check
 // For operators: warnings, the nodes, their subscribers, and what was done to the cluster.
-import { bytes, duration, grouped, h, label, link, replace, time } from '../dom.js';
+import { bytes, duration, grouped, h, label, replace, time } from '../dom.js';
 import { table } from '../table.js';
 import { warnings } from '../warnings.js';
 
+const RECORDS_LOG = 'default';
 const RECORDS = ['members', 'access', 'administration', 'backups', 'restores'];
 
 /**
@@ -19,7 +20,7 @@ function nodeRow(node, nowMs) {
 /** @param {{position: number, type: string, recorded: string, key?: string, data?: {request?: string}, metadata?: {by?: string}}} event */
 function actRow(event) {
   return [
-    h('a', { href: link(`event/${event.position}`) }, label(event.type)),
+    h('a', { href: `?log=${RECORDS_LOG}#/event/${event.position}` }, label(event.type)),
     label(event.data?.request ?? (event.key === 'last' ? '' : event.key ?? '')),
     label(event.metadata?.by ?? '–'),
     time(event.recorded),
@@ -46,7 +47,7 @@ export function show({ api, live, signal, fail }) {
   async function load() {
     try {
       const filter = JSON.stringify({ anyOf: RECORDS.map((name) => ({ source: `_varve/${name}` })) });
-      const { events } = await api.get('events', { filter, order: 'desc', limit: 50 }, { signal });
+      const { events } = await api.get('events', { log: RECORDS_LOG, filter, order: 'desc', limit: 50 }, { signal });
       replace(acts, table(['What', 'About', 'By', 'When'], events.map(actRow), 'No members, tokens or backups so far.'));
     } catch (error) {
       if (!signal.aborted) replace(acts, fail(error, load));

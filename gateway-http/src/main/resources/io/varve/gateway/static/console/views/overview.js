@@ -5,6 +5,9 @@ import { NOTHING_YET, Plot, PlotGroup } from '../plot.js';
 
 const WINDOWS = [[60_000, '1 min'], [120_000, '2 min'], [600_000, '10 min']];
 
+// A healthy follower is a few entries behind, which must not fill its bar.
+const MIN_LAG_SCALE = 100;
+
 const perSecond = (value) => `${short(value)}/s`;
 
 export function show({ api, live, fail }) {
@@ -26,8 +29,8 @@ export function show({ api, live, fail }) {
       ],
     })),
     events: group.add(new Plot({ title: 'Events', format: perSecond, axis: short, series: [
-      { name: 'events', label: 'committed', colour: 1, area: true },
-      { name: 'gateway.streamed', label: 'sent to streams', colour: 2 },
+      { name: 'events', label: 'committed to this log', colour: 1, area: true },
+      { name: 'gateway.streamed', label: 'streamed from all logs', colour: 2 },
     ] })),
     gateway: group.add(new Plot({ title: 'This gateway’s requests', format: perSecond, axis: short, series: [
       { name: 'gateway.push', label: 'push', colour: 1 },
@@ -60,7 +63,7 @@ export function show({ api, live, fail }) {
   let bannerFor = '';
   function showBanner() {
     const { state } = live;
-    const error = live.statsError ?? live.clusterError;
+    const error = live.statsError ?? live.clusterError ?? live.logError;
     const key = `${state} ${error?.message ?? ''}`;
     if (key === bannerFor) return;
     bannerFor = key;
@@ -71,7 +74,7 @@ export function show({ api, live, fail }) {
       replace(banner, h('div', { class: 'notice bad' }, h('p', {}, h('b', {}, 'No majority. '),
         'The gateway answers, but no leader decides: nothing can be appended until a majority of the members is up. What was acknowledged is safe.',
         live.clusterError ? [' ', label(live.clusterError.message)] : null)));
-    } else if (state === 'refused') {
+    } else if (state === 'refused' || error?.problem?.code === 'LOG_NOT_FOUND') {
       replace(banner, fail(error, async () => {
         await api.renewIdentity().catch(() => {});
         live.now();
@@ -92,7 +95,7 @@ export function show({ api, live, fail }) {
     const now = Date.now();
     const nodes = (stats?.nodes ?? []).map(nodeName);
     plots.appends.setSeries([
-      { name: 'appends.total', label: 'total', colour: 1, area: true },
+      { name: 'appends.total', label: 'all logs', colour: 1, area: true },
       ...nodes.map((node, i) => ({ name: `appends.node.${node}`, label: node, colour: 2 + (i % 5) })),
     ]);
     plots.appends.empty = stats && !nodes.length ? 'no node’s metrics are known to the gateway (its setting "admin")' : NOTHING_YET;
@@ -124,7 +127,7 @@ function makeTiles() {
     return { value, element: h('div', { class: 'tile' }, h('dt', { title }, name), value) };
   };
   const head = tile('Head', 'the position of the newest committed event');
-  const rate = tile('Events', 'committed events a second');
+  const rate = tile('Events', 'events committed to this log per second');
   const p99 = tile('Append p99', 'what 99 of 100 appends waited at most, recently');
   const leader = tile('Leader', 'the member that decides');
   const up = tile('Members up', 'members that answer, of all');
@@ -147,7 +150,7 @@ function makeTiles() {
       up.value.classList.toggle('bad-text', members.some((one) => one.reachable === false));
       setText(streams.value, stats?.streams ? grouped(stats.streams.open) : '–');
       setText(uptime.value, duration(stats?.uptimeMs));
-      const known = [['Log identity', stats?.logIdentity ?? cluster?.logIdentity], ['Cluster id', cluster?.clusterId], ['Term', cluster?.term]].filter(([, value]) => value !== undefined && value !== '');
+      const known = [['Log identity', live.log?.logIdentity], ['Cluster id', cluster?.clusterId], ['Term', cluster?.term]].filter(([, value]) => value !== undefined && value !== '');
       const key = JSON.stringify(known);
       if (key !== idsFor) {
         idsFor = key;
@@ -173,10 +176,13 @@ function renderMembers(element, cluster, stats, live) {
   }
   const nodes = new Map((stats?.nodes ?? []).map((node) => [nodeName(node), node]));
   const latest = live.points.at(-1)?.values ?? {};
-  const most = Math.max(1, ...list.map((member) => member.lag ?? 0));
+  // A member's head and lag cover one log; its applied index covers all.
+  const applied = list.filter((member) => member.reachable !== false).map((member) => member.appliedIndex);
+  const newest = Math.max(...applied);
+  const most = Math.max(MIN_LAG_SCALE, newest - Math.min(...applied));
   replace(element, h('table', { class: 'responsive' },
     h('caption', { class: 'visually-hidden' }, 'Members of the cluster'),
-    h('thead', {}, h('tr', {}, ['Member', 'Role', 'State', 'Address', 'Head', 'Applied index', 'Lag', 'Appends', 'Memory', 'Disk free'].map((name) => h('th', { scope: 'col' }, name)))),
+    h('thead', {}, h('tr', {}, ['Member', 'Role', 'State', 'Address', 'Applied index', 'Lag', 'Appends', 'Memory', 'Disk free'].map((name) => h('th', { scope: 'col' }, name)))),
     h('tbody', {}, list.map((member) => {
       const up = member.reachable !== false;
       const node = nodes.get(member.id);
@@ -188,9 +194,8 @@ function renderMembers(element, cluster, stats, live) {
         ['Role', h('span', { class: `badge ${leads ? 'leader' : ''}` }, leads ? `★ ${role}` : role)],
         ['State', h('span', { class: `up ${up ? 'yes' : 'no'}` }, up ? 'reachable' : 'unreachable')],
         ['Address', h('code', {}, label(member.clientAddress ?? ''))],
-        ['Head', up ? digits(member.head) : '–'],
         ['Applied index', up ? digits(member.appliedIndex) : '–'],
-        ['Lag', up && typeof member.lag === 'number' ? lag(member.lag, most) : '–'],
+        ['Lag', up ? lag(newest - member.appliedIndex, most) : '–'],
         ['Appends', rate === null || rate === undefined ? '–' : perSecond(rate)],
         ['Memory', memory],
         ['Disk free', disk],
