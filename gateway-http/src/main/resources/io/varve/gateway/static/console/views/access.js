@@ -44,7 +44,7 @@ export function show({ api, live, signal, fail }) {
         fact('Audience', label(identity.audience ?? '')),
         fact('New keys', identity.selfRegistration ? 'register themselves' : 'must be registered by an operator'))),
       h('h2', {}, 'To let this browser read and append everything'),
-      h('p', {}, 'somebody who administers the cluster runs:'),
+      h('p', {}, 'somebody who administers the cluster runs this, which replaces the grants above:'),
       command(grantCommand(clientId, api.log)),
       h('p', { class: 'fine' }, 'The key was made in this browser and cannot leave it: its private half is not extractable, not even by this page. Deleting the site’s data deletes it; the next visit makes another client.'),
       h('details', {}, h('summary', {}, 'Public key'), command(JSON.stringify(publicKey))),

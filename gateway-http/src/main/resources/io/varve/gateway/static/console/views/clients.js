@@ -31,7 +31,8 @@ const button = (text, onclick) => h('button', { type: 'button', class: 'button',
 function grantsForm(client, save) {
   const inputs = [client.grants?.read, client.grants?.append, client.grants?.appendTypes, client.grants?.logs].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
   const hint = 'One prefix of sources a line; * for all.';
-  return [field('May read', inputs[0], hint).element, field('May append to', inputs[1], hint).element,
+  return [!client.grants && h('p', {}, 'This client has the gateway’s default grants. Saving replaces them.'),
+    field('May read', inputs[0], hint).element, field('May append to', inputs[1], hint).element,
     field('Only these event types', inputs[2], 'One a line; web.* for all that begin so. None: any type.').element,
     field('In these logs', inputs[3], 'One a line; tenant- for all that begin so. None: the log default.').element, button('Save grants', () => {
     const [read, append, appendTypes, logs] = inputs.map((input) => input.value.split('\n').filter(Boolean));

@@ -59,6 +59,8 @@ export function show({ api, query, signal, fail }) {
       const body = JSON.stringify({ [kind.value]: SELECTIONS[kind.value][1](which.value), reason: reason.value });
       /** @type {{body: Report}} */
       const { body: report } = await api.exchange('POST', 'erasures', { query: { dryRun }, body, signal, timeoutMs: ERASING_MS });
+      // The status on screen predates this erasure, and may say that all is gone.
+      if (!dryRun && !state.querySelector('.problem')) replace(state, h('p', {}, 'Checking …'));
       replace(result, inWords(report), dryRun && report.events > 0 && button('Erase for good', () => erase(false)));
     } catch (error) {
       if (!signal.aborted) replace(result, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message)));
