@@ -63,9 +63,13 @@ final class ErasedRetries {
       return append;
     }
     try {
-      long gone =
+      // A missing log is not cached: it may arrive from another cluster with its erasures.
+      Long gone =
           newestGone.computeIfAbsent(
-              name, any -> replicator.readerOf(name).map(log -> log.gone().newest()).orElse(0L));
+              name, any -> replicator.readerOf(name).map(log -> log.gone().newest()).orElse(null));
+      if (gone == null) {
+        return append;
+      }
       if (append.hasOrigin() && gone > 0) {
         return replicator.readerOf(name).map(log -> redactRun(append, log)).orElse(append);
       }

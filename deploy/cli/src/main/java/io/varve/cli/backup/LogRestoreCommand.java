@@ -120,9 +120,9 @@ public final class LogRestoreCommand extends ClientCommand {
     if (until.point().recordedMicros() != Long.MAX_VALUE && !exact) {
       throw new UsageException("--until-time needs --exact");
     }
-    if (exact && LogNames.isDefault(from)) {
+    if (exact && (LogNames.isDefault(from) || LogNames.isSystem(from))) {
       throw new UsageException(
-          "--exact cannot copy the log default, which keeps the cluster's records");
+          "--exact cannot copy the log " + from + ", which keeps the cluster's records");
     }
   }
 
