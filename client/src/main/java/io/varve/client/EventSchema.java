@@ -7,7 +7,7 @@ import java.util.Objects;
  *
  * @param type the event type, 1 to 512 bytes of UTF-8
  * @param generation the {@code eventGeneration} in the events' metadata; 1 for events without one
- * @param definition a JSON Schema 2020-12 of at most 64 KiB, without external references
+ * @param definition a JSON Schema of at most 64 KiB, without external references
  */
 public record EventSchema(String type, int generation, String definition) {
 

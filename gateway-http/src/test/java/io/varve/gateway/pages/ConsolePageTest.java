@@ -364,7 +364,7 @@ class ConsolePageTest {
       ConsolePage there = new ConsolePage(browser, open.uri()).open("/schemas", "Schemas");
       there.awaitText(".schemas", "no schemas");
       there.type("Event type", "SeatSold");
-      there.type("JSON Schema 2020-12", "{\"required\": [\"seat\"]}");
+      there.type("JSON Schema", "{\"required\": [\"seat\"]}");
       there.click(".new-schema button", "Try it on the stored events");
       there.awaitText(".schema-results", "1 checked, 1 invalid");
       assertThat(there.text(".schema-results")).contains("<img", "/seat", "required");

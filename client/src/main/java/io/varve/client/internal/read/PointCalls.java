@@ -280,7 +280,7 @@ public final class PointCalls {
                 asked.expiredFrom())));
   }
 
-  /** The position of the first event that was recorded at a time or later. */
+  /** The newest position recorded at or before a time. */
   public CompletableFuture<Long> positionAt(Instant recorded, ReadConsistency consistency) {
     Objects.requireNonNull(recorded, "recorded");
     Objects.requireNonNull(consistency, "consistency");

@@ -134,7 +134,7 @@ export function show(context) {
         h('div', { class: 'row' }, button('Set the mode', setMode), button('Check the stored events', () => checkEvents(null)))),
       h('h2', {}, 'New schema'),
       h('div', { class: 'card pad new-schema' },
-        field('Event type', type).element, field('Generation', generation).element, field('JSON Schema 2020-12', definition).element,
+        field('Event type', type).element, field('Generation', generation).element, field('JSON Schema', definition).element,
         h('div', { class: 'row' }, button('Try it on the stored events', () => checkEvents(offered())), button('Add', add))),
       results),
   };
