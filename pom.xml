@@ -57,7 +57,8 @@
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.10.1</jqwik.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
+    <icu4j.version>78.1</icu4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <!-- Also in deploy/benchmark/peers/kafka-server/pom.xml. -->
@@ -320,11 +321,17 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Patterns of schemas: the JDK's engine can take for ever, this one takes linear time. -->
+      <!-- The pattern syntax and Unicode tables of schemas that were registered at format level 4. -->
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
         <version>${re2j.version}</version>
+      </dependency>
+      <!-- Unicode properties and case folding for the patterns of schemas, the same on every JDK. -->
+      <dependency>
+        <groupId>com.ibm.icu</groupId>
+        <artifactId>icu4j</artifactId>
+        <version>${icu4j.version}</version>
       </dependency>
       <!-- Holds events against their schemas, and in tests the gateway's answers against its OpenAPI document. -->
       <dependency>

@@ -10,7 +10,6 @@ import com.networknt.schema.path.NodePath;
 import io.varve.proto.v1.SchemaViolation;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A schema that is ready to check payloads. Thread-safe.
@@ -18,10 +17,6 @@ import java.util.Set;
  * @param size about how much memory it takes, in units of 50 bytes
  */
 record CompiledSchema(Schema schema, int size) {
-
-  /** Keywords whose errors point at an object but concern one of its properties. */
-  private static final Set<String> OF_A_PROPERTY =
-      Set.of("required", "additionalProperties", "unevaluatedProperties", "propertyNames");
 
   /** Returns a payload's first violation. */
   Optional<SchemaViolation> check(String contentType, ByteString data, Steps steps) {
@@ -33,7 +28,7 @@ record CompiledSchema(Schema schema, int size) {
     }
     JsonNode payload;
     try {
-      payload = SchemaJsonReader.read(data);
+      payload = SchemaJsonReader.normalizeNumbers(SchemaJsonReader.read(data));
     } catch (IllegalArgumentException e) {
       return Optional.of(Violations.of("", Violations.JSON, String.valueOf(e.getMessage())));
     }
@@ -61,10 +56,7 @@ record CompiledSchema(Schema schema, int size) {
   }
 
   private static SchemaViolation violation(Error error) {
-    NodePath at = error.getInstanceLocation();
-    if (error.getProperty() != null && OF_A_PROPERTY.contains(error.getKeyword())) {
-      at = at.append(error.getProperty());
-    }
+    NodePath at = Violations.location(error);
     StringBuilder pointer = new StringBuilder();
     for (int i = 0; i < at.getNameCount(); i++) {
       pointer.append('/').append(at.getName(i).replace("~", "~0").replace("/", "~1"));

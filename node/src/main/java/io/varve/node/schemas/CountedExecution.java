@@ -15,7 +15,11 @@ final class CountedExecution extends ExecutionContext {
   private static final int STEPS_OF_AN_ERROR = 40;
 
   private static final ExecutionConfig FIRST_ERROR =
-      ExecutionConfig.builder().failFast(true).locale(Locale.ROOT).build();
+      ExecutionConfig.builder()
+          .failFast(true)
+          .formatAssertionsEnabled(false)
+          .locale(Locale.ROOT)
+          .build();
 
   private final Steps steps;
 

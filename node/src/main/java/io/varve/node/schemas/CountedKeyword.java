@@ -64,7 +64,7 @@ final class CountedKeyword implements KeywordValidator {
     long members = argument.size();
     switch (keyword) {
       case "const", "enum", "dependencies", "dependentRequired" -> {
-        long own = deepSize(argument);
+        long own = keyword.equals("enum") ? lookup(argument) : deepSize(argument);
         return value -> own + deepSize(value) + squaredDigits(value);
       }
       case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf" -> {
@@ -78,6 +78,17 @@ final class CountedKeyword implements KeywordValidator {
         return value -> 2 * (members + size(value));
       }
     }
+  }
+
+  /** An enum is a hash set, so a value is only compared with the members of one hash. */
+  private static long lookup(JsonNode members) {
+    Map<Integer, Long> byHash = new HashMap<>();
+    long most = 0;
+    for (JsonNode member : members) {
+      int hash = member.isTextual() ? member.hashCode() : Double.hashCode(member.doubleValue());
+      most = Math.max(most, byHash.merge(hash, deepSize(member), Long::sum));
+    }
+    return most;
   }
 
   private static long size(JsonNode value) {
@@ -114,6 +125,9 @@ final class CountedKeyword implements KeywordValidator {
 
   @Override
   public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath at) {
+    if (!value.isArray() && getKeyword().equals("uniqueItems")) {
+      return; // The validator would compare the values of an object.
+    }
     long steps = stepsFor.applyAsLong(value);
     if (context.isUnevaluatedPropertiesPresent() || context.isUnevaluatedItemsPresent()) {
       // The validator iterates over all annotations collected for this value.

@@ -1,114 +1,127 @@
 package io.varve.node.schemas;
 
-import com.google.common.base.Strings;
-import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.regex.RegularExpression;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.varve.node.schemas.PatternProgram.State;
+import java.util.ArrayList;
+import java.util.List;
 
-/** A schema's regular expression, matched in linear time by RE2/J. */
+/**
+ * A schema's regular expression, matched by simulating its NFA: in linear time, plus one such run
+ * for each look-ahead that is reached. RE2/J's matcher cannot count its work, has no look-ahead,
+ * and recurses as deep as a pattern is long. Thread-safe.
+ */
 final class LinearPattern implements RegularExpression {
 
-  /** Approximate limit on a pattern's compiled instructions. */
-  private static final int MAX_SIZE = 10_000;
-
   private static final int MAX_CHARACTERS = 1_000;
+  private static final int STATES_PER_STEP = 4;
 
-  /** Few of a pattern's instructions are active at a time. */
-  private static final int INSTRUCTIONS_PER_STEP = 4;
-
-  /** An escape, a class of characters, a counted repetition, or any other character. */
-  private static final Pattern TOKEN =
-      Pattern.compile(
-          "(?s)\\\\[pPx]\\{[^}]*\\}|\\\\.|\\[\\^?\\]?(?:\\[:[a-z^]+:\\]|\\\\.|[^\\]\\\\])*\\]|\\{(\\d+)(?:,(\\d*))?\\}|.");
-
-  private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(?:u([0-9A-Fa-f]{4})|.)");
-
-  private final Pattern pattern;
+  private final State start;
+  private final int size;
 
   /**
    * Compiles a pattern.
    *
    * @throws IllegalArgumentException if it is invalid, is too large, or needs backtracking
    */
-  LinearPattern(String source) {
+  LinearPattern(String source, SchemaDialect dialect) {
     if (source.length() > MAX_CHARACTERS) {
       throw new IllegalArgumentException(
           "has a pattern of " + source.length() + " characters; the limit is " + MAX_CHARACTERS);
     }
-    String translated = translate(source);
-    if (expandedSize(translated) > MAX_SIZE) {
-      throw new IllegalArgumentException(
-          "has a pattern whose repetitions come to more than "
-              + MAX_SIZE
-              + " characters: "
-              + source);
-    }
+    PatternProgram program = new PatternProgram();
     try {
-      this.pattern = Pattern.compile(translated);
-    } catch (PatternSyntaxException e) {
-      throw new IllegalArgumentException(
-          "has a pattern that cannot be used (look-around and back-references never can): "
-              + e.getDescription()
-              + ": "
-              + source,
-          e);
+      this.start = program.compile(PatternParser.parse(source, dialect, program));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("has a pattern with " + e.getMessage() + ": " + source, e);
     }
+    this.size = program.size();
   }
 
-  /**
-   * Converts ECMAScript code point escapes to RE2's, and rejects RE2's quoting, which hides groups.
-   */
-  private static String translate(String source) {
-    StringBuilder result = new StringBuilder();
-    int copied = 0;
-    for (Matcher escape = ESCAPE.matcher(source); escape.find(); copied = escape.end()) {
-      if (escape.group().equals("\\Q")) {
-        throw new IllegalArgumentException(
-            "has a pattern with \\Q, which JSON Schema lacks: " + source);
-      }
-      result.append(source, copied, escape.start());
-      result.append(escape.group(1) == null ? escape.group() : "\\x{" + escape.group(1) + "}");
-    }
-    return result.append(source, copied, source.length()).toString();
-  }
-
-  /** RE2/J unrolls counted repetitions, including nested ones, without any limit. */
-  private static double expandedSize(String source) {
-    Deque<Double> outer = new ArrayDeque<>();
-    double group = 0;
-    double last = 0;
-    for (Matcher token = TOKEN.matcher(source); token.find(); ) {
-      if (token.group(1) != null) {
-        String max = Strings.isNullOrEmpty(token.group(2)) ? token.group(1) : token.group(2);
-        double times = Math.max(1, Double.parseDouble(max));
-        group += last * (times - 1);
-        last *= times;
-      } else if (token.group().equals("(")) {
-        outer.push(group);
-        group = 0;
-      } else if (token.group().equals(")") && !outer.isEmpty()) {
-        last = group + 1;
-        group = outer.pop() + last;
-      } else {
-        last = "*+?".contains(token.group()) ? last + 1 : 1;
-        group++;
-      }
-    }
-    return group;
-  }
-
-  /** The number of compiled instructions. */
+  /** The number of states. */
   int size() {
-    return pattern.programSize();
+    return size;
   }
 
   /** Does not throw at the limit: the validator would log that as an error of its own. */
   @Override
   public boolean matches(String text) {
-    long steps = (text.length() + 1L) * (1 + size() / INSTRUCTIONS_PER_STEP);
-    return Steps.current().afford(Steps.KEYWORD + steps) && pattern.matcher(text).find();
+    Search search = new Search(text);
+    return search.steps.afford(search.listed.length / Long.BYTES)
+        && search.run(start, 0, PatternProgram.TEXT_START.equals(start.assertion));
+  }
+
+  /** The state of matching one text. */
+  private final class Search implements PatternProgram.Input {
+    private final String text;
+    private final Steps steps = Steps.current();
+
+    /**
+     * A bit for each state that is active. Look-aheads share it, since their states are disjoint.
+     */
+    private final long[] listed = new long[size / Long.SIZE + 1];
+
+    Search(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public int charAt(int index) {
+      return index < 0 || index >= text.length() ? -1 : text.charAt(index);
+    }
+
+    @Override
+    public boolean matchesAt(State first, int index) {
+      return run(first, index, true);
+    }
+
+    boolean run(State first, int from, boolean anchored) {
+      List<State> active = new ArrayList<>();
+      List<State> pending = new ArrayList<>();
+      pending.add(first);
+      int at = from;
+      for (int cost = Steps.KEYWORD; steps.afford(cost) && !pending.isEmpty(); active.clear()) {
+        boolean matched = activate(pending, active, at);
+        cost = 1 + active.size() / STATES_PER_STEP;
+        if (matched || at == text.length()) {
+          return steps.afford(cost) && matched;
+        }
+        int character = text.codePointAt(at);
+        at += Character.charCount(character);
+        for (State state : active) {
+          if (state.characters != null && state.characters.contains(character)) {
+            pending.add(state.next);
+          }
+        }
+        if (!anchored) {
+          pending.add(first);
+        }
+      }
+      return false;
+    }
+
+    /** Drains {@code pending} into its epsilon closure. Returns whether that has a final state. */
+    private boolean activate(List<State> pending, List<State> active, int at) {
+      boolean matched = false;
+      while (!pending.isEmpty()) {
+        State state = pending.remove(pending.size() - 1);
+        if ((listed[state.id / Long.SIZE] & (1L << state.id)) != 0) {
+          continue;
+        }
+        listed[state.id / Long.SIZE] |= 1L << state.id;
+        active.add(state);
+        if (state.alternative != null) {
+          pending.add(state.alternative);
+          pending.add(state.next);
+        } else if (state.assertion == null) {
+          matched |= state.characters == null;
+        } else if (state.assertion.holds(this, at)) {
+          pending.add(state.next);
+        }
+      }
+      for (State state : active) {
+        listed[state.id / Long.SIZE] &= ~(1L << state.id);
+      }
+      return matched;
+    }
   }
 }

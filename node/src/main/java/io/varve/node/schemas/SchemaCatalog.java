@@ -6,6 +6,7 @@ import com.google.common.cache.LoadingCache;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.util.concurrent.UncheckedExecutionException;
+import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
@@ -76,8 +77,7 @@ public final class SchemaCatalog {
             .concurrencyLevel(1)
             .maximumWeight(MAX_COMPILED)
             .<Long, CompiledSchema>weigher((position, schema) -> schema.size())
-            .build(
-                CacheLoader.from(position -> SchemaCompiler.compile(records.document(position))));
+            .build(CacheLoader.from(records::compile));
   }
 
   /** Starts at 0 and increases with every change. Reads the store once per new head. */
@@ -111,6 +111,14 @@ public final class SchemaCatalog {
       schemas.add(get(compiled, position));
     }
     return schemas.isEmpty() ? SchemaCheckResult.NO_SCHEMA : SchemaCheckResult.of(event, schemas);
+  }
+
+  /** Returns a schema as it is registered for a log or one of its prefixes, if it is. */
+  Optional<CompiledSchema> registered(String log, Offered schema) {
+    return SchemaRecords.including(SchemaRecords.scopeOfLog(log)).stream()
+        .flatMap(scope -> records.findUnchanged(scope, schema).stream())
+        .reduce((wider, narrower) -> narrower)
+        .map(found -> get(compiled, found.position()));
   }
 
   /** Races are harmless: each thread gets a cache at least as new as the revision it saw. */

@@ -2,7 +2,6 @@ package io.varve.node.schemas;
 
 import com.google.common.hash.Hashing;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.records.RawRecord;
 import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
@@ -19,7 +18,6 @@ import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.proto.v1.SetSchemaModeResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Registers and lists schemas, and sets modes. Thread-safe; blocks its caller. */
 public final class SchemaChanges {
@@ -38,14 +36,18 @@ public final class SchemaChanges {
   public AddSchemaResponse add(AddSchemaRequest request) {
     Offered schema = SchemaRequests.read(request.getSchema());
     String scope = scopeToChange(request.getScope());
-    return AddSchemaResponse.newBuilder().setAdded(add(scope, schema)).build();
+    if (records.findUnchanged(scope, schema).isPresent()) {
+      return AddSchemaResponse.getDefaultInstance(); // It keeps its dialect.
+    }
+    SchemaDialect dialect = SchemaRequests.dialect(leader);
+    var unused = SchemaRequests.compile(schema, dialect);
+    return AddSchemaResponse.newBuilder().setAdded(add(scope, schema, dialect)).build();
   }
 
-  private synchronized boolean add(String scope, Offered schema) {
+  private synchronized boolean add(String scope, Offered schema, SchemaDialect dialect) {
     long revision = records.revision();
-    Optional<RawRecord> before = records.find(scope, schema.type(), schema.generation());
-    if (before.isPresent()) {
-      if (!SchemaJsonReader.read(before.get().data()).equals(schema.document())) {
+    if (records.find(scope, schema.type(), schema.generation()).isPresent()) {
+      if (records.findUnchanged(scope, schema).isEmpty()) {
         throw new ErrorException(
             ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
             "generation "
@@ -63,10 +65,7 @@ public final class SchemaChanges {
           "schema", "is one too many: a log or a prefix has at most " + MAX_PER_SCOPE);
     }
     leader.requireCapacity();
-    leader.append(
-        SchemaRecords.SCHEMAS,
-        revision,
-        SchemaRecords.added(scope, schema.type(), schema.generation(), schema.document()));
+    leader.append(SchemaRecords.SCHEMAS, revision, SchemaRecords.added(scope, schema, dialect));
     return true;
   }
 

@@ -4,52 +4,44 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Throwables;
 import com.networknt.schema.AbsoluteIri;
-import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
-import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.dialect.Dialect;
-import com.networknt.schema.dialect.Dialects;
-import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.RefValidator;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles one document to a {@link CompiledSchema}, without file or network access. */
 final class SchemaCompiler {
 
-  private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
+  /** What a relative {@code $id} is resolved against. */
+  private static final String BASE = "varve://schema/";
 
   /** Size limit: a keyword counts {@link #KEYWORD_SIZE}, a pattern instruction 1. */
   private static final int MAX_SIZE = 100_000;
 
   private static final int KEYWORD_SIZE = 10;
 
-  /** Loaded from the validator's jar, when the first schema is registered. */
-  private static final class Meta {
-    static final Schema SCHEMA =
-        SchemaRegistry.withDialect(
-                Dialects.getDraft202012(),
-                registry ->
-                    registry.schemaRegistryConfig(
-                        SchemaRegistryConfig.builder().locale(Locale.ROOT).build()))
-            .getSchema(SchemaLocation.of(DIALECT));
-  }
-
+  private final SchemaDialect dialect;
+  private final List<UnionKeyword> unions = new ArrayList<>();
   private final Deque<Runnable> unresolved = new ArrayDeque<>();
   private final Map<String, LinearPattern> patterns = new ConcurrentHashMap<>();
   private int size;
 
-  private SchemaCompiler() {}
+  private SchemaCompiler(SchemaDialect dialect) {
+    this.dialect = dialect;
+  }
 
   /**
    * Validates and compiles a caller's document.
@@ -57,21 +49,12 @@ final class SchemaCompiler {
    * @throws IllegalArgumentException if it is not a usable schema; the message is phrased to follow
    *     a field name
    */
-  static CompiledSchema compileNew(JsonNode document) {
-    if (document.has("$schema")
-        && !document.get("$schema").asText().replace("#", "").equals(DIALECT)) {
-      throw new IllegalArgumentException("has another $schema than " + DIALECT);
+  static CompiledSchema compileNew(JsonNode document, SchemaDialect dialect) {
+    Optional<String> problem = Draft.of(document, dialect).problem(document);
+    if (problem.isPresent()) {
+      throw new IllegalArgumentException(problem.get());
     }
-    List<Error> errors = Meta.SCHEMA.validate(document);
-    if (!errors.isEmpty()) {
-      Error first = errors.get(0);
-      throw new IllegalArgumentException(
-          "is no JSON Schema 2020-12: at \""
-              + first.getInstanceLocation()
-              + "\": "
-              + first.getMessage());
-    }
-    CompiledSchema schema = compile(document);
+    CompiledSchema schema = compile(document, dialect);
     schema
         .check(JsonNodeFactory.instance.objectNode(), new Steps(0))
         .filter(violation -> violation.getRule().equals(Violations.LIMIT))
@@ -84,9 +67,10 @@ final class SchemaCompiler {
   }
 
   /** Compiles a document that {@link #compileNew} has accepted. */
-  static CompiledSchema compile(JsonNode document) {
+  static CompiledSchema compile(JsonNode document, SchemaDialect dialect) {
     try {
-      return new SchemaCompiler().run(document);
+      return new SchemaCompiler(dialect)
+          .run(SchemaJsonReader.normalizeNumbers(document.deepCopy()));
     } catch (SchemaException e) {
       throw Throwables.getCausalChain(e).stream()
           .filter(IllegalArgumentException.class::isInstance)
@@ -97,61 +81,59 @@ final class SchemaCompiler {
   }
 
   private CompiledSchema run(JsonNode document) {
-    Schema schema = registry().getSchema(document);
+    SchemaRegistry registry = registry(Draft.of(document, dialect).keywords());
+    Schema schema =
+        dialect == SchemaDialect.RE2
+            ? registry.getSchema(document)
+            : registry.getSchema(SchemaLocation.of(BASE), document);
     // Resolve iteratively: the validator's preloading recurses along every reference.
     while (!unresolved.isEmpty()) {
       unresolved.remove().run();
     }
+    Discriminator.Finder finder = new Discriminator.Finder();
+    unions.forEach(union -> union.findDiscriminator(finder));
     return new CompiledSchema(schema, size);
   }
 
-  private SchemaRegistry registry() {
-    Dialect dialect =
-        Dialect.builder(Dialects.getDraft202012())
+  private SchemaRegistry registry(Dialect standard) {
+    Dialect counted =
+        Dialect.builder(standard)
             // The vocabularies' keywords would replace the counted ones.
             .vocabularies(Map::clear)
             .keywords(
-                Dialects.getDraft202012().getKeywords().values().stream()
+                standard.getKeywords().values().stream()
                     // The validator forbids overriding "format", which is only an annotation.
                     .map(
                         keyword ->
                             keyword.getValue().equals("format") ? keyword : new Counted(keyword))
                     .toList())
-            .unknownKeywordFactory((name, context) -> unknown(name))
+            .unknownKeywordFactory((name, context) -> Keywords.unknown(name, dialect))
             .build();
     return SchemaRegistry.withDialect(
-        dialect,
+        counted,
         registry ->
             registry
                 .schemaLoader(loader -> loader.allow(SchemaCompiler::refuseToLoad))
                 .schemaRegistryConfig(
-                    SchemaRegistryConfig.builder()
+                    Draft.config()
                         .preloadSchema(false)
-                        .locale(Locale.ROOT)
                         .regularExpressionFactory(this::pattern)
                         .build()));
   }
 
   private static boolean refuseToLoad(AbsoluteIri other) {
     throw new IllegalArgumentException(
-        "refers to " + other + ", and may refer only to parts of itself");
-  }
-
-  /** A schema never changes, so a misspelled keyword would leave its rule unchecked for ever. */
-  private static Keyword unknown(String name) {
-    if (!name.startsWith("x-")) {
-      throw new IllegalArgumentException(
-          "has the unknown keyword \"" + name + "\"; keywords of your own must begin with x-");
-    }
-    return new AnnotationKeyword(name);
+        "refers to "
+            + other.toString().replace(BASE, "")
+            + ", and may refer only to parts of itself");
   }
 
   private LinearPattern pattern(String source) {
     return patterns.computeIfAbsent(
         source,
         any -> {
-          LinearPattern pattern = new LinearPattern(source);
-          grow(pattern.size());
+          LinearPattern pattern = new LinearPattern(source, dialect);
+          grow(dialect == SchemaDialect.RE2 ? Re2Syntax.programSize(source) : pattern.size());
           return pattern;
         });
   }
@@ -178,24 +160,23 @@ final class SchemaCompiler {
     }
 
     @Override
-    public KeywordValidator newValidator(
+    public @Nullable KeywordValidator newValidator(
         SchemaLocation location, JsonNode argument, Schema parent, SchemaContext context)
         throws Exception {
       grow(KEYWORD_SIZE);
       String name = getValue();
-      if (name.equals("$dynamicRef")) {
-        // It is resolved while an event is checked, where nothing would bound the work.
-        throw new IllegalArgumentException("has $dynamicRef, which is not supported; use $ref");
-      }
       if (name.equals("pattern")) {
         // Compile it first: the validator would log an invalid pattern as a node error.
         var unused = pattern(argument.asText());
       }
-      KeywordValidator validator = standard.newValidator(location, argument, parent, context);
+      KeywordValidator validator = Keywords.create(standard, location, argument, parent);
+      if (validator instanceof UnionKeyword union) {
+        unions.add(union);
+      }
       if (validator instanceof RefValidator reference) {
         unresolved.add(() -> resolve(reference, argument));
       }
-      return CountedKeyword.NAMES.contains(name)
+      return validator != null && CountedKeyword.NAMES.contains(name)
           ? new CountedKeyword(validator, argument)
           : validator;
     }

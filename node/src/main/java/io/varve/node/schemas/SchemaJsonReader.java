@@ -1,13 +1,18 @@
 package io.varve.node.schemas;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
@@ -52,12 +57,37 @@ final class SchemaJsonReader {
       // From bytes, Jackson would also take UTF-16 and a byte-order mark.
       value = MAPPER.readTree(text.toStringUtf8());
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("is not JSON: " + e.getOriginalMessage(), e);
+      JsonLocation at = e.getLocation();
+      String where =
+          at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ";
+      throw new IllegalArgumentException("is not JSON: " + where + e.getOriginalMessage(), e);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("is not JSON: " + e.getMessage(), e);
     }
     if (value.isMissingNode()) {
       throw new IllegalArgumentException("is empty");
+    }
+    return value;
+  }
+
+  /** Makes equal numbers, such as 1 and 1.0, equal nodes. Modifies containers in place. */
+  static JsonNode normalizeNumbers(JsonNode value) {
+    if (value instanceof ArrayNode array) {
+      for (int i = 0; i < array.size(); i++) {
+        array.set(i, normalizeNumbers(array.get(i)));
+      }
+    } else if (value.isObject()) {
+      value
+          .properties()
+          .forEach(property -> property.setValue(normalizeNumbers(property.getValue())));
+    } else if (value.isBigInteger()) {
+      return DecimalNode.valueOf(value.decimalValue());
+    } else if (value.isBigDecimal()
+        && value.canConvertToLong()
+        && value.canConvertToExactIntegral()) {
+      return value.canConvertToInt()
+          ? IntNode.valueOf(value.intValue())
+          : LongNode.valueOf(value.longValue());
     }
     return value;
   }

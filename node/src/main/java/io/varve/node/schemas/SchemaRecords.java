@@ -1,17 +1,18 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
+import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,10 @@ final class SchemaRecords {
   private static final String ADDED = "SchemaAdded";
   private static final String MODE_SET = "SchemaModeSet";
   private static final String MODE_PREFIX = "SCHEMA_MODE_";
+
+  /** The metadata of a schema's record in that dialect. Records in the dialect RE2 have none. */
+  private static final ByteString ECMASCRIPT =
+      ByteString.copyFromUtf8("{\"dialect\":\"ecmascript\"}");
 
   /** A registered schema. */
   record Entry(String scope, String type, int generation, RawRecord event) {}
@@ -93,6 +98,12 @@ final class SchemaRecords {
     return SCHEMAS.get(defaultLog, key(scope, type, generation)).map(Entry::event);
   }
 
+  /** Like {@link #find}, but only if the record has the same document. */
+  Optional<RawRecord> findUnchanged(String scope, Offered schema) {
+    return find(scope, schema.type(), schema.generation())
+        .filter(found -> SchemaJsonReader.read(found.data()).equals(schema.document()));
+  }
+
   /** The schemas of exactly this scope that follow a key; "" = from the first. */
   SystemRecords.Page<Entry> page(String scope, String afterKey) {
     return SCHEMAS.page(defaultLog, scope + " schema ", afterKey);
@@ -121,16 +132,20 @@ final class SchemaRecords {
     return Optional.of(new Entry(key[0], key[2].substring(0, blank), generation, event));
   }
 
-  /** The document of the record at a position. */
-  JsonNode document(long position) {
-    return SchemaJsonReader.read(defaultLog.event(position).orThrow().data());
+  /** Compiles the record at a position, in the dialect that it was registered in. */
+  CompiledSchema compile(long position) {
+    StoredEvent event = defaultLog.event(position).orThrow();
+    return SchemaCompiler.compile(
+        SchemaJsonReader.read(event.data()),
+        event.metadata().equals(ECMASCRIPT) ? SchemaDialect.ECMASCRIPT : SchemaDialect.RE2);
   }
 
-  static NewEvent added(String scope, String type, int generation, JsonNode document) {
+  static NewEvent added(String scope, Offered schema, SchemaDialect dialect) {
     return SCHEMAS
         .event(ADDED)
-        .setKey(key(scope, type, generation))
-        .setData(SchemaJsonReader.write(document))
+        .setKey(key(scope, schema.type(), schema.generation()))
+        .setData(SchemaJsonReader.write(schema.document()))
+        .setMetadata(dialect == SchemaDialect.ECMASCRIPT ? ECMASCRIPT : ByteString.EMPTY)
         .build();
   }
 

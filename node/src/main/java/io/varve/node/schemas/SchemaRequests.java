@@ -6,6 +6,7 @@ import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
 import io.varve.proto.v1.AddSchemaRequest;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.EventSchema;
 import io.varve.proto.v1.ListSchemasRequest;
 import io.varve.proto.v1.SchemaMode;
@@ -13,6 +14,7 @@ import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemType;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 
 /** Refuses malformed requests about schemas, naming the field and the limit. */
@@ -23,8 +25,8 @@ public final class SchemaRequests {
   private static final int MAX_AFTER_BYTES = 1_024;
   private static final String DEFINITION = "schema.definition";
 
-  /** A request's validated and compiled schema. */
-  record Offered(String type, int generation, JsonNode document, CompiledSchema compiled) {}
+  /** A request's parsed schema. */
+  record Offered(String type, int generation, JsonNode document) {}
 
   private SchemaRequests() {}
 
@@ -67,7 +69,7 @@ public final class SchemaRequests {
     }
   }
 
-  /** Reads and compiles the field {@code schema}. */
+  /** Parses the field {@code schema}. */
   static Offered read(EventSchema schema) {
     String type = schema.getType();
     Fields.requireAtMost("schema.type", schema.getTypeBytes().size(), MAX_TYPE_BYTES, "bytes");
@@ -87,11 +89,40 @@ public final class SchemaRequests {
         DEFINITION, schema.getDefinitionBytes().size(), MAX_DEFINITION_BYTES, "bytes");
     try {
       JsonNode document = SchemaJsonReader.read(schema.getDefinitionBytes());
-      return new Offered(
-          type, Math.max(1, schema.getGeneration()), document, SchemaCompiler.compileNew(document));
+      return new Offered(type, Math.max(1, schema.getGeneration()), document);
     } catch (IllegalArgumentException e) {
-      throw Fields.invalid(DEFINITION, Violations.cut(String.valueOf(e.getMessage())));
+      throw Fields.invalid(DEFINITION, reason(e));
     }
+  }
+
+  /** The dialect of a schema that is registered now. The node must have caught up. */
+  static SchemaDialect dialect(LeaderContext node) {
+    return FormatLevel.EXPIRED_ERASURES.isIn(node.defaultLog().formatLevel())
+        ? SchemaDialect.ECMASCRIPT
+        : SchemaDialect.RE2;
+  }
+
+  /** Compiles a new schema. Fails with FAILED_PRECONDITION if only the format level is too low. */
+  static CompiledSchema compile(Offered schema, SchemaDialect dialect) {
+    try {
+      return SchemaCompiler.compileNew(schema.document(), dialect);
+    } catch (IllegalArgumentException e) {
+      if (dialect == SchemaDialect.ECMASCRIPT) {
+        throw Fields.invalid(DEFINITION, reason(e));
+      }
+      var unused = compile(schema, SchemaDialect.ECMASCRIPT);
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          DEFINITION
+              + " needs format level "
+              + FormatLevel.EXPIRED_ERASURES.number()
+              + " (varve cluster activate); below that level it "
+              + reason(e));
+    }
+  }
+
+  private static String reason(IllegalArgumentException e) {
+    return Violations.cut(String.valueOf(e.getMessage()));
   }
 
   /** Returns a log's reader, or fails with LOG_NOT_FOUND. */

@@ -13,7 +13,7 @@ final class Steps {
   static final int KEYWORD = 10;
 
   private static final long FOR_ANY_EVENT = 1_000_000;
-  private static final long FOR_EACH_BYTE = 10;
+  private static final long FOR_EACH_BYTE = 30;
 
   /** Thread-local because the validator passes patterns no context. */
   private static final ThreadLocal<@Nullable Steps> CURRENT = new ThreadLocal<>();

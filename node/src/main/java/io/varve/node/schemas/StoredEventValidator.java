@@ -24,6 +24,8 @@ public final class StoredEventValidator {
   private static final Duration TIME_OF_A_CALL = Duration.ofMillis(500);
   private static final int MAX_EXAMPLES = 100;
 
+  private record Candidate(String type, int generation, CompiledSchema compiled) {}
+
   /** Any reader may call this, and must not occupy the threads of administrative calls. */
   private final Semaphore slots = new Semaphore(2);
 
@@ -61,14 +63,27 @@ public final class StoredEventValidator {
               ? Optional.of(SchemaRequests.read(request.getSchema()))
               : Optional.empty();
       node.catchUp();
-      return walk(SchemaRequests.log(node, "log", request.getLog()), request, offered);
+      return walk(
+          SchemaRequests.log(node, "log", request.getLog()),
+          request,
+          offered.map(schema -> candidate(request.getLog(), schema)));
     } finally {
       slots.release();
     }
   }
 
+  /** Compiles a schema in the dialect that it would have after being added. */
+  private Candidate candidate(String log, Offered schema) {
+    return new Candidate(
+        schema.type(),
+        schema.generation(),
+        catalog
+            .registered(log, schema)
+            .orElseGet(() -> SchemaRequests.compile(schema, SchemaRequests.dialect(node))));
+  }
+
   private CheckSchemasResponse walk(
-      LogReader log, CheckSchemasRequest request, Optional<Offered> offered) {
+      LogReader log, CheckSchemasRequest request, Optional<Candidate> offered) {
     CheckSchemasResponse.Builder response = CheckSchemasResponse.newBuilder().setHead(log.head());
     if (request.getAfterPosition() >= response.getHead()) {
       return response.build();
@@ -92,7 +107,7 @@ public final class StoredEventValidator {
 
   /** Empty if the event's generation differs from the offered schema's. */
   private Optional<SchemaCheckResult> judge(
-      String log, CheckedEvent event, Optional<Offered> offered) {
+      String log, CheckedEvent event, Optional<Candidate> offered) {
     if (offered.isEmpty()) {
       return Optional.of(catalog.judge(log, event));
     }
@@ -101,7 +116,7 @@ public final class StoredEventValidator {
         .map(schema -> SchemaCheckResult.of(event, List.of(schema.compiled())));
   }
 
-  private static EventCursor open(LogReader log, long from, Optional<Offered> offered) {
+  private static EventCursor open(LogReader log, long from, Optional<Candidate> offered) {
     return offered
         .map(
             schema ->

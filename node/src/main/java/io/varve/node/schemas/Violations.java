@@ -2,12 +2,14 @@ package io.varve.node.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.networknt.schema.path.NodePath;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.SchemaViolation;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CodingErrorAction;
+import java.util.Set;
 
 /** Builds schema violations and their error messages. */
 final class Violations {
@@ -21,7 +23,19 @@ final class Violations {
   /** An error appears several times in the gRPC trailers, which are limited to 8 KiB. */
   private static final int MAX_BYTES = 200;
 
+  /** Keywords whose errors point at an object but concern one of its properties. */
+  private static final Set<String> OF_A_PROPERTY =
+      Set.of("required", "additionalProperties", "unevaluatedProperties", "propertyNames");
+
   private Violations() {}
+
+  /** The value that a validator's error is about. */
+  static NodePath location(com.networknt.schema.Error error) {
+    NodePath at = error.getInstanceLocation();
+    return error.getProperty() != null && OF_A_PROPERTY.contains(error.getKeyword())
+        ? at.append(error.getProperty())
+        : at;
+  }
 
   static SchemaViolation of(String pointer, String rule, String detail) {
     return SchemaViolation.newBuilder()

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -29,7 +31,7 @@ class SchemaCompilerTest {
   }
 
   private static CompiledSchema compile(String schema) {
-    return SchemaCompiler.compileNew(SchemaJsonReader.read(json(schema)));
+    return SchemaCompiler.compileNew(SchemaJsonReader.read(json(schema)), SchemaDialect.ECMASCRIPT);
   }
 
   /** The rule and the pointer, or "valid". */
@@ -80,6 +82,31 @@ class SchemaCompilerTest {
       {'$defs':{'n':{'type':'number'}},'items':{'$ref':'#/$defs/n'}} | [1,'a'] | type /1
       {'$id':'urn:shop:tree','$anchor':'t','required':['v'],'properties':{'k':{'$ref':'#t'}}} | {'v':1,'k':{'v':1,'k':{}}} | required /k/k/v
       {'$schema':'https://json-schema.org/draft/2020-12/schema','type':'object'} | [] | type
+      {'type':'integer','maximum':100} | 1e100 | maximum
+      {'type':'integer','minimum':1} | 1e19 | valid
+      {'type':['integer','null'],'minimum':1} | 18446744073709551616 | valid
+      {'type':'integer','exclusiveMaximum':100} | 18446744073709551666.0 | exclusiveMaximum
+      {'multipleOf':2} | 9007199254740993 | multipleOf
+      {'multipleOf':3e-399} | 1 | multipleOf
+      {'uniqueItems':true} | [1,1.0] | uniqueItems
+      {'uniqueItems':true} | [[1e19],[10000000000000000000]] | uniqueItems
+      {'uniqueItems':true} | {'a':1,'b':1} | valid
+      {'enum':[{'w':1}],'const':{'w':10e-1}} | {'w':1.0} | valid
+      {'maxLength':4294967296} | 'a' | valid
+      {'minItems':1e100} | [] | minItems
+      {'maxContains':4294967296,'contains':true} | [1] | valid
+      {'contains':true,'minContains':2,'maxContains':1} | 1 | valid
+      {'oneOf':[{'type':'null'},{'required':['a']}]} | {} | oneOf /a
+      {'anyOf':[{'type':'null'},{'items':{'minimum':1}}]} | [0] | minimum /0
+      {'oneOf':[{'properties':{'k':{'const':'a'}}},{'properties':{'k':{'const':'b'}},'required':['x','y']}]} | {'k':'b'} | oneOf /x
+      {'oneOf':[{'properties':{'k':{'const':'a'}}},{'properties':{'k':{'const':'b'}}}]} | {'k':'c'} | oneOf /k
+      {'oneOf':[{'properties':{'k':{'const':1}}},{'properties':{'k':{'const':2.0}}}]} | {'k':20e-1} | valid
+      {'type':'string','nullable':true,'example':'a','xml':{},'tsAdditionalProperties':false,'externalDocs':{}} | null | valid
+      {'type':'array','nullable':true,'items':{'type':'string'}} | [null] | type /0
+      {'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'minimum':1}}}} | 0 | minimum
+      {'$id':'Tree','type':'array','items':{'$ref':'Tree'}} | [[1]] | type /0/0
+      {'$schema':'http://json-schema.org/draft-07/schema','items':[{'format':'email'},{'minimum':1}]} | ['a',0] | minimum /1
+      {'$schema':'https://json-schema.org/draft/2019-09/schema','items':[{'minimum':1}]} | [1,0] | valid
       false | 1 | false
       {} | {'a':1,'a':2} | json
       {} | {} {} | json
@@ -111,15 +138,25 @@ class SchemaCompilerTest {
       {'type':'text'} | "/type"
       7 | is no JSON Schema
       {'properties':{'a':{'requried':['b']}}} | unknown keyword "requried"
-      {'$schema':'http://json-schema.org/draft-07/schema#'} | another $schema
+      {'$schema':'http://json-schema.org/draft-04/schema#'} | another $schema
+      {'$schema':'http://json-schema.org/draft-07/schema#','prefixItems':[]} | unknown keyword "prefixItems"
+      {'$schema':'http://json-schema.org/draft-07/schema#','$defs':{'a':{'type':'text'}}} | "/$defs/a/type"
+      {'$schema':'https://json-schema.org/draft/2019-09/schema','items':{'$recursiveRef':'#'}} | $recursiveRef
+      {'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'minimun':1}}}} | unknown keyword "minimun"
+      {'$id':'Order','items':{'$ref':'Line'}} | refers to Line,
+      {'nullable':true,'allOf':[{'type':'string'}]} | nullable without type
+      {'type' 'string'} | line 1, column 9
       {'items':{'$ref':'#/$defs/none'}} | /$defs/none
       {'items':{'$ref':'#none'}} | none
       {'$ref':'#'} | schemas deep
       {'$dynamicAnchor':'a','items':{'$dynamicRef':'#a'}} | $dynamicRef
-      {'pattern':'(?=a)'} | look-around
+      {'pattern':'(?<=a)'} | look-behind
+      {'pattern':'(a)\\\\1'} | back-reference
+      {'pattern':'\\\\p{Lettre}'} | unknown Unicode property Lettre
+      {'pattern':'a{1000}(?i){1000}(?i){1000}'} | more than 100000 states
       {'patternProperties':{'(':true}} | missing closing
-      {'pattern':'((a{1000}){1000}){1000}'} | more than 10000
-      {'pattern':'(a{1000}[)]){1000}'} | more than 10000
+      {'pattern':'((a{1000}){1000}){1000}'} | more than 100000 states
+      {'pattern':'(a{1000}[)]){1000}'} | more than 100000 states
       """)
   void aSchemaThatCannotBeUsedIsRefusedWithTheReason(String schema, String reason) {
     assertThatThrownBy(() -> compile(schema))
@@ -193,7 +230,7 @@ class SchemaCompilerTest {
     assertThat(check("{'pattern':'^(a|b)*$'}", "'" + "ab".repeat(100_000) + "'"))
         .isEqualTo("valid");
     // A pattern that was not tried must not count as one that does not match.
-    assertThat(check("{'not':{'pattern':'a{900}'}}", "'" + "a".repeat(100_000) + "'"))
+    assertThat(check("{'not':{'pattern':'a{900}b'}}", "'" + "a".repeat(100_000) + "'"))
         .isEqualTo("limit");
   }
 
@@ -212,6 +249,40 @@ class SchemaCompilerTest {
         "{'items':{'type':'object','required':['x','y'],'additionalProperties':false,'properties':{"
             + "'x':{'type':'integer','minimum':0,'maximum':99999},'y':{'type':'string','maxLength':9,'pattern':'^[a-z]+$'}}}}";
     assertThat(check(schema, "[" + list(48_000, i -> "{'x':" + i + ",'y':'abc'}") + "]"))
+        .isEqualTo("valid");
+  }
+
+  @Test
+  void longListsOfOrdinaryItemsAreWithinTheLimit() {
+    Map.of(
+            "{'pattern':'^[a-z0-9 .-]{1,255}$'}",
+            "'quarterly report 1.pdf'",
+            "{'pattern':'^.{1,2000}$'}",
+            "'a'",
+            "{'pattern':'^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'}",
+            "'" + new UUID(1, 2) + "'",
+            "{'title':'t','description':'d','type':'integer','minimum':0,'maximum':9}",
+            "1",
+            "{'type':'number','minimum':-1,'maximum':1}",
+            "0.30000000000000004",
+            "{'anyOf':[{'type':'string'},{'type':'null'}]}",
+            "null",
+            "{'enum':[" + list(250, i -> "'" + i + "'") + "]}",
+            "'99'")
+        .forEach(
+            (items, item) -> {
+              String payload = "[" + list(1_000_000 / (item.length() + 1), any -> item) + "]";
+              assertThat(check("{'items':" + items + "}", payload)).as(items).isEqualTo("valid");
+            });
+  }
+
+  @Test
+  void aTreeOfTaggedUnionsIsWithinTheLimit() {
+    String branches = list(5, i -> "{'properties':{'of':{'$ref':'#'},'op':{'const':" + i + "}}}");
+    assertThat(
+            check(
+                "{'oneOf':[" + branches + "]}",
+                "{'op':4,'of':".repeat(30) + "{'op':0}" + "}".repeat(30)))
         .isEqualTo("valid");
   }
 

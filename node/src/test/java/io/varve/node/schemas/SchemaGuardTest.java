@@ -9,6 +9,8 @@ import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer;
 import io.varve.node.records.CommandFactory;
+import io.varve.proto.replicated.v1.Activation;
+import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.CheckSchemasRequest;
@@ -21,6 +23,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.SystemSource;
+import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +32,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,7 +63,12 @@ class SchemaGuardTest {
     catalog = new SchemaCatalog(raft.reader());
     guard = new SchemaGuard(catalog, metrics);
     assertThatThrownBy(() -> add("", "Sold", 1, SEAT)).hasMessageContaining("format level 4");
-    raft.activate();
+    raft.replicate(
+            Command.newBuilder()
+                .setFormat(FormatLevel.LOGS.number())
+                .setActivation(Activation.getDefaultInstance())
+                .build())
+        .join();
     leader.replicate(CommandFactory.create(List.of("t-a", "t-b"), Instant.now()));
   }
 
@@ -121,6 +130,55 @@ class SchemaGuardTest {
   }
 
   @Test
+  void aSchemaKeepsTheDialectThatItWasRegisteredIn() {
+    String noSpace = "{\"pattern\":\"^\\\\S+$\"}";
+    String wideSpace = "\"\\u3000\"";
+    add("", "Old", 1, noSpace);
+    raft.activate();
+    assertThat(add("", "Old", 1, noSpace)).isFalse();
+    add("", "New", 1, noSpace);
+
+    assertThat(broken("", event("Old", wideSpace))).isEmpty();
+    assertThat(broken("", event("New", wideSpace))).isEqualTo("pattern");
+    Map.of("Old", 0L, "New", 1L, "Unregistered", 1L)
+        .forEach(
+            (type, invalid) -> {
+              leader.append(event(type, wideSpace).build());
+              var request = CheckSchemasRequest.newBuilder().setSchema(schema(type, 1, noSpace));
+              var response = new StoredEventValidator(leader, catalog).check(request.build());
+              assertThat(response.getChecked()).isOne();
+              assertThat(response.getInvalid()).as(type).isEqualTo(invalid);
+            });
+  }
+
+  @Test
+  void whatOlderNodesCannotCompileWaitsForLevel5() {
+    List<String> definitions =
+        """
+        {"$schema":"http://json-schema.org/draft-07/schema#"}
+        {"$id":"Order"}
+        {"items":[true]}
+        {"example":1}
+        {"pattern":"(?=a)"}
+        {"pattern":".{1,2000}"}
+        {"pattern":"(a{1000}){11}"}
+        {"pattern":"(?i)[\\u00a1-\\uffff]"}
+        {"patternProperties":{"\\\\p{Letter}":true}}
+        """
+            .lines()
+            .toList();
+    for (String definition : definitions) {
+      assertThatThrownBy(() -> add("", definition, 1, definition), "%s", definition)
+          .hasMessageContaining("needs format level 5");
+    }
+    assertThatThrownBy(() -> add("", "T", 1, "{\"example\":1,\"requried\":[]}"))
+        .hasMessageContaining("requried")
+        .hasMessageNotContaining("level");
+    raft.activate();
+    assertThat(definitions).allMatch(definition -> add("", definition, 1, definition));
+  }
+
+  @Test
   void eachModeDoesWhatItSays() {
     assertThat(broken("", event("Sold", "{}"))).isEmpty();
     add("default", "Sold", 1, SEAT);
@@ -179,7 +237,7 @@ class SchemaGuardTest {
 
   @Test
   void manyCostlyEventsAreTooManyForOneAppend() {
-    add("", "Sold", 1, "{\"pattern\":\"^a|b{900}\"}");
+    add("", "Sold", 1, "{\"pattern\":\"a{900}$\"}");
     NewEvent costly = event("Sold", '"' + "a".repeat(3_000) + '"').build();
     assertThat(
             refusal("", Append.newBuilder().addAllEvents(Collections.nCopies(20, costly)).build()))

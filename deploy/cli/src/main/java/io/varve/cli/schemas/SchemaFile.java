@@ -34,7 +34,7 @@ final class SchemaFile {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "A JSON Schema 2020-12; - reads standard input.")
+      description = "A JSON Schema; - reads standard input.")
   private @Nullable String file;
 
   boolean isGiven() {
