@@ -10,7 +10,9 @@ public enum FormatLevel {
   RECORDED_TIMES(2, "recorded times of another log"),
   BLOCKS(3, "rows of lists that hold many positions"),
   LOGS(4, "further logs, erasures, rules and groups"),
-  EXPIRED_ERASURES(5, "erasures that cover expired events, and retries of parked sources");
+  MOVES(
+      5,
+      "moves and exact restores of logs, erasures that cover expired events, and retries of parked sources");
 
   /** The highest level that this release supports. */
   public static final int NEWEST = values().length;

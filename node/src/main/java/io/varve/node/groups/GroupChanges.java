@@ -100,7 +100,7 @@ final class GroupChanges {
 
   private void requireLevelOf(Group group) {
     if (group.hasRetryParked()) {
-      leader.requireLevel(FormatLevel.EXPIRED_ERASURES);
+      leader.requireLevel(FormatLevel.MOVES);
     }
   }
 
@@ -214,7 +214,7 @@ final class GroupChanges {
                 to);
           }
         };
-    boolean ahead = FormatLevel.EXPIRED_ERASURES.isIn(leader.defaultLog().formatLevel());
+    boolean ahead = FormatLevel.MOVES.isIn(leader.defaultLog().formatLevel());
     long last = change(reach, lane -> lane.skip(source, upToVersion, ahead, refuseIntents));
     return SkipEventsResponse.newBuilder().setSkipped(last > 0).setUpToVersion(last).build();
   }

@@ -255,7 +255,7 @@ public final class MoveSteps {
 
   /** Replicates a step; fails as retriable if another one came first. */
   static LogMove commit(LeaderContext leader, MoveLog.Builder step) {
-    leader.replicate(Command.newBuilder().setMoveLog(step), FormatLevel.EXPIRED_ERASURES);
+    leader.replicate(Command.newBuilder().setMoveLog(step), FormatLevel.MOVES);
     leader.announceCommit();
     if (!state(leader, step.getName()).equals(step.getNext())) {
       throw Status.UNAVAILABLE

@@ -294,28 +294,28 @@ public final class RpcTable {
         .right(Right.ADMINISTER)
         .log(r -> r.getLog())
         .validate((node, r) -> MoveRequests.checkLog(r.getLog()))
-        .level(FormatLevel.EXPIRED_ERASURES)
+        .level(FormatLevel.MOVES)
         .privileged()
         .run(ANY_NODE, (node, r, logs) -> node.moveStatus().describe(r));
     row(MoveServiceGrpc.getAdvanceMoveMethod())
         .right(Right.ADMINISTER)
         .log(r -> r.getLog())
         .validate((node, r) -> MoveRequests.check(r))
-        .level(FormatLevel.EXPIRED_ERASURES)
+        .level(FormatLevel.MOVES)
         .audit(r -> r.toBuilder().clearPeerMove().build())
         .run(LEADER, (node, r, logs) -> node.moves().advance(r));
     row(MoveServiceGrpc.getReadLogImageMethod())
         .right(Right.ADMINISTER)
         .log(r -> r.getLog())
         .validate((node, r) -> MoveRequests.check(r))
-        .level(FormatLevel.EXPIRED_ERASURES)
+        .level(FormatLevel.MOVES)
         .privileged()
         .run(LEADER, (node, r, logs) -> node.images().read(r));
     row(MoveServiceGrpc.getWriteLogImageMethod())
         .right(Right.ADMINISTER)
         .log(r -> r.getLog())
         .validate((node, r) -> MoveRequests.check(r))
-        .level(FormatLevel.EXPIRED_ERASURES)
+        .level(FormatLevel.MOVES)
         .privileged()
         .run(LEADER, (node, r, logs) -> node.images().write(r));
   }

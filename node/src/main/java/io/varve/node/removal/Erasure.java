@@ -79,7 +79,7 @@ public final class Erasure {
     }
 
     ErasurePlanner.Plan plan = ErasurePlanner.plan(log, request.getPositionsList());
-    boolean coversExpired = FormatLevel.EXPIRED_ERASURES.isIn(leader.defaultLog().formatLevel());
+    boolean coversExpired = FormatLevel.MOVES.isIn(leader.defaultLog().formatLevel());
     if (!request.getDryRun()) {
       replicate(request, log, plan, coversExpired);
     }
@@ -122,7 +122,7 @@ public final class Erasure {
           Command.newBuilder()
               .setErase(
                   erase.setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
-          coversExpired ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS);
+          coversExpired ? FormatLevel.MOVES : FormatLevel.LOGS);
     }
   }
 

@@ -243,7 +243,7 @@ public final class ErasureReplay {
   private void voidErasedNumbers(ErasureRecord record) {
     for (Origin origin : record.origins()) {
       if (find(record.log()).isPresent() && core.restored(record.log()).voidErasedNumbers(origin)) {
-        activate(FormatLevel.EXPIRED_ERASURES);
+        activate(FormatLevel.MOVES);
       }
     }
   }

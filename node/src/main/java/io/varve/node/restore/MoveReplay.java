@@ -90,8 +90,8 @@ public final class MoveReplay {
             next.setState(MoveState.MOVE_STATE_OPEN);
           }
           MoveLog.Builder step = MoveRecord.step(name, current, next, Instant.now());
-          store.activate(FormatLevel.EXPIRED_ERASURES);
-          store.apply(Command.newBuilder().setMoveLog(step), FormatLevel.EXPIRED_ERASURES);
+          store.activate(FormatLevel.MOVES);
+          store.apply(Command.newBuilder().setMoveLog(step), FormatLevel.MOVES);
         });
     return released;
   }

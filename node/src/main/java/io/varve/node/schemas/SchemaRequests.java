@@ -97,7 +97,7 @@ public final class SchemaRequests {
 
   /** The dialect of a schema that is registered now. The node must have caught up. */
   static SchemaDialect dialect(LeaderContext node) {
-    return FormatLevel.EXPIRED_ERASURES.isIn(node.defaultLog().formatLevel())
+    return FormatLevel.MOVES.isIn(node.defaultLog().formatLevel())
         ? SchemaDialect.ECMASCRIPT
         : SchemaDialect.RE2;
   }
@@ -115,7 +115,7 @@ public final class SchemaRequests {
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           DEFINITION
               + " needs format level "
-              + FormatLevel.EXPIRED_ERASURES.number()
+              + FormatLevel.MOVES.number()
               + " (varve cluster activate); below that level it "
               + reason(e));
     }

@@ -217,7 +217,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private ApplyResult move(MoveLog step) {
-    requireActive(FormatLevel.EXPIRED_ERASURES.number());
+    requireActive(FormatLevel.MOVES.number());
     others.evict(step.getName());
     Optional<CatalogEntry> entry = staged.move(step);
     if (entry.isPresent()) {
@@ -241,8 +241,7 @@ public final class StoreCore implements AutoCloseable {
 
   private ApplyResult erase(Erase erase) {
     requireActive(
-        (erase.getWholeSourcesCount() > 0 ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS)
-            .number());
+        (erase.getWholeSourcesCount() > 0 ? FormatLevel.MOVES : FormatLevel.LOGS).number());
     if (others.isMoving(erase.getLog())) {
       return new ApplyResult.Removed();
     }
