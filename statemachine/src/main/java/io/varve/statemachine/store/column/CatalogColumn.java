@@ -63,7 +63,10 @@ public final class CatalogColumn extends Column {
     Counts counts = counts();
     int made = Math.max(counts.made(), after.number());
     int readable =
-        counts.made() - counts.dropped() + Boolean.compare(after.isReadable(), before.isReadable());
+        counts.made()
+            - counts.dropped()
+            + (after.isReadable() ? 1 : 0)
+            - (before.isReadable() ? 1 : 0);
     put(batch, after);
     put(batch, new Counts(made, made - readable));
   }
