@@ -1,5 +1,9 @@
 # docs/kubernetes.md explains these. Every object is named after the release, written NAME here.
 
+# NAME, if not the release's. Changing it later starts another, empty cluster.
+fullnameOverride: ""
+# "enabled" is accepted for a parent chart's "condition: varve.enabled", and has no other effect.
+
 # Required: the image that you have built and pushed, with its tag or digest.
 image: ""
 # Names of secrets for its registry.

@@ -1,3 +1,6 @@
+{{/* The prefix of every object's name. */}}
+{{- define "varve.name" }}{{ .Values.fullnameOverride | default .Release.Name }}{{ end }}
+
 {{/* Labels of an object; takes the context and the name that selectors go by. */}}
 {{- define "varve.labels" -}}
 app.kubernetes.io/name: {{ index . 1 }}
@@ -5,7 +8,7 @@ app.kubernetes.io/name: {{ index . 1 }}
 {{- end }}
 
 {{- define "varve.releaseLabels" -}}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 app.kubernetes.io/part-of: varve
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
@@ -18,7 +21,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* The first pods' addresses, with commas between; takes the context, their number, a scheme and a port. */}}
 {{- define "varve.addresses" }}
-{{- $name := (first .).Release.Name }}
+{{- $name := include "varve.name" (first .) }}
 {{- range $pod := until (int (index . 1)) }}{{ if $pod }},{{ end }}{{ index $ 2 }}{{ $name }}-{{ $pod }}.{{ $name }}-nodes:{{ index $ 3 }}{{ end }}
 {{- end }}
 
@@ -26,19 +29,19 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{- define "varve.members" }}
 {{- range $pod := until (int (include "varve.founders" .)) }}
-{{- $id := printf "%s-%d" $.Release.Name $pod }}
-- {id: {{ $id }}, clientAddress: "{{ $id }}.{{ $.Release.Name }}-nodes:4520", peerAddress: "{{ $id }}.{{ $.Release.Name }}-nodes:4521"}
+{{- $id := printf "%s-%d" (include "varve.name" $) $pod }}
+- {id: {{ $id }}, clientAddress: "{{ $id }}.{{ include "varve.name" $ }}-nodes:4520", peerAddress: "{{ $id }}.{{ include "varve.name" $ }}-nodes:4521"}
 {{- end }}
 {{- end }}
 
 {{/* Of its own for each installation: under a shared authority, one cluster's nodes would be another's administrators. */}}
 {{- define "varve.nodeName" }}
-{{- .Values.tls.nodeName | default (ternary "varve-node" (printf "%s-node.%s" .Release.Name .Release.Namespace) (eq .Values.tls.mode "given")) }}
+{{- .Values.tls.nodeName | default (ternary "varve-node" (printf "%s-node.%s" (include "varve.name" .) .Release.Namespace) (eq .Values.tls.mode "given")) }}
 {{- end }}
 
 {{/* The DNS names of the three certificates, by their secrets. */}}
 {{- define "varve.certificateNames" }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $domains := list (print "." .Release.Namespace) (print "." .Release.Namespace ".svc") (print "." .Release.Namespace ".svc." .Values.clusterDomain) }}
 {{ $name }}-tls:
   - {{ include "varve.nodeName" . }}

@@ -76,7 +76,7 @@ lifecycle:
 
 {{/* The ConfigMap of authorities that is known to exist; empty = there may be none. */}}
 {{- define "varve.trust" }}
-{{- if eq .Values.tls.mode "generate" }}{{ .Release.Name }}-trust{{ else }}{{ .Values.tls.trust }}{{ end }}
+{{- if eq .Values.tls.mode "generate" }}{{ include "varve.name" . }}-trust{{ else }}{{ .Values.tls.trust }}{{ end }}
 {{- end }}
 
 {{/* Takes the context and the secret of the pod's certificate. */}}
@@ -93,7 +93,7 @@ lifecycle:
       {{- else }}
       # Of two files with one name the later one counts.
       - secret: {name: {{ index . 1 }}, optional: true, items: [{key: ca.crt, path: ca.crt}]}
-      - configMap: {name: {{ $.Release.Name }}-trust, optional: true}
+      - configMap: {name: {{ include "varve.name" $ }}-trust, optional: true}
       {{- end }}
 {{- end }}
 {{- end }}
@@ -120,7 +120,7 @@ lifecycle:
 {{- define "varve.plainToken" -}}
 - name: {{ index . 1 }}
   valueFrom:
-    secretKeyRef: {name: {{ (first .).Release.Name }}-gateway-tokens, key: {{ index . 2 }}, optional: true}
+    secretKeyRef: {name: {{ include "varve.name" (first .) }}-gateway-tokens, key: {{ index . 2 }}, optional: true}
 {{- end }}
 
 {{/* The spec of a pod that runs a script with a node's certificate, which needs no token; takes the context and the script. */}}
@@ -144,7 +144,7 @@ containers:
     volumeMounts:
       {{- include "varve.mounts" $ | nindent 6 }}
 volumes:
-  {{- include "varve.volumes" (list $ (print $.Release.Name "-tls")) | nindent 2 }}
+  {{- include "varve.volumes" (list $ (print (include "varve.name" $) "-tls")) | nindent 2 }}
 {{- end }}
 
 {{/* How the container of a backup or a restore reaches the backups. */}}

@@ -1,5 +1,5 @@
 {{- if .Values.backup.target }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $backup := .Values.backup }}
 apiVersion: batch/v1
 kind: CronJob

@@ -1,6 +1,6 @@
 {{- /* The chart as an authority. What an earlier revision has made is kept. */}}
 {{- if eq .Values.tls.mode "generate" }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $signer := first .Values.tls.authorities }}
 {{- $before := lookup "v1" "Secret" .Release.Namespace (print $name "-authorities") }}
 {{- $kept := dig "data" dict $before }}

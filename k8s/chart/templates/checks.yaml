@@ -1,7 +1,7 @@
 {{- /* What the schema cannot say. This file makes no object. */}}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" $name) }}
-{{- fail (printf "the release's name '%s' names services and pods: take 1 to 40 of a-z, 0-9 and '-', beginning with a letter" $name) }}
+{{- fail (printf "'%s' names services and pods: for the release's name or fullnameOverride, take 1 to 40 of a-z, 0-9 and '-', beginning with a letter" $name) }}
 {{- end }}
 {{- if and (eq .Values.tls.mode "certManager") (not .Values.tls.issuerRef.name) }}
 {{- fail "tls.mode certManager needs tls.issuerRef.name" }}

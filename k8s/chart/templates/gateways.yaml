@@ -1,5 +1,5 @@
 {{- if .Values.gateways.replicas }}
-{{- $name := print .Release.Name "-gateway" }}
+{{- $name := print (include "varve.name" .) "-gateway" }}
 {{- $gateways := .Values.gateways }}
 {{- $secured := not (empty (include "varve.secured" .)) }}
 {{- $identity := dict "mode" "keys" "signingKeys" "/etc/varve-keys/keys.json" "selfRegistration" false "secureCookie" "always" }}

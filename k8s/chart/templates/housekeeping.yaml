@@ -6,7 +6,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-housekeeping
+  name: {{ include "varve.name" . }}-housekeeping
   labels: {{- include "varve.releaseLabels" . | nindent 4 }}
   annotations:
     helm.sh/hook: post-install,post-upgrade

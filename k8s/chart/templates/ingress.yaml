@@ -1,5 +1,5 @@
 {{- if .Values.ingress.host }}
-{{- $name := print .Release.Name "-gateway" }}
+{{- $name := print (include "varve.name" .) "-gateway" }}
 {{- $ingress := .Values.ingress }}
 {{- $scheme := ternary "http" "https" (empty (include "varve.secured" .)) }}
 apiVersion: networking.k8s.io/v1

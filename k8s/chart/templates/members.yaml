@@ -1,5 +1,5 @@
 {{- /* Before the number of pods changes, the members do: voters without a pod would count against the majority. */}}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $wanted := int .Values.nodes.replicas }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" $wanted | max (include "varve.founders" .) | int }}
 {{- $steps := list }}

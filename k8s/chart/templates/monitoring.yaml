@@ -1,5 +1,5 @@
 {{- if .Values.monitoring.enabled }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $secured := include "varve.secured" . }}
 {{- $labels := merge (include "varve.releaseLabels" . | fromYaml) .Values.monitoring.labels | toJson }}
 {{- $authorities := dict "secret" (dict "name" (print $name "-client-tls") "key" "ca.crt") }}

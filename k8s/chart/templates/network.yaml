@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicies }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $nodes := printf "podSelector: {matchLabels: {app.kubernetes.io/name: %s}}" $name }}
 {{- $gateways := printf "podSelector: {matchLabels: {app.kubernetes.io/name: %s-gateway}}" $name }}
 apiVersion: networking.k8s.io/v1

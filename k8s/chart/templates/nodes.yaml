@@ -1,4 +1,4 @@
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $nodes := .Values.nodes }}
 {{- $several := gt (int $nodes.replicas) 1 }}
 {{- $config := dict "dataDirectory" "/var/lib/varve/data" "listen" "0.0.0.0:4520" "peerListen" "0.0.0.0:4521" "adminListen" "0.0.0.0:4522" }}

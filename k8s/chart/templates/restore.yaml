@@ -3,7 +3,7 @@ Fills the first node's volume before the stateful set exists, which then takes t
 would restore again whenever that node lost its volume, into a cluster that has moved on.
 */}}
 {{- if .Values.restore.from }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $backup := .Values.backup }}
 {{- $claim := printf "data-%s-0" $name }}
 {{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: {{ .Release.Name }}-test
+  name: {{ include "varve.name" . }}-test
   labels:
     varve.io/client: "true"
     {{- include "varve.releaseLabels" . | nindent 4 }}

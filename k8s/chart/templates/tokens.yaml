@@ -15,7 +15,7 @@
 {{- end }}
 
 {{- if .Values.tokens.generate }}
-{{- $name := .Release.Name }}
+{{- $name := include "varve.name" . }}
 {{- $keys := lookup "v1" "Secret" .Release.Namespace (print $name "-gateway-keys") | dig "data" "keys.json" (include "varve.signingKeys" . | b64enc) }}
 {{- $secrets := dict "gateway-keys" (dict "keys.json" $keys) }}
 {{- if include "varve.secured" . }}
