@@ -15,11 +15,12 @@ LABEL org.opencontainers.image.title="Varve" \
       org.opencontainers.image.description="A clustered log database: one totally ordered, Raft-replicated log with conditional appends."
 
 # A number, so that Kubernetes can tell that it is not root. The data belongs to it, the program does not.
+# Any other UID can start in that directory, and write there with group 0, which OpenShift and "docker --user UID" give it.
 RUN groupadd --gid 10001 varve \
     && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /var/lib/varve \
        --shell /usr/sbin/nologin varve \
     && mkdir -p /etc/varve \
-    && install -d -o varve -g varve -m 0750 /var/lib/varve
+    && install -d -o varve -g root -m 0775 /var/lib/varve
 
 # With the native libraries of one platform: -Dvarve.architecture says which.
 COPY target/packages-parts/varve/lib /opt/varve/lib

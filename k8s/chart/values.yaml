@@ -9,6 +9,15 @@ image: ""
 # Names of secrets for its registry.
 imagePullSecrets: []
 
+# For all pods, those of jobs too.
+podLabels: {}
+# True where the platform assigns runAsUser and fsGroup, as OpenShift does. Otherwise they and runAsGroup are 10001.
+arbitraryUid: false
+# Merged over the chart's, which pass the Pod Security level "restricted".
+# On existing volumes change fsGroup together with runAsUser: only then does Kubernetes make the files writable.
+podSecurityContext: {}
+containerSecurityContext: {}
+
 nodes:
   # 1, 3, 5 or 7. An upgrade changes the members to match; from or to 1 it takes a restore.
   replicas: 3
@@ -27,6 +36,7 @@ nodes:
   # More settings of docs/configuration.md, such as {limits: {payloadBytes: 256KiB}}.
   config: {}
   env: []
+  podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
   tolerations: []
@@ -41,6 +51,7 @@ gateways:
   # More settings of docs/gateway.md, such as {allowedOrigins: "https://app.example.com"}.
   config: {}
   env: []
+  podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
   tolerations: []

@@ -3,13 +3,12 @@
 automountServiceAccountToken: false
 # Variables of services would be taken for settings.
 enableServiceLinks: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
+{{- /* The defaults are not in values.yaml, which "helm upgrade --reuse-values" ignores. */}}
+{{- $security := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if not .Values.arbitraryUid }}
+{{- $security = merge $security (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) }}
+{{- end }}
+securityContext: {{ mergeOverwrite $security (.Values.podSecurityContext | default dict) | toJson }}
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -20,10 +19,17 @@ imagePullSecrets:
 
 {{- define "varve.container" -}}
 image: {{ required "image is required: --set image=REGISTRY/varve:TAG (docs/containers.md says how to build it)" .Values.image | quote }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
+{{- $security := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+securityContext: {{ mergeOverwrite $security (.Values.containerSecurityContext | default dict) | toJson }}
+{{- end }}
+
+{{/* A pod's labels; takes the context, the chart's own labels as YAML and, for nodes and gateways, their podLabels. */}}
+{{- define "varve.podLabels" }}
+{{- $labels := dict }}
+{{- range concat (list (first .).Values.podLabels) (rest (rest .)) (list (fromYaml (index . 1))) | compact }}
+{{- $labels = mergeOverwrite $labels . }}
+{{- end }}
+{{- toJson $labels }}
 {{- end }}
 
 {{/* Where a pod may run; takes the values of nodes or gateways. */}}

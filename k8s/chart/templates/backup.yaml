@@ -14,7 +14,7 @@ spec:
       backoffLimit: 2
       template:
         metadata:
-          labels: {varve.io/client: "true"}
+          labels: {{ include "varve.podLabels" (list . "varve.io/client: 'true'") }}
         spec:
           restartPolicy: Never
           {{- include "varve.pod" . | nindent 10 }}

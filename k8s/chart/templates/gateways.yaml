@@ -25,7 +25,7 @@ spec:
   selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
   template:
     metadata:
-      labels: {{- include "varve.labels" (list . $name) | nindent 8 }}
+      labels: {{ include "varve.podLabels" (list . (include "varve.labels" (list . $name)) $gateways.podLabels) }}
       annotations: {{ merge (dict "varve.io/config" (sha256sum $config)) $gateways.podAnnotations | toJson }}
     spec:
       # Clients are told to go elsewhere, and given the time to.

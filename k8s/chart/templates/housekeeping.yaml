@@ -16,6 +16,6 @@ spec:
   backoffLimit: 3
   template:
     metadata:
-      labels: {varve.io/client: "true"}
+      labels: {{ include "varve.podLabels" (list . "varve.io/client: 'true'") }}
     spec: {{- include "varve.errand" (list . (join "; " $steps)) | nindent 6 }}
 {{- end }}

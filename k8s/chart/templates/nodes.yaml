@@ -30,7 +30,7 @@ spec:
   selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
   template:
     metadata:
-      labels: {{- include "varve.labels" (list . $name) | nindent 8 }}
+      labels: {{ include "varve.podLabels" (list . (include "varve.labels" (list . $name)) $nodes.podLabels) }}
       annotations: {{ merge (dict "varve.io/config" (sha256sum $config)) $nodes.podAnnotations | toJson }}
     spec:
       terminationGracePeriodSeconds: 60
