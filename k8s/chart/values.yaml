@@ -129,7 +129,7 @@ backup:
 housekeeping: false
 
 restore:
-  # A backup's target. "helm install" founds the cluster on its newest backup; upgrades ignore this.
+  # A backup's target. A new cluster starts from its newest backup; an installed one ignores this.
   from: ""
   # Such as [--until-time, "2026-12-22T03:00:00Z"].
   flags: []

@@ -3,6 +3,10 @@ kind: PersistentVolumeClaim
 metadata:
   name: data-varve-0
   labels: {app.kubernetes.io/name: varve}
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 20Gi}}
