@@ -109,7 +109,12 @@ class ChartTest {
     Pattern ofHelm =
         Pattern.compile(
             ".*/(app.kubernetes.io/(instance|part-of|managed-by)|helm.sh/.*|varve.io/(config|founders)) = .*");
+    // Only the chart's restore is synced together with the nodes. Kustomize's is applied by hand.
+    Pattern ofSync =
+        Pattern.compile(
+            "argoproj.io/(hook|sync-wave) = |^Job varve-restore/\\S*/(podAffinity|command|INSTALLED|pod-name)\\b");
     return lines.stream()
+        .filter(ofSync.asPredicate().negate())
         .filter(ofHelm.asMatchPredicate().negate())
         // Kustomize puts a hash behind the name of a ConfigMap.
         .map(line -> line.replaceAll("(varve(-gateway)?)-[2456789bcdfghkmt]{10}\\b", "$1"))
@@ -181,6 +186,77 @@ class ChartTest {
         .containsOnly("one", "one-gateway");
     assertThat(one.only("StatefulSet").toString()).contains("one-node.shop");
     assertThat(other.only("StatefulSet").toString()).contains("other-node.shop");
+  }
+
+  @Test
+  void renderedClaimIsNoHookAndIsNeverPruned() throws Exception {
+    Manifest all = chart("varve", EVERYTHING);
+    JsonNode claim = all.only("PersistentVolumeClaim").at("/metadata/annotations");
+    JsonNode job = all.named("Job", "varve-restore").at("/metadata/annotations");
+
+    assertThat(claim.fieldNames()).toIterable().noneMatch(name -> name.contains("hook"));
+    assertThat(claim.path("helm.sh/resource-policy").asText()).isEqualTo("keep");
+    assertThat(claim.path("argocd.argoproj.io/sync-options").asText())
+        .isEqualTo("Prune=false,Delete=false");
+    assertThat(job.path("argocd.argoproj.io/hook").asText()).isEqualTo("Sync");
+    assertThat(job.path("argocd.argoproj.io/sync-wave").asInt())
+        .isNegative()
+        .isEqualTo(claim.path("argocd.argoproj.io/sync-wave").asInt());
+  }
+
+  @Test
+  void dependencyFollowsItsConditionAndUsesItsOwnName() throws Exception {
+    Path charts = Files.createDirectory(directory.resolve("charts"));
+    Programs.run(List.of("cp", "-r", Checkout.file("k8s/chart").toString(), charts + "/varve"));
+    Files.writeString(
+        directory.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: parent
+        version: 1.0.0
+        dependencies: [{name: varve, version: "*", condition: varve.enabled}]
+        """);
+    String values = "image=varve,fullnameOverride=log," + GIVEN + "," + EVERYTHING + ",enabled=";
+    String parent =
+        "helm template parent %s --namespace shop --set varve.%s"
+            .formatted(directory, values.replace(",", ",varve."));
+
+    assertThat(Manifest.rendered(parent + false).objects()).isEmpty();
+    assertThat(essence(Manifest.rendered(parent + true).objects()))
+        .isEqualTo(essence(chart("log", GIVEN + "," + EVERYTHING).objects()));
+  }
+
+  @Test
+  void everyPodGetsTheLabels() throws Exception {
+    assertThat(pods("podLabels.team=all,nodes.podLabels.team=data,gateways.podLabels.team=web"))
+        .extracting(pod -> pod.at("/metadata/labels/team").asText())
+        .containsExactlyInAnyOrder("data", "web", "all", "all", "all", "all");
+  }
+
+  @Test
+  void everyPodGetsTheSecurityContexts() throws Exception {
+    JsonNode ofPod =
+        YAML.readTree(
+            "{runAsNonRoot: true, fsGroupChangePolicy: Always, seccompProfile: {type: RuntimeDefault}}");
+    JsonNode ofContainer =
+        YAML.readTree(
+            "{allowPrivilegeEscalation: false, readOnlyRootFilesystem: false, capabilities: {drop: [ALL]}}");
+
+    assertThat(
+            pods(
+                "arbitraryUid=true,podSecurityContext.fsGroupChangePolicy=Always,containerSecurityContext.readOnlyRootFilesystem=false"))
+        .hasSize(6)
+        .allSatisfy(
+            pod ->
+                assertThat(pod.findValues("securityContext")).containsExactly(ofPod, ofContainer));
+  }
+
+  /** Returns the pods and pod templates, with every part of the chart enabled. */
+  private static List<JsonNode> pods(String values) throws Exception {
+    return chart("varve", EVERYTHING + "," + values).objects().stream()
+        .map(object -> object.at("/spec").has("containers") ? object : object.findPath("template"))
+        .filter(JsonNode::isObject)
+        .toList();
   }
 
   @Test
@@ -260,6 +336,9 @@ class ChartTest {
     "varve, backup.target=/mnt/x, target",
     "varve, restore.from=/backups/x, backup.volume must say",
     "varve, tls.mode=certManager, needs tls.issuerRef.name",
+    "varve, fullnameOverride=My.db, fullnameOverride",
+    "varve, podLabels.team=7, team",
+    "varve, nodes.podLabels.app\\.kubernetes\\.io/name=x, app.kubernetes.io/name",
     "1st.db, nodes.replicas=3, beginning with a letter"
   })
   void whatCannotWorkIsRefusedByName(String release, String value, String words) throws Exception {

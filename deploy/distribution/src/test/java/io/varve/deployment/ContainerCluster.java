@@ -69,6 +69,10 @@ final class ContainerCluster implements AutoCloseable {
               .withLogConsumer(log)
               .waitingFor(
                   Wait.forLogMessage("ready node=.*\\n", 1).withStartupTimeout(READY_LIMIT));
+      if (node == SIZE - 1) {
+        // The image must also work with a UID that it does not know.
+        container.withCreateContainerCmdModifier(command -> command.withUser("1000680000"));
+      }
       nodes.add(container);
       logs.add(log);
     }

@@ -33,7 +33,7 @@ class KubernetesPageIT {
   private static final String IN_A_NODE = "kubectl exec varve-0 -- varve ";
 
   /** All pods may share two cores. */
-  private static final String SMALL =
+  static final String SMALL =
       "{resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 768Mi}}, env: [{name: VARVE_JAVA_OPTS, value: '"
           + Workplace.FRUGAL_JVM
           + "'}]";
@@ -56,12 +56,16 @@ class KubernetesPageIT {
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
         Workplace.blocks(PAGE, "yaml").get(0).replace("registry.example.com/varve:1", image)
+            + "housekeeping: true\narbitraryUid: true\n"
+            // What OpenShift would assign.
+            + "podSecurityContext: {runAsUser: 1000680000, fsGroup: 1000680000}\n"
             + "nodes: "
             + SMALL
             + "}\ngateways: "
             + SMALL
             + ", config: {identity: {selfRegistration: true, read: notes/, append: notes/}}}\n");
     assertThat(follow(PAGE, "Install", 0)).contains("equal: all 3 nodes");
+    assertThat(operator.type("kubectl exec varve-0 -- id")).contains("uid=1000680000", "gid=0");
     follow(PAGE, "Connect a service", 0);
     String token = follow(PAGE, "Connect a service", 1);
     operator.type(
@@ -92,6 +96,7 @@ class KubernetesPageIT {
     loseTheMajority();
     operator.loseAllButTheBackups();
     follow(PAGE, "Restore", 0);
+    repeatHookJobs("varve-housekeeping", "varve-restore");
     assertThat(history()).isEqualTo(history);
     assertThat(operator.step(IN_A_NODE + "append --source hello --type Said --expected-version 1"))
         .contains("appended");
@@ -140,7 +145,7 @@ class KubernetesPageIT {
 
   private void installASecondRelease() {
     operator.step(
-        "helm install other k8s/chart --values varve.yaml --set nodes.replicas=1,gateways.replicas=0 --wait --timeout 10m");
+        "helm install other k8s/chart --values varve.yaml --set nodes.replicas=1,gateways.replicas=0,housekeeping=false --wait --timeout 10m");
 
     assertThat(
             operator.step(
@@ -237,6 +242,7 @@ class KubernetesPageIT {
     operator.step(UPGRADE + "--set gateways.replicas=0");
     for (int nodes : List.of(5, 3, 5)) {
       follow(PAGE, "Scale", nodes == 5 ? 0 : 1);
+      repeatHookJobs("varve-members");
       assertThat(operator.step(IN_A_NODE + "verify --deadline 60"))
           .contains("equal: all " + nodes + " nodes");
       assertThat(
@@ -249,12 +255,29 @@ class KubernetesPageIT {
     follow(PAGE, "Scale", 1);
   }
 
+  /** Runs jobs of the latest revision again, as a retry or a sync would. */
+  private void repeatHookJobs(String... names) throws IOException {
+    Manifest hooks = Manifest.parse(operator.type("helm get hooks varve"));
+    for (String name : names) {
+      Files.writeString(
+          operator.directory.resolve("job.json"), hooks.named("Job", name).toString());
+      operator.step(
+          """
+          kubectl replace --force --filename job.json
+          kubectl wait --filename job.json --for condition=Complete --timeout 5m
+          kubectl delete --filename job.json
+          """);
+    }
+  }
+
   private void backUp() throws IOException {
     operator.claimBackups("");
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
         Workplace.blocks(PAGE, "yaml").get(1),
         StandardOpenOption.APPEND);
+    follow(PAGE, "Back up", 0);
+    operator.type("kubectl delete job first-backup");
     follow(PAGE, "Back up", 0);
   }
 

@@ -124,7 +124,7 @@ final class Operator implements AutoCloseable {
 
   /** The machine that a pod runs on. */
   String machineOf(String pod) {
-    return type("kubectl get pod " + pod + " --output jsonpath={.spec.nodeName}");
+    return type("kubectl get pod " + pod + " --output jsonpath={..spec.nodeName}");
   }
 
   /** Makes the claim for backups, on a given volume; empty = on a new one. */
