@@ -138,7 +138,7 @@ export class Groups {
   private async checkFormatLevel(options: UpdateGroupOptions): Promise<void> {
     if (!options.retryParkedMs) return;
     // Listing makes the node catch up, so that it knows of a recent activation.
-    await this.client.cluster.call(Service.listGroups, {}, options);
+    await this.client.cluster.call(Service.listGroups, { ofLog: '', after: '' }, options);
     const { formatLevel } = await this.client.cluster.call(ClusterServiceService.describe, {}, options);
     if (formatLevel >= RETRY_PARKED_LEVEL) return;
     throw new VarveError(

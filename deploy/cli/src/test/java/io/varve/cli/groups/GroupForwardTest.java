@@ -19,6 +19,7 @@ import io.varve.sources.SystemType;
 import io.varve.testing.Eventually;
 import io.varve.testing.SelfSigned;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -175,7 +176,7 @@ class GroupForwardTest {
   void aSilentEndpointTimesOutAndIsDisconnected() throws Exception {
     groupWithOneEvent("--attempts=1 --time-to-answer=3s");
     try (ServerSocket silent = new ServerSocket()) {
-      silent.bind(new InetSocketAddress("127.0.0.1", 0));
+      silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
       assertThat(run(forward("http://127.0.0.1:" + silent.getLocalPort())).err())
           .contains("1 parked source");
@@ -191,7 +192,7 @@ class GroupForwardTest {
   void aRefusedConnectionFailsTheAttempt() throws Exception {
     groupWithOneEvent("--attempts=1");
     try (Socket notListening = new Socket()) {
-      notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
       assertThat(run(forward("http://127.0.0.1:" + notListening.getLocalPort())).err())
           .contains("version 1 of a in log " + log + ": cannot connect", "1 parked source");
@@ -202,7 +203,8 @@ class GroupForwardTest {
   void anUntrustedCertificateFailsTheAttempt() throws Exception {
     groupWithOneEvent("--attempts=1");
     SelfSigned own = SelfSigned.make(directory, "receiver", "ip:127.0.0.1");
-    HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpsServer server =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(
         new HttpsConfigurator(
             GatewayHttp.context(
