@@ -71,6 +71,7 @@ class StreamLoop {
 
   #changed() {
     clearTimeout(this.#restreaming);
+    // Until the stream opens, this timer may be all that keeps Node.js running.
     this.#restreaming = setTimeout(() => {
       const { sources, after } = this.#wanted();
       const same = sources.length === this.#streaming.length && sources.every((s, i) => s === this.#streaming[i]);
@@ -78,7 +79,6 @@ class StreamLoop {
       if (!same || after < this.#cursor) this.#connection?.abort.abort();
       this.#wake.raise();
     }, LIMITS.restreamMs);
-    this.#restreaming.unref?.();
   }
 
   #wanted() {

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { LIMITS } from '../../main/js/limits.js';
 import { memoryStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
 import { eventually, seeded } from './fake-gateway.mjs';
 import { journalIn, OFFLINE, scenario } from './scenario.mjs';
@@ -268,3 +271,20 @@ for (const seed of [1, 2, 3]) {
     assert.deepEqual(wrong, []);
   });
 }
+
+scenario('a process that only waits for a verdict keeps running', async (gateway) => {
+  const module = new URL('../../main/resources/io/varve/gateway/static/varve-local.js', import.meta.url);
+  // The stream opens after a delay. A longer one lets all other work end first, on a slow machine too.
+  const program = `
+    import { memoryStore, openVarve } from '${module}';
+    const later = setTimeout;
+    globalThis.setTimeout = (run, ms, ...rest) => later(run, ms === ${LIMITS.restreamMs} ? 1000 : ms, ...rest);
+    const varve = await openVarve({ gateway: '${gateway.url}', store: memoryStore() });
+    console.log((await varve.verdict((await varve.intend({ type: 'Take' })).id)).state);
+    await varve.close();`;
+  const [{ stdout }] = await Promise.all([
+    promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program]),
+    eventually('the stream opens', () => gateway.undecided.length > 0 && gateway.streams.size > 0).then(() => gateway.decide(gateway.undecided[0], [])),
+  ]);
+  assert.equal(stdout, 'accepted\n');
+});
