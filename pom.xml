@@ -72,6 +72,7 @@
     <netty.version>4.2.17.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <okhttp-eventsource.version>4.2.0</okhttp-eventsource.version>
+    <opentelemetry.version>1.67.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.13</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>

@@ -44,6 +44,11 @@ public interface VarveClient extends AutoCloseable {
     return new Builder();
   }
 
+  /** Returns what {@link Builder#tracing} has set. */
+  default Tracing tracing() {
+    return Tracing.none();
+  }
+
   // ---- other logs ----
 
   /**
@@ -383,6 +388,7 @@ public interface VarveClient extends AutoCloseable {
     private Optional<TlsOptions> tls = Optional.empty();
     private Optional<String> token = Optional.empty();
     private boolean learnAddresses = true;
+    private Tracing tracing = Tracing.none();
     private Duration subscriptionSilence = Duration.ofSeconds(5);
 
     private Builder() {}
@@ -496,6 +502,16 @@ public interface VarveClient extends AutoCloseable {
     }
 
     /**
+     * Traces appends, commands, projections and consumers, and adds {@code traceparent} to the
+     * metadata of events appended within a trace. Pass {@code
+     * OpenTelemetryTracing.of(openTelemetry)}. Default: none.
+     */
+    public Builder tracing(Tracing tracing) {
+      this.tracing = Objects.requireNonNull(tracing, "tracing");
+      return this;
+    }
+
+    /**
      * For tests: the idle time after which a subscription checks that its node is not partitioned.
      */
     Builder subscriptionSilence(Duration silence) {
@@ -523,7 +539,8 @@ public interface VarveClient extends AutoCloseable {
               tls,
               token,
               learnAddresses,
-              subscriptionSilence));
+              subscriptionSilence,
+              tracing));
     }
 
     private static int requireRange(int value, int min, int max, String name) {

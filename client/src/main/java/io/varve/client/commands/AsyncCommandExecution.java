@@ -5,6 +5,7 @@ import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
 import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.DecisionMaker.Decided;
 import io.varve.client.retry.DecisionRetry;
@@ -48,8 +49,9 @@ final class AsyncCommandExecution {
     if (joined.isPresent()) {
       return CompletableFuture.completedFuture(joined.get());
     }
+    Tracing.Captured context = client.tracing().capture();
     if (appendId.isEmpty()) {
-      return unwrapped(attempt(model, command, appendId, new DecisionRetry(retry), 1));
+      return unwrapped(attempt(context, model, command, appendId, new DecisionRetry(retry), 1));
     }
     return unwrapped(
         landed(appendId.get())
@@ -58,10 +60,18 @@ final class AsyncCommandExecution {
                     before
                         .map(CompletableFuture::completedFuture)
                         .orElseGet(
-                            () -> attempt(model, command, appendId, new DecisionRetry(retry), 1))));
+                            () ->
+                                attempt(
+                                    context,
+                                    model,
+                                    command,
+                                    appendId,
+                                    new DecisionRetry(retry),
+                                    1))));
   }
 
   private CompletableFuture<CommandResult> attempt(
+      Tracing.Captured context,
       CommandModel model,
       Object command,
       Optional<AppendId> appendId,
@@ -69,7 +79,10 @@ final class AsyncCommandExecution {
       int attempt) {
     return boundary
         .getAsync(model, attempt > 1)
-        .thenCompose(position -> threads.submit(() -> decisions.decide(model, command, position)))
+        .thenCompose(
+            position ->
+                threads.submit(
+                    () -> context.call(() -> decisions.decide(model, command, position))))
         .thenCompose(
             decided -> {
               Optional<CommandResult> settled = CommandAppend.settled(decided);
@@ -77,14 +90,21 @@ final class AsyncCommandExecution {
                 return CompletableFuture.completedFuture(settled.get());
               }
               AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
-              return append(decided, request, appendId, attempt)
+              return context
+                  .call(() -> append(decided, request, appendId, attempt))
                   .thenCompose(
                       result ->
                           CommandExecution.isTriedAgain(result, retries)
                               ? later(retries.nextNanos())
                                   .thenCompose(
                                       unused ->
-                                          attempt(model, command, appendId, retries, attempt + 1))
+                                          attempt(
+                                              context,
+                                              model,
+                                              command,
+                                              appendId,
+                                              retries,
+                                              attempt + 1))
                               : CompletableFuture.completedFuture(result));
             });
   }

@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.OverloadedException;
+import io.varve.client.Tracing;
 import io.varve.client.UnavailableException;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,14 +59,15 @@ final class CommandThreads {
    *
    * @throws OverloadedException if the shared pool is full
    */
-  static <T> T call(Supplier<T> work) {
+  static <T> T call(Tracing tracing, Supplier<T> work) {
     if (!(Thread.currentThread() instanceof ForkJoinWorkerThread)) {
       return work.get();
     }
     // A worker that blocks in handle() may run other tasks meanwhile, and an unrelated command
     // among them would join this one's append.
     try {
-      return await(submit(shared(), work));
+      Tracing.Captured context = tracing.capture();
+      return await(submit(shared(), () -> context.call(work)));
     } catch (RejectedExecutionException full) {
       throw new OverloadedException("too many commands are being handled", Duration.ZERO);
     }

@@ -4,6 +4,7 @@ import io.varve.client.AppendId;
 import io.varve.client.OverloadedException;
 import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -168,7 +169,7 @@ public final class Commands {
 
   /** Executes a command on this thread and waits for the result. */
   public CommandResult execute(Object command) {
-    return blocking.execute(model(command), command, Optional.empty());
+    return execute(command, Optional.empty());
   }
 
   /**
@@ -179,7 +180,12 @@ public final class Commands {
    * @param appendId from {@link VarveClient#newAppendId()}, stored before the first attempt
    */
   public CommandResult execute(Object command, AppendId appendId) {
-    return blocking.execute(model(command), command, Optional.of(appendId));
+    return execute(command, Optional.of(appendId));
+  }
+
+  private CommandResult execute(Object command, Optional<AppendId> appendId) {
+    CommandModel model = model(command);
+    return span(model).call(() -> blocking.execute(model, command, appendId));
   }
 
   /**
@@ -199,10 +205,15 @@ public final class Commands {
   private CompletableFuture<CommandResult> executeAsync(
       Object command, Optional<AppendId> appendId) {
     try {
-      return async.execute(model(command), command, appendId);
+      CommandModel model = model(command);
+      return span(model).callAsync(() -> async.execute(model, command, appendId));
     } catch (Throwable failure) {
       return CompletableFuture.failedFuture(failure);
     }
+  }
+
+  private Tracing.Span span(CommandModel model) {
+    return core.client.tracing().command(model.type());
   }
 
   private CommandModel model(Object command) {

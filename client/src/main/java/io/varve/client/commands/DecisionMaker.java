@@ -42,6 +42,7 @@ final class DecisionMaker {
   /** Runs a top-level command; see {@link CommandThreads#call} for the thread used. */
   Decided decide(CommandModel model, Object command, OptionalLong position) {
     return CommandThreads.call(
+        client.tracing(),
         () -> {
           UnitOfWork unit = new UnitOfWork(client, position);
           Optional<Rejection> rejection = contribute(unit, model, command, unit.checks(), position);

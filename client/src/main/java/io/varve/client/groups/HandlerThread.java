@@ -63,14 +63,14 @@ final class HandlerThread extends Thread {
         return Answer.handBack(delivery.number(), i);
       }
       Event event = delivery.events().get(i);
+      int attempt = i == 0 ? delivery.attempt() : 1;
       try {
-        handler.handle(
-            new Delivered(
-                logs.apply(delivery.log()),
-                delivery,
-                event,
-                () -> inbox.moreTime(held),
-                () -> held.cancelled));
+        VarveClient log = logs.apply(delivery.log());
+        Delivered delivered =
+            new Delivered(log, delivery, event, () -> inbox.moreTime(held), () -> held.cancelled);
+        log.tracing()
+            .process(group, delivery.log(), event, attempt)
+            .run(() -> handler.handle(delivered));
       } catch (Throwable failure) {
         if (failure instanceof Refusal refusal) {
           return Answer.refuse(delivery.number(), i, String.valueOf(refusal.getMessage()));
@@ -81,7 +81,7 @@ final class HandlerThread extends Thread {
               group,
               event.version(),
               event.source(),
-              i == 0 ? delivery.attempt() : 1,
+              attempt,
               failure);
         }
         return Answer.refuse(delivery.number(), i, withCauses(failure));

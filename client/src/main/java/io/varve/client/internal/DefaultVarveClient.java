@@ -35,12 +35,14 @@ import io.varve.client.Subscription;
 import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.SubscriptionStream;
+import io.varve.client.Tracing;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.append.AppendFrame;
 import io.varve.client.internal.append.AppendOp;
 import io.varve.client.internal.append.Appender;
 import io.varve.client.internal.append.CheckedAppend;
+import io.varve.client.internal.append.TraceMetadata;
 import io.varve.client.internal.read.HeadReads;
 import io.varve.client.internal.read.ListenerSubscription;
 import io.varve.client.internal.read.Pages;
@@ -66,6 +68,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Wires up a client's components and delegates each call to one of them. */
 public final class DefaultVarveClient implements VarveClient {
@@ -126,6 +129,11 @@ public final class DefaultVarveClient implements VarveClient {
 
   Appender appender() {
     return appender;
+  }
+
+  @Override
+  public Tracing tracing() {
+    return settings.tracing();
   }
 
   // ---- other logs ----
@@ -206,15 +214,22 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public CompletableFuture<AppendResult> appendAsync(AppendRequest request) {
+    return tracing().append(log.name(), request.events().size()).callAsync(() -> send(request));
+  }
+
+  private CompletableFuture<AppendResult> send(AppendRequest given) {
+    String traceparent = TraceMetadata.choose(given, tracing());
+    AppendRequest request = TraceMetadata.inject(given, traceparent);
+    UnaryOperator<AppendOp> submit = op -> appender.append(op.traced(traceparent));
     long deadlineNanos =
         System.nanoTime() + request.deadline().orElse(settings.deadline()).toNanos();
     for (Condition condition : request.conditions()) {
       if (condition instanceof ConcurrencyScope) {
         return new CheckedAppend(
-            request, deadlineNanos, appender::append, this::readPageAsync, lookedThrough);
+            request, deadlineNanos, submit, this::readPageAsync, lookedThrough);
       }
     }
-    return appender.append(
+    return submit.apply(
         new AppendOp(
             request.identity(),
             AppendFrame.encodeBody(request, request.events(), request.conditions()),

@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.Tracing;
 import io.varve.client.projections.CheckpointCommit.Change;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ final class HandlerCalls<T> {
   private final Projection<T> projection;
   private final OwnedPartition<T> partition;
   private final StopSignal stop;
+  private final Tracing tracing;
 
   /** Whether the handler has returned for every event of the current commit. */
   private boolean handled;
@@ -27,10 +29,12 @@ final class HandlerCalls<T> {
   private long sinceNanos;
   private boolean overdue;
 
-  HandlerCalls(Projection<T> projection, OwnedPartition<T> partition, StopSignal stop) {
+  HandlerCalls(
+      Projection<T> projection, OwnedPartition<T> partition, StopSignal stop, Tracing tracing) {
     this.projection = projection;
     this.partition = partition;
     this.stop = stop;
+    this.tracing = tracing;
   }
 
   /**
@@ -66,7 +70,7 @@ final class HandlerCalls<T> {
     begin(event);
     Throwable failure = null;
     try {
-      projection.apply(event, transaction);
+      tracing.project(projection.name(), event).run(() -> projection.apply(event, transaction));
     } catch (Throwable thrown) {
       // Includes StackOverflowError and OutOfMemoryError: a single event can cause either.
       failure = thrown;

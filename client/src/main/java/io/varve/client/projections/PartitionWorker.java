@@ -86,7 +86,7 @@ final class PartitionWorker<T> implements Runnable {
             token,
             projection.store(),
             progress);
-    this.handler = new HandlerCalls<>(projection, partition, stop);
+    this.handler = new HandlerCalls<>(projection, partition, stop, client.tracing());
     this.parkedActions =
         new ParkedActions<>(client, projection, partition, handler, counters, stop);
     this.applier =

@@ -63,6 +63,8 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   /** Why the last attempt failed. */
   @Nullable Failure lastFailure;
 
+  private String traceparent = "";
+
   public AppendOp(AppendRequest.Identity identity, byte[] body, long deadlineNanos) {
     this.body = body;
     this.deadlineNanos = deadlineNanos;
@@ -80,6 +82,14 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     }
   }
 
+  /**
+   * Sets the trace context of the body, which a generated id must carry. Call it before submitting.
+   */
+  public AppendOp traced(String traceparent) {
+    this.traceparent = traceparent;
+    return this;
+  }
+
   private void name(AppendId id) {
     appendId = id;
     encodedId = AppendFrame.encodeId(Uuids.toBytes(id.id()), id.knownPosition());
@@ -89,7 +99,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   void nameIfNeeded(UuidSource uuids, long knownPosition) {
     if (naming == Naming.AUTOMATIC && appendId == null) {
       UUID id = uuids.next();
-      name(new AppendId(id, knownPosition));
+      name(new AppendId(id, knownPosition, traceparent));
     }
   }
 

@@ -2,6 +2,7 @@ package io.varve.client.internal.transport;
 
 import io.varve.client.RetryPolicy;
 import io.varve.client.TlsOptions;
+import io.varve.client.Tracing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,4 +23,5 @@ public record ClientSettings(
     Optional<TlsOptions> tls,
     Optional<String> token,
     boolean learnAddresses,
-    Duration subscriptionSilence) {}
+    Duration subscriptionSilence,
+    Tracing tracing) {}

@@ -3,6 +3,7 @@ package io.varve.client.internal.append;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Tracing;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.Completions;
@@ -44,7 +45,8 @@ final class SimulatedClient implements Network, TaskThread {
             Optional.empty(),
             Optional.empty(),
             true,
-            Duration.ofSeconds(10));
+            Duration.ofSeconds(10),
+            Tracing.none());
     Nodes nodes = new Nodes(targets.stream().map(Address::parse).toList(), this, true);
     this.appender =
         new Appender(
