@@ -1,4 +1,5 @@
 import type { VarveError } from './errors.js';
+import type { Tracing } from './tracing/tracing.js';
 
 /** How a client reaches its cluster. */
 export interface ClientOptions {
@@ -25,6 +26,11 @@ export interface ClientOptions {
    * Must not throw. Default: `process.emitWarning`.
    */
   onWarning?: (warning: VarveError) => void;
+  /**
+   * `openTelemetry()` of `varve-client/opentelemetry`: traces appends, decisions and consumers, and adds `traceparent` to
+   * the metadata of events appended within a trace. Default: none.
+   */
+  tracing?: Tracing;
 }
 
 /** The contents of PEM files. */

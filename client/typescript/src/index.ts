@@ -20,3 +20,4 @@ export type { ClientOptions, TlsOptions } from './client-options.js';
 export type { CallOptions, FreshnessOptions } from './options.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';
+export type { Tracing } from './tracing/tracing.js';

@@ -4,18 +4,19 @@ import { toAppend, toAppended, toAppendId } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
 import { text } from './checks.js';
-import { decide, type DecideOptions, type Decider } from './decide.js';
-import { hasCode } from './errors.js';
+import { decide, type DecideOptions, type Decider, type DecisionLog } from './decide.js';
+import { hasCode, OutcomeUnknownError } from './errors.js';
 import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
-import type { Reaction } from './generated/varve/v1/append.js';
+import type { Append, Reaction } from './generated/varve/v1/append.js';
 import { LogServiceService as Service } from './generated/varve/v1/log_service.js';
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
 import { checkShape, SHAPES } from './shapes.js';
+import { injectTraceparent } from './tracing/metadata.js';
 import type { Cluster, Method } from './transport/cluster.js';
 import type { LogState } from './transport/log-state.js';
-import { formatUuid } from './wire.js';
+import { formatUuid, toTimestamp } from './wire.js';
 
 /** More looks through a wide scope never help: what comes between two is not what makes it wide. */
 const MAX_LOOKS = 3;
@@ -111,6 +112,18 @@ export class Log {
     return (await this.call(Service.getHead, this.fresh(options), options)).head;
   }
 
+  /**
+   * The newest position whose `recorded` is at or before a time; `0n` if there is none. For the later events, subscribe
+   * after it, or read from the next position.
+   */
+  async positionAt(time: Date, options: FreshnessOptions = {}): Promise<bigint> {
+    checkShape('options', options, SHAPES.fresh, { log: this.name });
+    const recorded = toTimestamp('time', time);
+    // The log records microseconds, which an event's `recorded` cuts off.
+    recorded.nanos += 999_000;
+    return (await this.call(Service.getPosition, { ...this.fresh(options), recorded }, options)).position;
+  }
+
   /** How far a source has come. */
   async source(source: string, options: FreshnessOptions = {}): Promise<SourceState> {
     checkShape('options', options, SHAPES.fresh, { log: this.name });
@@ -166,10 +179,18 @@ export class Log {
     options: AppendOptions,
   ): Promise<Appended> {
     const append = toAppend(events, options, reaction);
+    return this.cluster.tracing.append(this.name, append.events.length, () => this.send(append, options));
+  }
+
+  private async send(append: Append, options: AppendOptions): Promise<Appended> {
+    const traceparent = options.appendId ? options.appendId.traceparent : this.cluster.tracing.traceparent();
+    if (traceparent) injectTraceparent(append.events, traceparent);
     for (let looks = 0; ; looks++) {
       try {
         return await this.appender.append(append, options);
       } catch (error) {
+        // The caller's retry must send the same metadata.
+        if (traceparent && error instanceof OutcomeUnknownError) Object.assign(error.appendId, { traceparent });
         if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
       }
       const conditions = await narrowScopes(this, options.conditions ?? [], {
@@ -183,18 +204,15 @@ export class Log {
   /** @internal */
   decideFor(reaction: Reaction | undefined, decider: Decider, options: DecideOptions): Promise<Appended | undefined> {
     const call = { signal: options.signal, timeoutMs: options.timeoutMs };
-    return decide(
-      {
-        signals: this.cluster.signals(options),
-        reacts: reaction !== undefined,
-        read: (what) => new Read(this.cluster, this.state, what),
-        version: async (source) => (await this.source(source, call)).version,
-        append: (events, how) => this.appendFor(reaction, events, how),
-        getAppend: (id) => this.getAppend(id, call),
-      },
-      decider,
-      options,
-    );
+    const log: DecisionLog = {
+      signals: this.cluster.signals(options),
+      reacts: reaction !== undefined,
+      read: (what) => new Read(this.cluster, this.state, what),
+      version: async (source) => (await this.source(source, call)).version,
+      append: (events, how) => this.appendFor(reaction, events, how),
+      getAppend: (id) => this.getAppend(id, call),
+    };
+    return this.cluster.tracing.decide(() => decide(log, decider, options));
   }
 
   private fresh(options: FreshnessOptions) {

@@ -40,10 +40,13 @@ const IN_LOOP = { 'limit maxCount to until toPosition toVersion key': 'select or
 const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ackTimeoutMs: 'use timeToAnswerMs' };
 
 export const SHAPES = {
-  client: shape('targets log logIdentity tls token timeoutMs appendWindow appendQueue learnAddresses onWarning', {
-    'ssl ca cert': 'use tls',
-    logName: 'use log',
-  }),
+  client: shape(
+    'targets log logIdentity tls token timeoutMs appendWindow appendQueue learnAddresses onWarning tracing',
+    {
+      'ssl ca cert': 'use tls',
+      logName: 'use log',
+    },
+  ),
   tls: shape('ca cert key', { 'caFile certFile keyFile': 'pass the contents as ca, cert and key' }),
   event: shape(
     'source type sourceType streamType streamId tags key tombstone contentType occurred id data json metadata',
@@ -91,6 +94,7 @@ export const SHAPES = {
     ...IN_FILTER,
     ...IN_LOOP,
     [STARTS]: 'use fromPosition or fromVersion',
+    since: 'use fromPosition, with positionAt() for a time',
     'reverse direction descending': 'use backward',
     'onErased onMissing': 'use tellErasures and tellMissing',
   }),
@@ -99,6 +103,7 @@ export const SHAPES = {
     ...IN_FILTER,
     ...IN_LOOP,
     [STARTS]: 'use afterPosition or afterVersion',
+    since: 'use afterPosition, with positionAt() for a time',
     backward: 'use read()',
   }),
   listSources: call('local atLeast prefix', { ...OF_LOG, ...IN_LOOP, 'sourcePrefix filter': 'use prefix' }),

@@ -45,6 +45,27 @@ test('every field of an event comes back', async () => {
   });
 });
 
+test('reads and subscriptions can begin at a time', async () => {
+  const log = await freshLog('times');
+  const event = { source: 's', type: 'T' };
+  const { recorded } = await log.append(event);
+  let later;
+  do later = await log.append(event);
+  while (later.recorded <= recorded);
+
+  const afterPosition = await log.positionAt(recorded);
+
+  assert.equal(afterPosition, later.lastPosition - 1n);
+  assert.equal((await all(log.read({ fromPosition: afterPosition + 1n }))).length, 1);
+  const following = log.subscribe({ afterPosition });
+  assert.equal((await following.next()).value?.position, later.lastPosition);
+  await following.return();
+  for (const before of [recorded.getTime() - 1, -1500]) assert.equal(await log.positionAt(new Date(before)), 0n);
+  assert.deepEqual(await all(log.read({ fromPosition: (await log.positionAt(new Date('9999-01-01'))) + 1n })), []);
+  await assert.rejects(log.positionAt(new Date(NaN)), { code: 'INVALID_ARGUMENT', field: 'time' });
+  await assert.rejects(all(log.read({ since: recorded } as object)), /positionAt/);
+});
+
 test('lists go on behind their first page', async () => {
   const log = await freshLog('pages');
   const names = Array.from({ length: 2100 }, (_, n) => `n${10_000 + n}`);

@@ -10,12 +10,14 @@ export type Condition =
   /** A concurrency scope: no event that matches has landed after this position. */
   | { filter: Filter; after: bigint };
 
-/** Names one append across its retries. Store both fields, and use them unchanged for every attempt. */
+/** Names one append across its retries. Store all fields, and use them unchanged for every attempt. */
 export interface AppendId {
   /** A UUID. */
   readonly id: string;
   /** A head that was known before the first attempt. */
   readonly knownPosition: bigint;
+  /** The W3C trace context that every attempt adds to its events' metadata. Default: none. */
+  readonly traceparent?: string | undefined;
 }
 
 export interface AppendOptions extends CallOptions {

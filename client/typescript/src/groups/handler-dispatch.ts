@@ -27,11 +27,13 @@ export class HandlerDispatch {
     const attempt = delivery.handled === 0 ? delivery.message.attempt : 1;
     const context = new EventContext(this.client, delivery, event, attempt);
     try {
-      try {
-        await this.call(event, context);
-      } finally {
-        await context.finish();
-      }
+      await this.client.cluster.tracing.process(this.group, event, context, async () => {
+        try {
+          await this.call(event, context);
+        } finally {
+          await context.finish();
+        }
+      });
       if (!delivery.isCancelled()) delivery.handled++;
     } catch (cause) {
       if (delivery.isCancelled()) return;

@@ -3,6 +3,7 @@ import { DAY_MS, integer, invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
 import type { ClientOptions } from '../client-options.js';
 import type { CallOptions } from '../options.js';
+import { NO_TRACING, type Tracing } from '../tracing/tracing.js';
 import { Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
 import { type Connection, Connections } from './connections.js';
 import { fromStatus, isRetriable } from './failure.js';
@@ -29,6 +30,7 @@ export class Cluster {
   readonly appendWindow: number;
   readonly appendQueue: number;
   readonly warn: (warning: VarveError) => void;
+  readonly tracing: Tracing;
   private readonly timeoutMs: number;
   private readonly connections: Connections;
   private readonly headers = new Metadata();
@@ -40,6 +42,9 @@ export class Cluster {
     this.appendQueue = integer('appendQueue', options.appendQueue ?? 16_384, 0, 1_048_576);
     this.timeoutMs = integer('timeoutMs', options.timeoutMs ?? 10_000, 1, DAY_MS);
     this.warn = options.onWarning ?? process.emitWarning.bind(process);
+    this.tracing = options.tracing ?? NO_TRACING;
+    if (typeof this.tracing.append !== 'function')
+      throw invalid('tracing', 'must be the result of openTelemetry() of varve-client/opentelemetry');
     this.connections = new Connections(options.tls);
     this.headers.set('varve-features', 'frames');
     if (options.token !== undefined) {

@@ -41,6 +41,9 @@ class TypeScriptPageTest {
     String archive = "varve-client-" + System.getProperty("varve.version") + ".tgz";
     assertThat(PAGE).content().contains(archive);
     NodePackages.add(packed.resolve(archive).toString(), directory);
+    assertThat(directory.resolve("node_modules/@opentelemetry"))
+        .as("the examples compile and run without OpenTelemetry")
+        .doesNotExist();
     // The default timeout is for a machine that is not shared with six nodes and their tests.
     String examples =
         String.join("\n", Markdown.blocks(PAGE, "ts"))
