@@ -5,6 +5,7 @@ import type { Cluster } from './transport/cluster.js';
 export interface ClientContext {
   /** The name of the client's own log. */
   readonly name: string;
+  /** The first cluster, for the settings that all share. */
   readonly cluster: Cluster;
   log(name: string): Log;
 }

@@ -13,6 +13,8 @@ export interface ClientOptions {
   tls?: TlsOptions;
   /** An access token: printable ASCII without blanks. */
   token?: string;
+  /** Further clusters. The client finds each log in any of its clusters, and follows it when it moves. Default: none. */
+  otherClusters?: readonly ClusterOptions[];
   /** How long a call may take with all its attempts, 1 ms to a day. Default: 10,000. */
   timeoutMs?: number;
   /** How many appends to one log may be sent and unanswered, 1 to 65,536. Default: 1,024. */
@@ -32,6 +34,9 @@ export interface ClientOptions {
    */
   tracing?: Tracing;
 }
+
+/** How a client reaches a further cluster. None of these options is inherited from the first cluster. */
+export type ClusterOptions = Pick<ClientOptions, 'targets' | 'tls' | 'token' | 'learnAddresses'>;
 
 /** The contents of PEM files. */
 export interface TlsOptions {

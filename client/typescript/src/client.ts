@@ -4,36 +4,51 @@ import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
 import type { ClientOptions } from './client-options.js';
+import { type Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
-import { Cluster } from './transport/cluster.js';
 import { LogState } from './transport/log-state.js';
 
 function logName(field: string, name: string): string {
   return text(field, name) || 'default';
 }
 
-/** A client of one cluster, and the handle of one of its logs. Make one for the process; it connects when it is first used. */
+/**
+ * The part of a client that is specific to one cluster: its prefix groups, its lists, and the creation of logs in it.
+ * Whatever names a log, such as a handler's reaction, goes where the client's own calls go.
+ */
+export interface ClusterClient {
+  readonly logs: Logs;
+  readonly groups: Groups;
+  readonly intents: Intents;
+}
+
+/** A client of one or more clusters, and the handle of one log. Make one for the process; it connects when it is first used. */
 export class VarveClient extends Log {
   readonly logs: Logs;
   readonly groups: Groups;
   readonly intents: Intents;
+  /** The cluster of `targets`, then those of `otherClusters`. */
+  readonly clusters: readonly ClusterClient[];
+  private readonly router: Router;
   private readonly handles = new Map<string, Log>();
 
   /** @throws VarveError `INVALID_ARGUMENT`, naming the option */
   constructor(options: ClientOptions) {
     checkShape('options', options, SHAPES.client);
     const identity = options.logIdentity === undefined ? undefined : uuid('logIdentity', options.logIdentity);
-    super(new Cluster(options), new LogState(logName('log', options.log ?? ''), identity));
-    this.handles.set(this.name, this);
-    this.logs = new Logs(this.cluster);
-    this.groups = new Groups(this);
-    this.intents = new Intents(this, this.groups);
+    const router = new Router(options);
+    const name = logName('log', options.log ?? '');
+    super(router.newRoute(name), new LogState(name, identity));
+    this.router = router;
+    this.handles.set(name, this);
+    ({ logs: this.logs, groups: this.groups, intents: this.intents } = this.scopedTo(router.clusters));
+    this.clusters = router.clusters.map((cluster) => this.scopedTo([cluster]));
   }
 
   /** The handle of a log, which shares this client's connections. Calls no node: a missing log shows when it is used. */
   log(name: string): Log {
     const named = logName('name', name);
-    const handle = this.handles.get(named) ?? new Log(this.cluster, new LogState(named));
+    const handle = this.handles.get(named) ?? new Log(this.router.newRoute(named), new LogState(named));
     this.handles.set(named, handle);
     return handle;
   }
@@ -43,6 +58,11 @@ export class VarveClient extends Log {
    * `OUTCOME_UNKNOWN`. Await appends and stop consumers first.
    */
   close(): void {
-    this.cluster.close();
+    for (const cluster of this.router.clusters) cluster.close();
+  }
+
+  private scopedTo(scope: Clusters): ClusterClient {
+    const groups = new Groups(this, scope);
+    return { logs: new Logs(this.router, scope), groups, intents: new Intents(this, groups) };
   }
 }

@@ -25,6 +25,8 @@ export type ErrorCode =
   | 'INVALID_ARGUMENT'
   /** The log was restored or replaced, so positions from before mean nothing. */
   | 'LOG_IDENTITY_MISMATCH'
+  /** The log has left its cluster, and no configured cluster serves it: see {@link LogMovedError}. */
+  | 'LOG_MOVED'
   | 'LOG_NOT_FOUND'
   /** A position is above the head. */
   | 'OUT_OF_RANGE'
@@ -87,6 +89,19 @@ export class OutcomeUnknownError extends VarveError {
     // A node speaks of the attempt that it saw; an earlier one may have landed.
     const why = cause.message.replace('; nothing was appended', '');
     super('OUTCOME_UNKNOWN', `the append ${appendId.id} may have landed: ${why}`, { cause });
+  }
+}
+
+/** The log has moved. Its new cluster is not configured, gives this client no right to it, or has dropped it. */
+export class LogMovedError extends VarveError {
+  override readonly name = 'LogMovedError';
+
+  /** @param movedTo the id of that cluster; only a hint, since a restore changes it */
+  constructor(
+    message: string,
+    readonly movedTo: string,
+  ) {
+    super('LOG_MOVED', message, { field: 'log' });
   }
 }
 

@@ -1,7 +1,7 @@
 export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';
-export { VarveClient } from './client.js';
+export { type ClusterClient, VarveClient } from './client.js';
 export type { DecideOptions, Decider, Decision } from './decide.js';
-export { ConflictError, type ErrorCode, hasCode, OutcomeUnknownError, VarveError } from './errors.js';
+export { ConflictError, type ErrorCode, hasCode, LogMovedError, OutcomeUnknownError, VarveError } from './errors.js';
 export {
   type ErasureNotice,
   type ErasureNoticeData,
@@ -16,7 +16,7 @@ export type * from './groups/types.js';
 export { type Intent, type IntentDecider, type IntentOptions, type Intents, Refusal, typedDecider } from './intents.js';
 export type { Log, SourceState } from './log.js';
 export type { LogDescription, Logs } from './logs.js';
-export type { ClientOptions, TlsOptions } from './client-options.js';
+export type { ClientOptions, ClusterOptions, TlsOptions } from './client-options.js';
 export type { CallOptions, FreshnessOptions } from './options.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';

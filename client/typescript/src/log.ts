@@ -12,6 +12,7 @@ import { LogServiceService as Service } from './generated/varve/v1/log_service.j
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
+import { callVia, type Route } from './routing/route.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { injectTraceparent } from './tracing/metadata.js';
 import type { Cluster, Method } from './transport/cluster.js';
@@ -35,13 +36,16 @@ export class Log {
   /** @internal */
   readonly cluster: Cluster;
   /** @internal */
+  readonly route: Route;
+  /** @internal */
   readonly state: LogState;
 
   /** @internal */
-  constructor(cluster: Cluster, state: LogState) {
-    this.cluster = cluster;
+  constructor(route: Route, state: LogState) {
+    this.cluster = route.home;
+    this.route = route;
     this.state = state;
-    this.appender = new Appender(cluster, state);
+    this.appender = new Appender(route, state);
   }
 
   get name(): string {
@@ -95,7 +99,7 @@ export class Log {
   /** The events that exist when the iteration begins. If a node is lost, the read goes on with another. */
   async *read(options: ReadOptions = {}): AsyncGenerator<RecordedEvent, void> {
     checkShape('options', options, SHAPES.read, { log: this.name });
-    yield* new Read(this.cluster, this.state, options).events();
+    yield* new Read(this.route, this.state, options).events();
   }
 
   /**
@@ -103,7 +107,7 @@ export class Log {
    * slow caller. End it by `break` or by its signal.
    */
   subscribe(options: SubscribeOptions = {}): AsyncGenerator<RecordedEvent, void> {
-    return subscribe(this.cluster, this.state, options);
+    return subscribe(this.route, this.state, options);
   }
 
   /** The position of the newest event; `0n` if the log is empty. */
@@ -207,7 +211,7 @@ export class Log {
     const log: DecisionLog = {
       signals: this.cluster.signals(options),
       reacts: reaction !== undefined,
-      read: (what) => new Read(this.cluster, this.state, what),
+      read: (what) => new Read(this.route, this.state, what),
       version: async (source) => (await this.source(source, call)).version,
       append: (events, how) => this.appendFor(reaction, events, how),
       getAppend: (id) => this.getAppend(id, call),
@@ -224,7 +228,7 @@ export class Log {
     request: Q,
     options: CallOptions,
   ): Promise<R> {
-    const answer = await this.cluster.call(method, request, options);
+    const answer = await callVia(this.route, method, request, options);
     this.state.learn(answer.logIdentity, answer.head ?? answer.asOf ?? 0n);
     return answer;
   }

@@ -1,13 +1,17 @@
 import { list, text } from './checks.js';
+import { hasCode } from './errors.js';
 import { ClusterServiceService } from './generated/varve/v1/cluster_service.js';
 import { LogServiceService } from './generated/varve/v1/log_service.js';
 import type { CallOptions } from './options.js';
+import { callVia, fixedRoute, type Route } from './routing/route.js';
+import type { Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
 import type { Cluster } from './transport/cluster.js';
 import { formatUuid, toDate } from './wire.js';
 
 /** As many as a node takes in one call. */
 const NAMES_AT_A_TIME = 1_000;
+const CONCURRENT_LOOKUPS = 50;
 
 /** A log and how far it has come. */
 export interface LogDescription {
@@ -20,45 +24,121 @@ export interface LogDescription {
   bytes: bigint;
   /** When it was made; undefined for `default`. */
   created: Date | undefined;
+  /** Set if the log has left the listed clusters: the id of its new one, as a hint. `head` is the last before the move. */
+  movedTo?: string;
 }
 
-/** Makes, lists and drops the logs of a cluster. */
+/** Makes, lists and drops logs. */
 export class Logs {
   /** @internal */
-  constructor(private readonly cluster: Cluster) {}
+  constructor(
+    private readonly router: Router,
+    private readonly scope: Clusters,
+  ) {}
 
   /**
    * Makes logs; those that exist stay as they are. A name has 1 to 128 characters of `A-Za-z0-9._-` and does not begin
    * with `_`. Returns the names that were new to the attempt that was answered.
+   *
+   * With several clusters, all must be reachable. New logs go to the first, or to this one of `client.clusters`.
    */
   async create(names: string | readonly string[], options: CallOptions = {}): Promise<string[]> {
     checkShape('options', options, SHAPES.call);
-    const left = list('names', [names].flat(), text);
+    const left = await this.withoutExisting(list('names', [names].flat(), text), options);
     const created = [];
     while (left.length > 0) {
       const request = { names: left.splice(0, NAMES_AT_A_TIME) };
-      created.push(...(await this.cluster.call(ClusterServiceService.createLogs, request, options)).created);
+      created.push(
+        ...(await callVia(fixedRoute(this.scope[0]), ClusterServiceService.createLogs, request, options)).created,
+      );
     }
     return created;
   }
 
-  /** The logs that the caller may use and whose names begin with `prefix`, by name. */
+  /** The logs that the caller may use and whose names begin with `prefix`, by name. Fails if a cluster is unreachable. */
   async *list(options: CallOptions & { prefix?: string } = {}): AsyncGenerator<LogDescription, void> {
     checkShape('options', options, SHAPES.listLogs);
     const prefix = text('prefix', options.prefix ?? '');
-    for (let afterLog = '', more = true; more;) {
-      const page = await this.cluster.call(LogServiceService.listLogs, { prefix, afterLog, limit: 0 }, options);
-      afterLog = page.logs.at(-1)?.name ?? afterLog;
-      more = page.more;
-      for (const { name, logIdentity, head, bytes, created } of page.logs) {
-        yield { name, identity: formatUuid(logIdentity), head, bytes, created: toDate(created) };
-      }
-    }
+    yield* this.scope.map((cluster) => listIn(cluster, prefix, options)).reduce(merge);
   }
 
   /** Destroys a log with all its events. Its name is never used again. */
   async drop(name: string, options: CallOptions = {}): Promise<void> {
     checkShape('options', options, SHAPES.call);
-    await this.cluster.call(ClusterServiceService.dropLog, { name: text('name', name) }, options);
+    const request = { name: text('name', name) };
+    const dropVia = (route: Route) => callVia(route, ClusterServiceService.dropLog, request, options);
+    try {
+      await dropVia(this.router.newRoute(name));
+    } catch (error) {
+      const { clusters } = this.router;
+      if (clusters.length === 1 || !(hasCode(error, 'LOG_NOT_FOUND') || hasCode(error, 'LOG_MOVED'))) throw error;
+      // No lookup finds a dropped log, but its cluster confirms a repeated drop.
+      await Promise.any(clusters.map(fixedRoute).map(dropVia)).catch(() => {
+        throw error;
+      });
+    }
   }
+
+  /** A cluster would accept a name that exists in another. */
+  private async withoutExisting(names: string[], options: CallOptions): Promise<string[]> {
+    if (this.router.clusters.length === 1) return names;
+    const missing = [];
+    while (names.length > 0) {
+      const batch = names.splice(0, CONCURRENT_LOOKUPS);
+      const exists = await Promise.all(batch.map((name) => this.exists(name, options)));
+      missing.push(...batch.filter((_name, index) => !exists[index]));
+    }
+    return missing;
+  }
+
+  private async exists(name: string, options: CallOptions): Promise<boolean> {
+    const route = this.router.newRoute(name);
+    try {
+      await route.locate(route.home.signals(options), performance.now() + route.home.timeout(options));
+      // Other calls read the empty name as `default`; here the node must refuse it.
+      return name !== '';
+    } catch (error) {
+      if (hasCode(error, 'LOG_NOT_FOUND')) return false;
+      throw error;
+    }
+  }
+}
+
+type Listing = AsyncGenerator<LogDescription, void>;
+
+async function* listIn(cluster: Cluster, prefix: string, options: CallOptions): Listing {
+  for (let afterLog = '', more = true; more;) {
+    const page = await callVia(
+      fixedRoute(cluster),
+      LogServiceService.listLogs,
+      { prefix, afterLog, limit: 0 },
+      options,
+    );
+    afterLog = page.logs.at(-1)?.name ?? afterLog;
+    more = page.more;
+    for (const { name, logIdentity, head, bytes, created, movedTo } of page.logs) {
+      yield {
+        name,
+        identity: formatUuid(logIdentity),
+        head,
+        bytes,
+        created: toDate(created),
+        ...(movedTo && { movedTo }),
+      };
+    }
+  }
+}
+
+/** Merges sorted listings. Of two entries with one name it keeps the first, unless that log has moved. */
+async function* merge(first: Listing, second: Listing): Listing {
+  let other = await second.next();
+  for await (let log of first) {
+    for (; !other.done && other.value.name <= log.name; other = await second.next()) {
+      if (other.value.name < log.name) yield other.value;
+      else if (log.movedTo) log = other.value;
+    }
+    yield log;
+  }
+  if (!other.done) yield other.value;
+  yield* second;
 }

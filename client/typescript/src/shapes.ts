@@ -41,12 +41,16 @@ const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ack
 
 export const SHAPES = {
   client: shape(
-    'targets log logIdentity tls token timeoutMs appendWindow appendQueue learnAddresses onWarning tracing',
+    'targets log logIdentity tls token otherClusters timeoutMs appendWindow appendQueue learnAddresses onWarning tracing',
     {
       'ssl ca cert': 'use tls',
       logName: 'use log',
     },
   ),
+  cluster: shape('targets tls token learnAddresses', {
+    'ssl ca cert': 'use tls',
+    'log logIdentity timeoutMs appendWindow appendQueue onWarning tracing otherClusters': 'set it for the whole client',
+  }),
   tls: shape('ca cert key', { 'caFile certFile keyFile': 'pass the contents as ca, cert and key' }),
   event: shape(
     'source type sourceType streamType streamId tags key tombstone contentType occurred id data json metadata',

@@ -2,16 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { type Handler, VarveClient } from '../src/index.js';
+import { all } from './mock-node.js';
 
 const targets = process.argv[2] ?? '';
 const client = new VarveClient({ targets, timeoutMs: 60_000 });
 after(() => client.close());
-
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const collected = [];
-  for await (const item of items) collected.push(item);
-  return collected;
-}
 
 async function freshLog(name: string) {
   assert.deepEqual(await client.logs.create(name), [name]);

@@ -2,6 +2,7 @@ import { invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
 import type { Append } from '../generated/varve/v1/append.js';
 import type { AppendStreamResponse } from '../generated/varve/v1/log_service.js';
+import type { Route } from '../routing/route.js';
 import type { Cluster } from '../transport/cluster.js';
 import { fromDetail, isRetriable, unavailable } from '../transport/failure.js';
 import { findLeader, type Found } from '../transport/leader-search.js';
@@ -31,21 +32,21 @@ export class Appender {
   /** Whether the stream is given up once it has answered everything. */
   private leaving = false;
   /** The leader to turn to without a search, in which its predecessor might still answer first. */
-  private nextLeader: Found | undefined;
+  private nextLeader: (Found & { cluster: Cluster }) | undefined;
   /** Why there is no stream, if one was sought. */
   private trouble: VarveError | undefined;
   private readonly backoff = new Backoff();
   private readonly bell = new Bell();
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly route: Route,
     private readonly log: LogState,
   ) {}
 
   append(append: Append, options: AppendOptions): Promise<Appended> {
     return new Promise((resolve, reject) => {
-      const signals = this.cluster.signals(options);
-      const timeoutMs = this.cluster.timeout(options);
+      const signals = this.route.home.signals(options);
+      const timeoutMs = this.route.home.timeout(options);
       throwIfAborted(signals);
       const pending = new PendingAppend(append, options.conditions ?? [], performance.now() + timeoutMs, (outcome) => {
         clearTimeout(timer);
@@ -75,7 +76,7 @@ export class Appender {
         `has about ${pending.size} bytes, and no node takes more than ${MAX_APPEND_BYTES}`,
       );
     }
-    const most = this.cluster.appendWindow + this.cluster.appendQueue;
+    const most = this.route.home.appendWindow + this.route.home.appendQueue;
     if (this.openCount >= most || this.openBytes + pending.size > MAX_OPEN_BYTES) {
       const has = `${this.openCount} unanswered appends of ${this.openBytes} bytes`;
       const takes = `${most} (appendWindow + appendQueue) of ${MAX_OPEN_BYTES} bytes`;
@@ -91,9 +92,9 @@ export class Appender {
     let pauseMs = 0;
     while (this.waiting.size > 0) {
       try {
-        if (pauseMs > 0) await sleep(pauseMs, this.cluster.signals());
+        if (pauseMs > 0) await sleep(pauseMs, this.route.home.signals());
         pauseMs = 0;
-        await this.useStream(await this.findNode());
+        await this.useCluster(await this.route.locate(this.route.home.signals()));
       } catch (thrown) {
         const error =
           thrown instanceof VarveError ? thrown : new VarveError('INTERNAL', String(thrown), { cause: thrown });
@@ -110,8 +111,17 @@ export class Appender {
     this.nextLeader = undefined;
   }
 
-  private async findNode(): Promise<string> {
-    const { address, head } = this.nextLeader ?? (await findLeader(this.cluster, this.log.name));
+  private async useCluster(cluster: Cluster): Promise<void> {
+    try {
+      await this.useStream(cluster, await this.findNode(cluster));
+    } catch (error) {
+      throw this.route.failed(cluster, error);
+    }
+  }
+
+  private async findNode(cluster: Cluster): Promise<string> {
+    const { address, head } =
+      this.nextLeader?.cluster === cluster ? this.nextLeader : await findLeader(cluster, this.log.name);
     this.nextLeader = undefined;
     // Another log is left to refuse the appends itself: if it was restored from this one, it knows which have landed.
     if (this.log.knownHead === undefined || !this.log.isAnother(head.logIdentity))
@@ -120,17 +130,17 @@ export class Appender {
   }
 
   /** Returns if the stream was left in good order, and throws if it broke. */
-  private async useStream(address: string): Promise<void> {
-    const stream = new AppendStream(this.cluster, this.log, address, this.answered.bind(this), this.bell.ring);
+  private async useStream(cluster: Cluster, address: string): Promise<void> {
+    const stream = new AppendStream(cluster, this.log, address, this.answered.bind(this, cluster), this.bell.ring);
     this.trouble = undefined;
     this.leaving = false;
-    const unwatch = watchStream(this.cluster, this.log.name, stream, (leader) => {
-      this.nextLeader = leader;
+    const unwatch = watchStream(cluster, this.log.name, stream, (leader) => {
+      this.nextLeader = leader && { ...leader, cluster };
       this.leaving = true;
       this.bell.ring();
     });
     try {
-      await this.feed(stream);
+      await this.feed(cluster, stream);
     } finally {
       unwatch();
       stream.end(unavailable('the client has left the stream'));
@@ -138,7 +148,7 @@ export class Appender {
     }
   }
 
-  private async feed(stream: AppendStream): Promise<void> {
+  private async feed(cluster: Cluster, stream: AppendStream): Promise<void> {
     while (!stream.failure) {
       const knownHead = this.log.knownHead;
       if (this.again.length === 0 && !this.leaving && knownHead !== undefined) {
@@ -150,7 +160,7 @@ export class Appender {
             0,
           );
           this.requeue([]);
-          await sleep(this.backoff.next(leastMs), this.cluster.signals());
+          await sleep(this.backoff.next(leastMs), this.route.home.signals());
         }
         if (this.leaving || knownHead === undefined) return;
         continue;
@@ -164,7 +174,7 @@ export class Appender {
       if (turnedDown) pending.refused(failure);
       else pending.lastFailure = failure;
     }
-    this.cluster.blame(stream.address, failure);
+    cluster.blame(stream.address, failure);
     throw failure;
   }
 
@@ -173,9 +183,13 @@ export class Appender {
     this.again = [];
   }
 
-  private answered(pending: PendingAppend, { logIdentity, appended, conflict, error }: AppendStreamResponse): void {
+  private answered(
+    cluster: Cluster,
+    pending: PendingAppend,
+    { logIdentity, appended, conflict, error }: AppendStreamResponse,
+  ): void {
     if (error) {
-      this.refused(pending, fromDetail(error));
+      this.refused(pending, this.route.failed(cluster, fromDetail(error)));
       return;
     }
     this.backoff.reset();

@@ -35,7 +35,7 @@ export class ConsumeStream {
    * @param heard takes each message
    */
   constructor(
-    cluster: Cluster,
+    readonly cluster: Cluster,
     readonly address: string,
     private join: Join | undefined,
     heard: (response: ConsumeResponse) => void,

@@ -5,6 +5,8 @@ import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
 import { toRecordedEvent } from '../events.js';
 import type { ConsumeResponse, GroupName, Join } from '../generated/varve/v1/group_service.js';
+import { locateOrPause, type Route } from '../routing/route.js';
+import type { Cluster } from '../transport/cluster.js';
 import { isRetriable } from '../transport/failure.js';
 import { Backoff, Bell, onAbort, throwIfAborted } from '../waiting.js';
 import { toMillis } from '../wire.js';
@@ -45,6 +47,7 @@ export class Consumer {
 
   constructor(
     private readonly client: ClientContext,
+    private readonly route: Route,
     private readonly group: GroupName,
     handler: Handler,
     private readonly options: ConsumeOptions,
@@ -66,22 +69,21 @@ export class Consumer {
 
   /** Settles only when every handler has ended or was abandoned. */
   async run(): Promise<void> {
-    const { cluster } = this.client;
+    const signals = this.route.home.signals();
+    const what = `a consumer of the group ${this.group.name}`;
     if (this.options.signal?.aborted) return;
     const unlisten = onAbort([this.options.signal], () => this.stop());
     try {
       while (this.needsStream()) {
-        const { address, failure } = await this.useStream();
-        throwIfAborted(cluster.signals());
-        if (!failure) break;
+        const cluster = await locateOrPause(this.route, what, this.backoff, signals);
+        if (!cluster) continue;
+        const stream = await this.useStream(cluster);
+        throwIfAborted(signals);
+        if (!stream.failure) break;
+        const failure = this.route.failed(cluster, stream.failure);
         if (!isRetriable(failure)) throw failure;
-        cluster.blame(address, failure);
-        await cluster.pauseEndless(
-          `a consumer of the group ${this.group.name}`,
-          this.backoff,
-          failure,
-          cluster.signals(),
-        );
+        cluster.blame(stream.address, failure);
+        await cluster.pauseEndless(what, this.backoff, failure, signals);
       }
       if (this.failure) throw this.failure;
     } finally {
@@ -112,8 +114,9 @@ export class Consumer {
     return this.stream?.isJoined() === true && !this.stopping;
   }
 
-  private async useStream(): Promise<ConsumeStream> {
-    const { cluster } = this.client;
+  private async useStream(cluster: Cluster): Promise<ConsumeStream> {
+    // Deliveries do not move with their log, and their numbers may be in use in the new cluster.
+    if (cluster !== this.stream?.cluster) this.deliveries.rejoined(new Set());
     const join = { ...this.join, claims: this.deliveries.claims() };
     const stream = new ConsumeStream(
       cluster,

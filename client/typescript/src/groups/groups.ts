@@ -1,10 +1,13 @@
-import { integer, MAX_UINT32, position, text } from '../checks.js';
+import { integer, invalid, MAX_UINT32, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
 import { ClusterServiceService } from '../generated/varve/v1/cluster_service.js';
-import { GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
+import { type GroupName as WireName, GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { CallOptions } from '../options.js';
+import { callVia, fixedRoute, type Route } from '../routing/route.js';
+import type { Clusters } from '../routing/router.js';
 import { checkShape, type Shape, SHAPES } from '../shapes.js';
+import type { Method } from '../transport/cluster.js';
 import { toDate } from '../wire.js';
 import { Consumer } from './consumer.js';
 import { fromGroup, toGroup, toGroupName, toGroupStart } from './messages.js';
@@ -24,23 +27,28 @@ const RETRY_PARKED_LEVEL = 5;
 /** The consumer groups of a cluster. A call about a group that does not exist is `GROUP_NOT_FOUND`. */
 export class Groups {
   /** @internal */
-  constructor(private readonly client: ClientContext) {}
+  constructor(
+    private readonly client: ClientContext,
+    private readonly scope: Clusters,
+  ) {}
 
   /** Makes a group. Nothing changes if it exists with the same filter and settings. */
   async create(group: GroupName, options: CreateGroupOptions = {}): Promise<Group> {
+    const name = this.named(group, options, SHAPES.createGroup);
     const request = {
-      group: toGroup(this.named(group, options, SHAPES.createGroup), options),
+      group: toGroup(name, options),
       start: toGroupStart(options.start ?? 'first'),
       update: options.update ?? false,
     };
-    await this.checkFormatLevel(options);
-    return fromGroup((await this.client.cluster.call(Service.createGroup, request, options)).group);
+    await this.checkFormatLevel(name, options);
+    return fromGroup((await callVia(this.route(name), Service.createGroup, request, options)).group);
   }
 
   /** Changes the given settings, and keeps the others. Running consumers adopt them. `UNIMPLEMENTED` on older nodes. */
   async update(group: GroupName, options: UpdateGroupOptions): Promise<Group> {
-    const request = { group: toGroup(this.named(group, options, SHAPES.updateGroup), options) };
-    return fromGroup((await this.client.cluster.call(Service.updateGroup, request, options)).group);
+    const name = this.named(group, options, SHAPES.updateGroup);
+    const request = { group: toGroup(name, options) };
+    return fromGroup((await callVia(this.route(name), Service.updateGroup, request, options)).group);
   }
 
   /**
@@ -50,19 +58,22 @@ export class Groups {
    * timed-out handlers are still running.
    */
   async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
-    await new Consumer(this.client, this.named(group, options, SHAPES.consume), handler, options).run();
+    const name = this.named(group, options, SHAPES.consume);
+    await new Consumer(this.client, this.route(name), name, handler, options).run();
   }
 
   /** The groups that deliver the events of `log`, or without it all that the caller may use. */
   async *list(options: CallOptions & { log?: string } = {}): AsyncGenerator<Group, void> {
     checkShape('options', options, SHAPES.listGroups);
     const ofLog = text('log', options.log ?? '');
-    let after = '';
-    do {
-      const page = await this.client.cluster.call(Service.listGroups, { ofLog, after }, options);
-      after = page.next;
-      yield* page.groups.map(fromGroup);
-    } while (after);
+    for (const route of ofLog ? [this.client.log(ofLog).route] : this.scope.map(fixedRoute)) {
+      let after = '';
+      do {
+        const page = await callVia(route, Service.listGroups, { ofLog, after }, options);
+        after = page.next;
+        yield* page.groups.map(fromGroup);
+      } while (after);
+    }
   }
 
   /** How far a group is behind, who consumes, and what fails or is parked. `parkedOffset` leaves out the first parked sources. */
@@ -71,7 +82,7 @@ export class Groups {
       group: this.named(group, options, SHAPES.describeGroup),
       parkedOffset: integer('parkedOffset', options.parkedOffset ?? 0, 0, MAX_UINT32),
     };
-    const answer = await this.client.cluster.call(Service.describeGroup, request, options);
+    const answer = await this.call(Service.describeGroup, request, options);
     return {
       ...answer,
       group: fromGroup(answer.group),
@@ -93,7 +104,7 @@ export class Groups {
    * or below the last one reacted to in that source does not land (`doneBefore`). Use a new group for a backfill.
    */
   async rewind(group: GroupName, start: GroupStart, options: CallOptions = {}): Promise<void> {
-    await this.client.cluster.call(
+    await this.call(
       Service.rewindGroup,
       { group: this.named(group, options, SHAPES.groupCall), start: toGroupStart(start) },
       options,
@@ -104,11 +115,7 @@ export class Groups {
   async resume(group: GroupName, options: CallOptions & { source?: string } = {}): Promise<bigint> {
     const source = options.source === undefined ? undefined : text('source', options.source);
     return (
-      await this.client.cluster.call(
-        Service.resumeSources,
-        { group: this.named(group, options, SHAPES.resume), source },
-        options,
-      )
+      await this.call(Service.resumeSources, { group: this.named(group, options, SHAPES.resume), source }, options)
     ).resumed;
   }
 
@@ -120,32 +127,39 @@ export class Groups {
       upToVersion: position('version', upTo.version),
     };
     checkShape('upTo', upTo, SHAPES.skip, { log: request.group.log || 'default' });
-    return (await this.client.cluster.call(Service.skipEvents, request, options)).skipped;
+    return (await this.call(Service.skipEvents, request, options)).skipped;
   }
 
   /** Removes a group with its progress and its memory of reactions. Returns whether it existed. */
   async delete(group: GroupName, options: CallOptions = {}): Promise<boolean> {
-    return (
-      await this.client.cluster.call(
-        Service.deleteGroup,
-        { group: this.named(group, options, SHAPES.groupCall) },
-        options,
-      )
-    ).deleted;
+    return (await this.call(Service.deleteGroup, { group: this.named(group, options, SHAPES.groupCall) }, options))
+      .deleted;
   }
 
   /** An older leader would store `retryParkedMs` and ignore it. */
-  private async checkFormatLevel(options: UpdateGroupOptions): Promise<void> {
+  private async checkFormatLevel(name: WireName, options: UpdateGroupOptions): Promise<void> {
     if (!options.retryParkedMs) return;
     // Listing makes the node catch up, so that it knows of a recent activation.
-    await this.client.cluster.call(Service.listGroups, { ofLog: '', after: '' }, options);
-    const { formatLevel } = await this.client.cluster.call(ClusterServiceService.describe, {}, options);
+    await callVia(this.route(name), Service.listGroups, { ofLog: '', after: '' }, options);
+    const { formatLevel } = await callVia(this.route(name), ClusterServiceService.describe, {}, options);
     if (formatLevel >= RETRY_PARKED_LEVEL) return;
     throw new VarveError(
       'FAILED_PRECONDITION',
       `retryParkedMs requires format level ${RETRY_PARKED_LEVEL}, but the cluster is at ${formatLevel || 1}; upgrade all nodes and run 'varve cluster activate'`,
       { field: 'retryParkedMs' },
     );
+  }
+
+  private call<Q, R>(method: Method<Q, R>, request: Q & { group: WireName }, options: CallOptions): Promise<R> {
+    return callVia(this.route(request.group), method, request, options);
+  }
+
+  private route({ log, logPrefix }: WireName): Route {
+    if (log || !logPrefix) return this.client.log(log).route;
+    // Using only the first cluster would silently skip the logs of the others.
+    if (this.scope.length > 1)
+      throw invalid('group.logPrefix', 'a prefix group exists once per cluster; use each of client.clusters');
+    return fixedRoute(this.scope[0]);
   }
 
   /** Converts a group's name, and checks the options of a call about it. */

@@ -4,7 +4,8 @@ import { toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
 import { LogServiceService, ReadRequest, type ReadResponse } from '../generated/varve/v1/log_service.js';
 import type { FreshnessOptions } from '../options.js';
-import { type Cluster, FIRST_ATTEMPT_MS } from '../transport/cluster.js';
+import type { Route } from '../routing/route.js';
+import { FIRST_ATTEMPT_MS } from '../transport/cluster.js';
 import type { LogState } from '../transport/log-state.js';
 import { Backoff, sleep, throwIfAborted } from '../waiting.js';
 import { answersOf, checkOrder, mayResume } from './resume.js';
@@ -41,7 +42,7 @@ export class Read {
   private complete = false;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly route: Route,
     private readonly log: LogState,
     private readonly options: ReadOptions,
   ) {
@@ -58,12 +59,13 @@ export class Read {
   }
 
   async *events(): AsyncGenerator<RecordedEvent, void> {
-    const { cluster, log } = this;
-    const signals = cluster.signals(this.options);
-    const timeoutMs = cluster.timeout(this.options);
+    const { route, log } = this;
+    const signals = route.home.signals(this.options);
+    const timeoutMs = route.home.timeout(this.options);
     const backoff = new Backoff();
     let deadline = performance.now() + timeoutMs;
     for (let attemptMs = FIRST_ATTEMPT_MS; !this.complete;) {
+      const cluster = await route.locate(signals, deadline);
       const address = cluster.nodes.any();
       const patience = {
         millis: Math.min(attemptMs, deadline - performance.now()),
@@ -90,7 +92,8 @@ export class Read {
           patience.millis = Math.min(attemptMs, timeoutMs);
         }
         return;
-      } catch (error) {
+      } catch (thrown) {
+        const error = route.failed(cluster, thrown);
         if (!mayResume(error, this.lastPosition ?? 0n, log.knownHead)) throw error;
         cluster.blame(address, error);
         const pause = backoff.next(error.retryAfterMs);

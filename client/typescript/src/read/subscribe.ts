@@ -4,8 +4,8 @@ import { type ErasureNotice, OwnType, type RecordedEvent, toErasureNotice, toRec
 import { toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
 import { GetHeadRequest, LogServiceService, SubscribeRequest } from '../generated/varve/v1/log_service.js';
+import { callVia, locateOrPause, type Route } from '../routing/route.js';
 import { checkShape, SHAPES } from '../shapes.js';
-import type { Cluster } from '../transport/cluster.js';
 import { isRetriable, unavailable } from '../transport/failure.js';
 import type { LogState } from '../transport/log-state.js';
 import { Backoff, sleep, throwIfAborted } from '../waiting.js';
@@ -41,7 +41,7 @@ export interface SubscribeOptions extends Selection {
  * @internal
  */
 export async function* subscribe(
-  cluster: Cluster,
+  route: Route,
   log: LogState,
   options: SubscribeOptions,
 ): AsyncGenerator<RecordedEvent, void> {
@@ -53,20 +53,21 @@ export async function* subscribe(
   let afterVersion = optionalPosition('afterVersion', options.afterVersion);
   let reached = optionalPosition('afterPosition', options.afterPosition) ?? 0n;
   const over = new AbortController();
-  const signals = cluster.signals(options);
+  const signals = route.home.signals(options);
+  const what = `a subscription to the log ${log.name}`;
   const backoff = new Backoff();
 
   async function isStuck(heardAny: boolean): Promise<boolean> {
     if (!heardAny) return true;
     try {
-      const { head } = await cluster.call(LogServiceService.getHead, GetHeadRequest.create(log.named), over);
-      await sleep(LAST_WORDS_MS, cluster.signals(over));
+      const { head } = await callVia(route, LogServiceService.getHead, GetHeadRequest.create(log.named), over);
+      await sleep(LAST_WORDS_MS, route.home.signals(over));
       return head > reached;
     } catch (error) {
       // An error that lasts ends the subscription when it subscribes anew.
       if (isRetriable(error)) {
-        const message = `a subscription to the log ${log.name} may be behind, since no node tells the head`;
-        cluster.warn(new VarveError('UNAVAILABLE', message, { cause: error }));
+        const message = `${what} may be behind, since no node tells the head`;
+        route.home.warn(new VarveError('UNAVAILABLE', message, { cause: error }));
       }
       return true;
     }
@@ -74,6 +75,8 @@ export async function* subscribe(
 
   try {
     for (;;) {
+      const cluster = await locateOrPause(route, what, backoff, signals);
+      if (!cluster) continue;
       const address = cluster.nodes.any();
       const start = afterVersion === undefined ? { afterPosition: reached } : { afterVersion };
       const request = SubscribeRequest.create({ ...log.named, ...selection, ...start });
@@ -88,14 +91,15 @@ export async function* subscribe(
       try {
         for (;;) {
           // Only what the nodes throw is caught: an error of a callback belongs to the caller.
-          const next = await answers.next().catch((error: unknown) => {
+          const next = await answers.next().catch((thrown: unknown) => {
+            const error = route.failed(cluster, thrown);
             if (!mayResume(error, reached, log.knownHead)) throw error;
             return { done: true as const, value: error };
           });
           if (next.done) {
             const lost = next.value ?? unavailable(`${address} ended the stream`);
             cluster.blame(address, lost);
-            await cluster.pauseEndless(`a subscription to the log ${log.name}`, backoff, lost, signals);
+            await cluster.pauseEndless(what, backoff, lost, signals);
             break;
           }
           const { logIdentity, batch, caughtUp, checkpoint } = next.value;

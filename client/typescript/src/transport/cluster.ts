@@ -4,9 +4,9 @@ import { VarveError } from '../errors.js';
 import type { ClientOptions } from '../client-options.js';
 import type { CallOptions } from '../options.js';
 import { NO_TRACING, type Tracing } from '../tracing/tracing.js';
-import { Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
+import { type Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
 import { type Connection, Connections } from './connections.js';
-import { fromStatus, isRetriable } from './failure.js';
+import { fromStatus } from './failure.js';
 import { Nodes } from './nodes.js';
 
 /** A method of a generated service. */
@@ -24,7 +24,7 @@ export const FIRST_ATTEMPT_MS = 3_000;
 /** After so many failures in a row, a call that never gives up warns. */
 const LOUD_FAILURES = 10;
 
-/** What all logs of a client share: the nodes, the connections, the settings, and the calls that any node answers. */
+/** What all logs of one cluster share: the nodes, the connections and the settings. */
 export class Cluster {
   readonly nodes: Nodes;
   readonly appendWindow: number;
@@ -59,25 +59,6 @@ export class Cluster {
 
   timeout({ timeoutMs }: CallOptions): number {
     return timeoutMs === undefined ? this.timeoutMs : integer('timeoutMs', timeoutMs, 1, DAY_MS);
-  }
-
-  /** Calls one node after the other until one answers, one refuses for good, or the time is over. */
-  async call<Q, R>(method: Method<Q, R>, request: Q, options: CallOptions): Promise<R> {
-    const deadline = performance.now() + this.timeout(options);
-    const signals = this.signals(options);
-    const backoff = new Backoff();
-    for (let attemptMs = FIRST_ATTEMPT_MS; ;) {
-      const address = this.nodes.any();
-      const began = performance.now();
-      const reply = await this.ask(address, method, request, Math.min(attemptMs, deadline - began), signals);
-      if (!reply.error) return reply.answer;
-      if (!isRetriable(reply.error)) throw reply.error;
-      this.blame(address, reply.error);
-      if (performance.now() - began > attemptMs / 2) attemptMs *= 2;
-      const pause = backoff.next(reply.error.retryAfterMs);
-      if (performance.now() + pause >= deadline) throw reply.error;
-      await sleep(pause, signals);
-    }
   }
 
   /** Calls one node once. Rejects only if a signal aborts. */

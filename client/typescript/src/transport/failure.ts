@@ -1,7 +1,7 @@
 // Turns what nodes and connections say into errors, and decides which of them another attempt may cure.
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { status as Status, type StatusObject } from '@grpc/grpc-js';
-import { type ErrorCode, VarveError } from '../errors.js';
+import { type ErrorCode, LogMovedError, VarveError } from '../errors.js';
 import * as pb from '../generated/varve/v1/append.js';
 import { toMillis } from '../wire.js';
 
@@ -54,6 +54,7 @@ export function unavailable(message: string): VarveError {
 }
 
 export function fromDetail(error: pb.Error): VarveError {
+  if (error.preciseCode === pb.ErrorCode.ERROR_CODE_LOG_MOVED) return new LogMovedError(error.message, error.movedTo);
   const code = BY_DETAIL[error.preciseCode] ?? BY_DETAIL[error.code] ?? 'INTERNAL';
   return new VarveError(code, error.message || code, {
     field: error.field,

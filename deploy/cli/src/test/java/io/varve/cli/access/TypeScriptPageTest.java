@@ -2,6 +2,7 @@ package io.varve.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cli.Varve;
 import io.varve.testing.Checkout;
 import io.varve.testing.Markdown;
 import io.varve.testing.NodePackages;
@@ -44,7 +45,7 @@ class TypeScriptPageTest {
     assertThat(directory.resolve("node_modules/@opentelemetry"))
         .as("the examples compile and run without OpenTelemetry")
         .doesNotExist();
-    // The default timeout is for a machine that is not shared with six nodes and their tests.
+    // The default timeout is for a machine that is not shared with seven nodes and their tests.
     String examples =
         String.join("\n", Markdown.blocks(PAGE, "ts"))
             .replace("new VarveClient({", "new VarveClient({ timeoutMs: 60_000,");
@@ -53,7 +54,9 @@ class TypeScriptPageTest {
     run(directory, compiler, "--strict", "--module", "node16", "--types", "node", "page.mts");
 
     try (TestCluster cluster = TestCluster.whole(directory.resolve("plain"), 3);
+        TestCluster other = TestCluster.whole(directory.resolve("other"), 1);
         SecuredNodes secured = new SecuredNodes(directory)) {
+      other.start().awaitReady();
       cluster.start().awaitReady();
       String token = secured.administer("access create billing --rights append --prefix invoices/");
       String printed =
@@ -61,6 +64,7 @@ class TypeScriptPageTest {
               directory,
               "env",
               "VARVE_TARGET=" + cluster.target(),
+              "OTHER_TARGET=" + other.target(),
               "SECURED_TARGET=" + secured.nodes.addresses(),
               "VARVE_TOKEN=" + token,
               "node",
@@ -78,6 +82,7 @@ class TypeScriptPageTest {
               sender is bank@example.org
               0 waiting
               landed at \\d+
+              Opened in tenant-a
               """);
     }
   }
@@ -94,6 +99,30 @@ class TypeScriptPageTest {
                   "--test-reporter=tap",
                   "target/test/real-nodes.js",
                   cluster.target()))
+          .containsPattern("# pass [1-9]");
+    }
+  }
+
+  @Test
+  void clientFollowsLogThereAndBack() throws Exception {
+    try (TestCluster first = TestCluster.whole(directory.resolve("first"), 1);
+        TestCluster second = TestCluster.whole(directory.resolve("second"), 1)) {
+      first.start().awaitReady();
+      second.start().awaitReady();
+
+      assertThat(
+              run(
+                  packed,
+                  "node",
+                  "--test-reporter=tap",
+                  "target/test/real-moves.js",
+                  first.target(),
+                  second.target(),
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Varve.class.getName()))
           .containsPattern("# pass [1-9]");
     }
   }
