@@ -13,12 +13,26 @@ import java.util.UUID;
  * @param head the position of its newest event; 0 if it is empty
  * @param bytes the approximate size of its events on the responding node
  * @param created its creation time; empty for the log {@code default}
+ * @param movedTo the id of the cluster that the log has moved to, as in {@link
+ *     LogMovedException#movedTo}; {@code head} is then its head at the move
  */
 public record LogDescription(
-    String name, UUID identity, long head, long bytes, Optional<Instant> created) {
+    String name,
+    UUID identity,
+    long head,
+    long bytes,
+    Optional<Instant> created,
+    Optional<String> movedTo) {
   public LogDescription {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(identity, "identity");
     Objects.requireNonNull(created, "created");
+    Objects.requireNonNull(movedTo, "movedTo");
+  }
+
+  /** Describes a log that has not moved away. */
+  public LogDescription(
+      String name, UUID identity, long head, long bytes, Optional<Instant> created) {
+    this(name, identity, head, bytes, created, Optional.empty());
   }
 }

@@ -10,7 +10,8 @@ public interface LogWatch extends AutoCloseable {
   /**
    * The changes since the previous call.
    *
-   * @param moved logs that are new to this watch or whose head changed; initially all logs
+   * @param moved logs that are new to this watch or whose head or {@link LogDescription#movedTo}
+   *     changed; initially all logs
    * @param dropped the names of previously seen logs that no longer exist
    */
   record Changes(List<LogDescription> moved, List<String> dropped) {

@@ -17,5 +17,8 @@ public final class LogJson {
       out.writeStringField("created", Json.time(log.created().get()));
     }
     out.writeStringField("logIdentity", log.identity().toString());
+    if (log.movedTo().isPresent()) {
+      out.writeStringField("movedTo", log.movedTo().get());
+    }
   }
 }

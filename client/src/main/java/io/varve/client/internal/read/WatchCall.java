@@ -116,6 +116,7 @@ public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogs
       LogDescription before = known.put(log.name(), log);
       if (before == null
           || before.head() != log.head()
+          || !before.movedTo().equals(log.movedTo())
           || !before.identity().equals(log.identity())) {
         moved.put(log.name(), log);
       }

@@ -301,7 +301,8 @@ public final class Convert {
                 () -> new InternalException("the node answered without a log identity", null)),
         log.getHead(),
         log.getBytes(),
-        log.hasCreated() ? Optional.of(instant(log.getCreated())) : Optional.empty());
+        log.hasCreated() ? Optional.of(instant(log.getCreated())) : Optional.empty(),
+        Optional.of(log.getMovedTo()).filter(id -> !id.isEmpty()));
   }
 
   public static NodeReport nodeReport(DescribeResponse from) {

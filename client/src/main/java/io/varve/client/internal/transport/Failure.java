@@ -14,6 +14,7 @@ import io.varve.client.GroupNotFoundException;
 import io.varve.client.InternalException;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.LogIdentityMismatchException;
+import io.varve.client.LogMovedException;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.OriginDivergedException;
 import io.varve.client.OutOfRangeException;
@@ -172,8 +173,8 @@ public record Failure(
       case ERROR_CODE_SEQUENCE_GAP ->
           new SequenceGapException(message, error.getExpectedSequence());
       case ERROR_CODE_PERMISSION_DENIED -> new PermissionDeniedException(message, field);
-      case ERROR_CODE_FAILED_PRECONDITION, ERROR_CODE_LOG_MOVED ->
-          new FailedPreconditionException(message);
+      case ERROR_CODE_LOG_MOVED -> new LogMovedException(message, error.getMovedTo());
+      case ERROR_CODE_FAILED_PRECONDITION -> new FailedPreconditionException(message);
       case ERROR_CODE_INTERNAL, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED ->
           new InternalException(message, null);
     };
