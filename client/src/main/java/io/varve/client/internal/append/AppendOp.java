@@ -103,7 +103,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     }
   }
 
-  /** Clears the append id. Safe only if the sole attempt definitely appended nothing. */
+  /** Clears the append id. Safe only if every attempt definitely appended nothing. */
   void unname() {
     appendId = null;
     encodedId = AppendFrame.noId();

@@ -35,9 +35,9 @@ final class AppendRetry {
       AppendOp op, Failure failure, boolean isBehindOneOfItsBuffer, int maxAttempts) {
     if (failure.exception() instanceof FateUnknownException
         && op.naming == AppendOp.Naming.AUTOMATIC
-        && op.sends == 1) {
+        && !op.maybeLanded) {
       // Our known head was older than the deduplication window, because the client idled while
-      // others appended. The only attempt definitely appended nothing, so a new id is safe.
+      // others appended. Every attempt definitely appended nothing, so a new id is safe.
       return Next.SEND_AGAIN_RENAMED;
     }
     if (!op.open || op.attempts >= maxAttempts) {

@@ -95,14 +95,17 @@ class AppendRetryTest {
 
   @ParameterizedTest
   @CsvSource({
-    "AUTOMATIC, 1, SEND_AGAIN_RENAMED",
+    "AUTOMATIC, 1, false, SEND_AGAIN_RENAMED",
+    "AUTOMATIC, 2, false, SEND_AGAIN_RENAMED",
     // An earlier attempt may have landed under the name.
-    "AUTOMATIC, 2, GIVE_UP",
-    "EXPLICIT, 1, GIVE_UP",
+    "AUTOMATIC, 2, true, GIVE_UP",
+    "EXPLICIT, 1, false, GIVE_UP",
   })
-  void onlyAnUnusedNameOfItsOwnIsReplaced(AppendOp.Naming naming, int sends, Next expected) {
+  void onlyAnUnusedNameOfItsOwnIsReplaced(
+      AppendOp.Naming naming, int sends, boolean maybeLanded, Next expected) {
     AppendOp op = sent(naming);
     op.sends = sends;
+    op.maybeLanded = maybeLanded;
 
     assertThat(AppendRetry.refused(op, TOO_OLD, false, MAX)).isEqualTo(expected);
   }
