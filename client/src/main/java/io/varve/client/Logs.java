@@ -8,6 +8,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Manages the logs of a cluster. Thread-safe. Calls are safe to retry and fail with a {@link
  * VarveException}. All block except {@link #describeAsync} and {@link #watch}.
+ *
+ * <p>With {@linkplain VarveClient#clusters several clusters}, {@link #create} uses the first for
+ * names that none has, and {@link #list} fails unless all respond. {@link #drop} fails for a log
+ * that is already dropped.
  */
 public interface Logs {
 

@@ -73,6 +73,18 @@ public interface VarveClient extends AutoCloseable {
     throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
   }
 
+  /**
+   * Returns a client of this log for each {@linkplain Builder#otherCluster cluster}, in the order
+   * configured; with one cluster, this client. They do not follow moves, and close with the
+   * original client.
+   *
+   * <p>Use them for what spans the logs of a prefix: groups, schemas, watches and projections. A
+   * client of several clusters throws {@link IllegalStateException} for those.
+   */
+  default List<VarveClient> clusters() {
+    return List.of(this);
+  }
+
   // ---- erasure and retention ----
 
   /**
@@ -377,6 +389,7 @@ public interface VarveClient extends AutoCloseable {
   /** Configures a {@link VarveClient}. Not thread-safe. */
   final class Builder {
     private final List<String> targets = new ArrayList<>();
+    private final List<ClusterOptions> otherClusters = new ArrayList<>();
     private String log = "";
     private Optional<UUID> logIdentity = Optional.empty();
     private Duration deadline = Duration.ofSeconds(10);
@@ -406,6 +419,20 @@ public interface VarveClient extends AutoCloseable {
       for (String address : addresses) {
         targets.add(address.strip());
       }
+      return this;
+    }
+
+    /**
+     * Adds a cluster; the other settings describe the first. The client then finds each log in any
+     * of them, and follows its moves. The log {@code default}, new logs, {@link
+     * VarveClient#describe} and {@link VarveClient#admin} belong to the first cluster.
+     *
+     * <p>Calls fail with {@link FailedPreconditionException} if a lookup finds the log's name open
+     * in two clusters, and with {@link UnavailableException} if the log may be in an unreachable
+     * one.
+     */
+    public Builder otherCluster(ClusterOptions cluster) {
+      otherClusters.add(Objects.requireNonNull(cluster, "cluster"));
       return this;
     }
 
@@ -484,9 +511,7 @@ public interface VarveClient extends AutoCloseable {
      * @param token 1 or more printable ASCII characters without spaces
      */
     public Builder token(String token) {
-      if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-        throw new IllegalArgumentException("a token is printable ASCII without blanks");
-      }
+      ClusterOptions.checkToken(token);
       this.token = Optional.of(token);
       return this;
     }
@@ -522,10 +547,12 @@ public interface VarveClient extends AutoCloseable {
     /**
      * Builds the client, which connects on first use.
      *
-     * @throws IllegalArgumentException if there is no target, or one is not {@code HOST:PORT}
+     * @throws IllegalArgumentException if there is no target, or one is not {@code HOST:PORT} or is
+     *     given for two clusters
      */
     public VarveClient build() {
       return new DefaultVarveClient(
+          otherClusters,
           new ClientSettings(
               List.copyOf(targets),
               log,

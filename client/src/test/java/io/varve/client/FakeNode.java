@@ -44,6 +44,8 @@ import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetPositionResponse;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.ListLogsRequest;
+import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -65,9 +67,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,6 +121,10 @@ final class FakeNode implements AutoCloseable {
     APPLY_AND_UNKNOWN,
     /** Says that the outcome is unknown without deciding; the rest likewise. */
     UNKNOWN,
+    /** Refuses: the log has moved. */
+    MOVED,
+    /** Refuses: the append id is too old. */
+    FATE_UNKNOWN,
     /** Refuses: overloaded. */
     OVERLOADED,
     /** Refuses: no majority has room on its disks. */
@@ -160,6 +169,12 @@ final class FakeNode implements AutoCloseable {
 
   /** Response messages handed to gRPC by all reads and subscriptions. */
   final AtomicInteger batchesSent = new AtomicInteger();
+
+  /** The logs that it lists, each with the cluster it has moved to, or "". */
+  final Map<String, String> listed = new ConcurrentHashMap<>();
+
+  /** The authorization headers that it has received. */
+  final Set<String> authorizations = ConcurrentHashMap.newKeySet();
 
   volatile Script script = (n, request) -> Reaction.ANSWER;
 
@@ -287,6 +302,9 @@ final class FakeNode implements AutoCloseable {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      authorizations.add(
+          String.valueOf(
+              headers.get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER))));
       return next.startCall(
           new SimpleForwardingServerCall<Q, R>(call) {
             @Override
@@ -355,6 +373,23 @@ final class FakeNode implements AutoCloseable {
       }
       error.ifPresent(value -> to.onError(status(value)));
       return error.isPresent() || silent;
+    }
+
+    @Override
+    public void listLogs(ListLogsRequest request, StreamObserver<ListLogsResponse> to) {
+      if (silent) {
+        return;
+      }
+      ListLogsResponse.Builder page = ListLogsResponse.newBuilder();
+      String movedTo = listed.get(request.getPrefix());
+      if (movedTo != null) {
+        page.addLogsBuilder()
+            .setName(request.getPrefix())
+            .setLogIdentity(log.identity)
+            .setMovedTo(movedTo);
+      }
+      to.onNext(page.build());
+      to.onCompleted();
     }
 
     @Override
@@ -639,6 +674,9 @@ final class FakeNode implements AutoCloseable {
           turningAway = true;
           refuse(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
         }
+        case MOVED ->
+            refuse(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, ErrorCode.ERROR_CODE_LOG_MOVED);
+        case FATE_UNKNOWN -> refuse(ErrorCode.ERROR_CODE_FATE_UNKNOWN);
         case OVERLOADED -> refuse(ErrorCode.ERROR_CODE_OVERLOADED);
         case STORAGE_FULL ->
             refuse(ErrorCode.ERROR_CODE_OVERLOADED, ErrorCode.ERROR_CODE_STORAGE_FULL);

@@ -369,4 +369,20 @@ class JavaClientDocTest extends ScriptedClusterTest {
     // end
     assertThat(printed).isEmpty();
   }
+
+  @Test
+  void findsALogInAnotherCluster() {
+    String first = leader("n1").address();
+    FakeNode other = leader("n2");
+    other.listed.put("tenant-acme", "");
+    String second = other.address();
+    String secondToken = "secret";
+    // snippet: clusters
+    ClusterOptions cluster = ClusterOptions.of(second).withToken(secondToken);
+    try (VarveClient client = VarveClient.builder().target(first).otherCluster(cluster).build()) {
+      print(client.log("tenant-acme").head().position());
+    }
+    // end
+    assertThat(printed).containsExactly("0");
+  }
 }

@@ -293,7 +293,11 @@ public final class GroupConsumer implements AutoCloseable {
       this.group = Objects.requireNonNull(group, "group");
     }
 
-    /** Sets the namespace of the group, such as {@code client.groups().ofPrefix("tenant-")}. */
+    /**
+     * Sets the namespace of the group, such as {@code client.groups().ofPrefix("tenant-")}. With
+     * several clusters, start a consumer among the groups of each of {@link VarveClient#clusters};
+     * reactions use the builder's client, and so follow moves.
+     */
     public Builder among(Groups those) {
       this.groups = Optional.of(those);
       return this;

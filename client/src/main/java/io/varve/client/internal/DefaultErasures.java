@@ -73,10 +73,13 @@ final class DefaultErasures implements Erasures {
   }
 
   private Status status(boolean force) {
+    // The request names no log, so a former cluster would answer it too.
     GetErasureStatusResponse status =
-        calls.call(
-            ClusterServiceGrpc.getGetErasureStatusMethod(),
-            GetErasureStatusRequest.newBuilder().setForce(force).build());
+        calls
+            .ofLog(log.name())
+            .call(
+                ClusterServiceGrpc.getGetErasureStatusMethod(),
+                GetErasureStatusRequest.newBuilder().setForce(force).build());
     return new Status(
         status.hasNewest() ? Optional.of(Convert.instant(status.getNewest())) : Optional.empty(),
         status.getPendingList().stream()

@@ -12,6 +12,8 @@ import io.varve.client.GroupUpdate;
 import io.varve.client.Groups;
 import io.varve.client.internal.groups.ConsumeCall;
 import io.varve.client.internal.groups.GroupMessages;
+import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateGroupRequest;
@@ -62,7 +64,8 @@ final class DefaultGroups implements Groups {
     if (logPrefix.isEmpty()) {
       throw new IllegalArgumentException("a prefix of logs is not empty");
     }
-    return new DefaultGroups(calls, GroupName.newBuilder().setLogPrefix(logPrefix).build());
+    return new DefaultGroups(
+        calls.ofPrefix(), GroupName.newBuilder().setLogPrefix(logPrefix).build());
   }
 
   @Override
@@ -71,7 +74,7 @@ final class DefaultGroups implements Groups {
       throw new IllegalStateException(
           "these are the groups of one log: use client.log(name).groups()");
     }
-    return new DefaultGroups(calls, logs.toBuilder().setLog(log).build());
+    return new DefaultGroups(calls.ofLog(log), logs.toBuilder().setLog(log).build());
   }
 
   private GroupName named(String name) {
@@ -247,7 +250,9 @@ final class DefaultGroups implements Groups {
   }
 
   private DeliveryStream consume(Join join) {
-    return ConsumeCall.begin(shared.nodes, shared.transport.networkExecutor(), shared.open, join);
+    Route route = calls.route().get();
+    Nodes nodes = route.known().orElseGet(() -> calls.waiter().await(route::lookUp));
+    return ConsumeCall.begin(route, nodes, shared.transport.networkExecutor(), shared.open, join);
   }
 
   private Join joining(String name, String consumer, int batchEvents) {
@@ -287,8 +292,8 @@ final class DefaultGroups implements Groups {
     // Each attempt gets a third of the deadline, which must cover one poll.
     Duration deadline = shared.settings.deadline().plus(LONGEST_POLL.multipliedBy(3));
     var unused =
-        shared
-            .unary
+        calls
+            .unary()
             .call(
                 GroupServiceGrpc.getFetchMethod(),
                 now,
@@ -322,11 +327,13 @@ final class DefaultGroups implements Groups {
             .setGroup(named(name))
             .addAllAnswers(answers.stream().map(GroupMessages::answer).toList())
             .build();
-    return shared.unary.call(
-        GroupServiceGrpc.getAnswerDeliveriesMethod(),
-        () -> request,
-        response -> new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
-        true,
-        shared.settings.deadline());
+    return calls
+        .unary()
+        .call(
+            GroupServiceGrpc.getAnswerDeliveriesMethod(),
+            () -> request,
+            response -> new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
+            true,
+            shared.settings.deadline());
   }
 }

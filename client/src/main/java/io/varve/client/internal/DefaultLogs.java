@@ -5,6 +5,7 @@ import io.varve.client.LogDescription;
 import io.varve.client.LogWatch;
 import io.varve.client.Logs;
 import io.varve.client.internal.read.WatchCall;
+import io.varve.client.internal.routing.LogLocator;
 import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateLogsRequest;
@@ -70,17 +71,7 @@ final class DefaultLogs implements Logs {
 
   @Override
   public CompletableFuture<Optional<LogDescription>> describeAsync(String name) {
-    // An exact match sorts first among the names with this prefix.
-    return shared.unary.call(
-        LogServiceGrpc.getListLogsMethod(),
-        () -> ListLogsRequest.newBuilder().setPrefix(name).setLimit(1).build(),
-        page ->
-            page.getLogsList().stream()
-                .filter(log -> log.getName().equals(name))
-                .map(Convert::description)
-                .findFirst(),
-        true,
-        shared.settings.deadline());
+    return LogLocator.describe(shared.unary, name, shared.settings.deadline());
   }
 
   @Override
@@ -102,6 +93,6 @@ final class DefaultLogs implements Logs {
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return new BlockingCalls(shared, waiter).call(method, request);
+    return new BlockingCalls(shared, shared.nodes, waiter).call(method, request);
   }
 }

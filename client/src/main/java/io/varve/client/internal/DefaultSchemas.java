@@ -39,7 +39,8 @@ final class DefaultSchemas implements Schemas {
     if (logPrefix.isEmpty()) {
       throw new IllegalArgumentException("a prefix of logs is not empty");
     }
-    return new DefaultSchemas(calls, SchemaScope.newBuilder().setLogPrefix(logPrefix).build());
+    return new DefaultSchemas(
+        calls.ofPrefix(), SchemaScope.newBuilder().setLogPrefix(logPrefix).build());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.varve.client.AppendResult;
 import io.varve.client.ChainHash;
 import io.varve.client.ClusterAdmin;
 import io.varve.client.ClusterDescription;
+import io.varve.client.ClusterOptions;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Condition;
 import io.varve.client.Erasures;
@@ -55,10 +56,12 @@ import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.Deadlines;
 import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.Transport;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.SchemaScope;
+import io.varve.sources.LogNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -81,6 +84,7 @@ public final class DefaultVarveClient implements VarveClient {
   private final ClientSettings settings;
   private final Transport transport;
   private final LogState log;
+  private final Route route;
   private final PointCalls calls;
   private final Appender appender;
   private final HeadReads headReads;
@@ -92,8 +96,11 @@ public final class DefaultVarveClient implements VarveClient {
   private volatile ScopeScanCache lookedThrough = new ScopeScanCache();
 
   /** Creates a client that connects on first use. */
-  public DefaultVarveClient(ClientSettings settings) {
-    this(new SharedResources(settings), new LogState(settings.log(), settings.logIdentity()), true);
+  public DefaultVarveClient(List<ClusterOptions> otherClusters, ClientSettings settings) {
+    this(
+        new SharedResources(settings, otherClusters),
+        new LogState(settings.log(), settings.logIdentity()),
+        true);
   }
 
   DefaultVarveClient(SharedResources shared, LogState log, boolean ownsShared) {
@@ -103,10 +110,10 @@ public final class DefaultVarveClient implements VarveClient {
     this.transport = shared.transport;
     this.deadlines = shared.deadlines;
     this.log = log;
-    this.calls = new PointCalls(shared.unary, shared.batches, log, settings.deadline());
+    this.route = shared.newRoute(log.name());
+    this.calls = new PointCalls(shared.unary.on(route), shared.batches, log, settings.deadline());
     this.appender =
-        new Appender(
-            shared.nodes, log, transport, shared.appendConnections, shared.completions, settings);
+        new Appender(route, log, transport, shared.appendConnections, shared.completions, settings);
     this.headReads =
         new HeadReads(
             HEAD_READS_AT_A_TIME,
@@ -116,7 +123,7 @@ public final class DefaultVarveClient implements VarveClient {
         new Reads(
             settings,
             transport,
-            shared.nodes,
+            route,
             log,
             calls,
             shared.completions,
@@ -124,7 +131,7 @@ public final class DefaultVarveClient implements VarveClient {
             shared.open,
             this::headAsync);
     this.subscriptions =
-        new Subscriptions(settings, transport, shared.nodes, log, shared.open, headReads::read);
+        new Subscriptions(settings, transport, route, log, shared.open, headReads::read);
   }
 
   Appender appender() {
@@ -149,19 +156,29 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public Logs logs() {
-    return new DefaultLogs(shared, this::await);
+    return shared.clusters.isEmpty()
+        ? new DefaultLogs(shared, this::await)
+        : new RoutedLogs(shared, this::await);
+  }
+
+  @Override
+  public List<VarveClient> clusters() {
+    String name = log.name().isEmpty() ? LogNames.DEFAULT : log.name();
+    return shared.clusters.isEmpty()
+        ? List.of(this)
+        : shared.clusters.stream().<VarveClient>map(cluster -> cluster.clientOf(name)).toList();
   }
 
   // ---- erasure and retention ----
 
   @Override
   public Erasures erasures() {
-    return new DefaultErasures(this, log, new BlockingCalls(shared, this::await));
+    return new DefaultErasures(this, log, new BlockingCalls(shared, route, this::await));
   }
 
   @Override
   public Rules rules() {
-    return new DefaultRules(log, new BlockingCalls(shared, this::await));
+    return new DefaultRules(log, new BlockingCalls(shared, route, this::await));
   }
 
   // ---- schemas ----
@@ -169,7 +186,7 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Schemas schemas() {
     return new DefaultSchemas(
-        new BlockingCalls(shared, this::await),
+        new BlockingCalls(shared, route, this::await),
         SchemaScope.newBuilder().setLog(log.name()).build());
   }
 
@@ -178,7 +195,8 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Groups groups() {
     return new DefaultGroups(
-        new BlockingCalls(shared, this::await), GroupName.newBuilder().setLog(log.name()).build());
+        new BlockingCalls(shared, route, this::await),
+        GroupName.newBuilder().setLog(log.name()).build());
   }
 
   // ---- connecting ----
@@ -417,7 +435,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public CompletableFuture<ClusterDescription> describeAsync() {
-    return calls.describe();
+    return calls.describe(shared.nodes);
   }
 
   @Override
@@ -432,7 +450,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public CompletableFuture<NodeReport> nodeReportAsync() {
-    return calls.nodeReport();
+    return calls.nodeReport(shared.nodes);
   }
 
   @Override

@@ -23,6 +23,8 @@ final class FailedProjections {
   }
 
   static synchronized Map<String, Throwable> of(VarveClient client) {
-    return Collections.unmodifiableMap(new TreeMap<>(FAILURES.getOrDefault(client, Map.of())));
+    Map<String, Throwable> failures = new TreeMap<>(FAILURES.getOrDefault(client, Map.of()));
+    client.clusters().forEach(cluster -> failures.putAll(FAILURES.getOrDefault(cluster, Map.of())));
+    return Collections.unmodifiableMap(failures);
   }
 }

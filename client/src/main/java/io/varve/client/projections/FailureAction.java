@@ -4,6 +4,7 @@ import io.varve.client.ClientClosedException;
 import io.varve.client.EventsGoneException;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.LogIdentityMismatchException;
+import io.varve.client.LogMovedException;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.OutOfRangeException;
 import io.varve.client.PermissionDeniedException;
@@ -67,6 +68,7 @@ enum FailureAction {
             || failure instanceof EventsGoneException
             || failure instanceof InvalidArgumentException
             || failure instanceof LogNotFoundException
+            || failure instanceof LogMovedException
             || failure instanceof PermissionDeniedException
             || failure instanceof UnauthenticatedException
             || failure instanceof UnimplementedException

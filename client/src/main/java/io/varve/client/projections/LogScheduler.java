@@ -18,10 +18,12 @@ final class LogScheduler {
     long applied;
     boolean woken;
     boolean taken;
+    boolean inOtherCluster;
+    boolean fenced;
     @Nullable RuntimeException failure;
 
     boolean needsTurn() {
-      return failure == null && (woken || head > applied);
+      return failure == null && !inOtherCluster && (woken || head > applied);
     }
   }
 
@@ -31,12 +33,24 @@ final class LogScheduler {
   private int idleWorkers;
   private boolean closed;
 
-  synchronized void moved(String name, long head) {
+  synchronized void moved(String name, long head, boolean inOtherCluster) {
     Log log = logs.computeIfAbsent(name, any -> new Log());
     // A lower head means that the log was restored, which its runner will detect.
     log.woken |= head < log.applied;
     log.head = head;
+    if (log.inOtherCluster != inOtherCluster) {
+      log.inOtherCluster = inOtherCluster;
+      log.fenced = false;
+      waiting.remove(name);
+    }
     queue(name);
+  }
+
+  /** Records that a log's runner was fenced; true the first time since the log came or left. */
+  synchronized boolean firstFence(String name) {
+    Optional<Log> first = find(name).filter(log -> !log.fenced);
+    first.ifPresent(log -> log.fenced = true);
+    return first.isPresent();
   }
 
   /** Schedules a log even though its head has not moved. */

@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.LogMovedException;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.LogWatch;
 import io.varve.client.VarveClient;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * <p>A failed projection does not block the other logs. The cause is logged and listed by {@link
  * ProjectionRunner#failures} for the client passed to {@code start}. Run a prefix in only one
  * process at a time; to use several processes, give each its own prefix.
+ *
+ * <p>Start one runner for each of {@link VarveClient#clusters}, with the same stores. When a log
+ * moves, the other cluster's runner continues from its checkpoint.
  *
  * @param <T> the stores' transaction type
  */
@@ -141,7 +145,9 @@ public final class LogsRunner<T> implements AutoCloseable {
     try {
       while (true) {
         LogWatch.Changes changes = watch.next();
-        changes.moved().forEach(log -> turns.moved(log.name(), log.head()));
+        changes
+            .moved()
+            .forEach(log -> turns.moved(log.name(), log.head(), log.movedTo().isPresent()));
         changes.dropped().forEach(turns::dropped);
       }
     } catch (InterruptedException | RuntimeException e) {
@@ -177,7 +183,13 @@ public final class LogsRunner<T> implements AutoCloseable {
     } catch (LogNotFoundException e) {
       turns.dropped(log);
     } catch (RuntimeException e) {
-      if (isPassing(e)) {
+      if (e instanceof LogMovedException
+          || (e instanceof FencedException && turns.firstFence(log))) {
+        // The watch decides whose log it is: a node can lag, and the former runner can claim late.
+        LOG.info("the projection of log {} is being handed over: {}", log, e.getMessage());
+        turns.pause(AWAY);
+        turns.wake(log);
+      } else if (isPassing(e)) {
         LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
         turns.pause(AWAY);
         turns.wake(log);
@@ -199,7 +211,11 @@ public final class LogsRunner<T> implements AutoCloseable {
 
   private void run(String log, Projection<T> projection) throws InterruptedException {
     // Start the runner even without work: that detects a restore, or two logs sharing a name.
-    try (ProjectionRunner<T> runner = ProjectionRunner.start(client.log(log), projection)) {
+    try (ProjectionRunner<T> runner =
+        ProjectionRunner.start(
+            client.log(log),
+            projection,
+            e -> e instanceof LogMovedException || e instanceof FencedException)) {
       long began = System.nanoTime();
       while (!turns.isClosed()) {
         long head = turns.head(log);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,13 +60,16 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final RunnerMetrics metrics;
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
+  private final Predicate<Throwable> handledByCaller;
 
   // Guarded by this.
   private boolean signalled;
   private boolean closing;
   private Optional<RuntimeException> failure = Optional.empty();
 
-  private ProjectionRunner(VarveClient client, Projection<T> projection) {
+  private ProjectionRunner(
+      VarveClient client, Projection<T> projection, Predicate<Throwable> handledByCaller) {
+    this.handledByCaller = handledByCaller;
     this.client = client;
     this.projection = projection;
     this.store = projection.store();
@@ -91,6 +95,12 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws io.varve.client.VarveException if the log is unreachable
    */
   public static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection) {
+    return start(client, projection, failure -> false);
+  }
+
+  /** Starts a runner that neither logs nor lists the failures that its caller handles. */
+  static <T> ProjectionRunner<T> start(
+      VarveClient client, Projection<T> projection, Predicate<Throwable> handledByCaller) {
     Head head = client.head();
     projection
         .store()
@@ -100,7 +110,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
             projection.partitions(),
             projection.shared(),
             head.logIdentity());
-    ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection);
+    ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection, handledByCaller);
     runner.progress.head(head.position());
     runner.metrics.show();
     FailedProjections.started(client, projection.name());
@@ -338,7 +348,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
             : new ProjectionException("projection " + projection + " cannot go on: " + why, why);
     if (why instanceof FencedException && isRetired()) {
       LOG.info("projection {} ends: a newer generation is live", projection);
-    } else {
+    } else if (!handledByCaller.test(why)) {
       LOG.error("projection {} failed permanently", projection, why);
       FailedProjections.failed(client, projection.name(), told);
     }

@@ -2,6 +2,7 @@ package io.varve.client.internal.append;
 
 import io.grpc.ManagedChannel;
 import io.varve.client.internal.transport.Address;
+import io.varve.client.internal.transport.Nodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +19,10 @@ final class AppendChannel {
   }
 
   /** Returns a connection to the node, releasing any connection to another node. */
-  ManagedChannel to(Address node) {
+  ManagedChannel to(Nodes cluster, Address node) {
     if (held == null || !node.equals(held.address)) {
       release();
-      held = connections.take(node);
+      held = connections.take(cluster, node);
     }
     return held.channel;
   }

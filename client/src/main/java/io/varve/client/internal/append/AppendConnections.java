@@ -2,7 +2,7 @@ package io.varve.client.internal.append;
 
 import io.grpc.ManagedChannel;
 import io.varve.client.internal.transport.Address;
-import io.varve.client.internal.transport.Network;
+import io.varve.client.internal.transport.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,22 +23,17 @@ public final class AppendConnections {
     }
   }
 
-  private final Network network;
   private final List<Connection> sound = new ArrayList<>();
 
-  public AppendConnections(Network network) {
-    this.network = network;
-  }
-
   /** Returns a connection with capacity for another stream. The caller must {@link #release} it. */
-  Connection take(Address node) {
+  Connection take(Nodes cluster, Address node) {
     for (Connection connection : sound) {
       if (connection.address.equals(node) && connection.users < MAX_STREAMS) {
         connection.users++;
         return connection;
       }
     }
-    Connection made = new Connection(node, network.appendChannel(node));
+    Connection made = new Connection(node, cluster.appendChannel(node));
     made.users++;
     sound.add(made);
     return made;

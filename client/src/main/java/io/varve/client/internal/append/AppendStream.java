@@ -73,6 +73,10 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
     call.request(Integer.MAX_VALUE);
   }
 
+  Nodes nodes() {
+    return nodes;
+  }
+
   Address address() {
     return address;
   }

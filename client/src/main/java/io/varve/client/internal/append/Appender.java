@@ -13,6 +13,7 @@ import io.varve.client.internal.transport.LeaderSearch;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Network;
 import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.client.internal.transport.TaskThread.Timer;
 import io.varve.client.retry.Backoff;
@@ -87,7 +88,7 @@ public final class Appender implements AppendStream.Owner {
     CLOSED
   }
 
-  private final Nodes nodes;
+  private final Route route;
   private final LogState log;
   private final Network network;
   private final Deadline.Ticker clock;
@@ -113,6 +114,9 @@ public final class Appender implements AppendStream.Owner {
   private byte @Nullable [] encodedLog;
   private ByteString encodedIdentity = ByteString.EMPTY;
 
+  /** The cluster of the current search or stream. */
+  private Nodes nodes;
+
   /** Whether sending is paused until nothing is in flight, before a retry or node change. */
   private boolean draining;
 
@@ -122,7 +126,7 @@ public final class Appender implements AppendStream.Owner {
   /** Why the last stream ended or failed to open; null while one is open. */
   private @Nullable Failure connectFailure;
 
-  /** Why the node will end the stream once it has drained. */
+  /** Why the stream will end once it has drained. */
   private @Nullable Failure endReason;
 
   /** The leader to switch to once the stream has drained. */
@@ -138,13 +142,14 @@ public final class Appender implements AppendStream.Owner {
   private @Nullable Timer openTimer;
 
   public Appender(
-      Nodes nodes,
+      Route route,
       LogState log,
       Network network,
       AppendConnections connections,
       Completions completions,
       ClientSettings settings) {
-    this.nodes = nodes;
+    this.route = route;
+    this.nodes = route.clusters().get(0);
     this.log = log;
     this.network = network;
     this.clock = network.clock();
@@ -160,12 +165,14 @@ public final class Appender implements AppendStream.Owner {
     this.alarm = new Alarm(thread, clock, this::checkDeadlines);
     this.maxAttempts = settings.retry().maxAttempts();
     this.backoff = new Backoff(settings.retry(), network::random);
-    this.watch = new LeaderWatch(nodes, log, network, this::move);
-    nodes.onLeader(
-        () -> {
-          // A closed client drops the task.
-          boolean unused = thread.execute(this::leaderNamed);
-        });
+    this.watch = new LeaderWatch(log, network, this::move);
+    for (Nodes cluster : route.clusters()) {
+      cluster.onLeader(
+          () -> {
+            // A closed client drops the task.
+            boolean unused = thread.execute(this::leaderNamed);
+          });
+    }
   }
 
   // ---- any thread ----
@@ -382,7 +389,13 @@ public final class Appender implements AppendStream.Owner {
   }
 
   private void refused(AppendOp op, Error error) {
-    Failure failure = Failure.of(error);
+    Failure reported = Failure.of(error);
+    Failure failure = route.afterFailure(nodes, reported);
+    if (failure.retriable() && !reported.retriable()) {
+      // The log has left this cluster.
+      endReason = failure;
+      draining = true;
+    }
     op.lastFailure = failure;
     boolean unknown = error.getCode() == ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN;
     // An internal error also leaves the outcome unknown.
@@ -464,6 +477,18 @@ public final class Appender implements AppendStream.Owner {
       return;
     }
     state = State.SEARCHING;
+    route
+        .known()
+        .ifPresentOrElse(
+            this::searchIn,
+            () ->
+                route.choose(
+                    cluster -> whileSearching(() -> searchIn(cluster)),
+                    failure -> whileSearching(() -> attemptFailed(failure))));
+  }
+
+  private void searchIn(Nodes cluster) {
+    nodes = cluster;
     LeaderSearch.start(
         nodes,
         log,
@@ -477,7 +502,7 @@ public final class Appender implements AppendStream.Owner {
 
           @Override
           public void none(Failure failure) {
-            whileSearching(() -> attemptFailed(failure));
+            whileSearching(() -> attemptFailed(route.afterFailure(cluster, failure)));
           }
         });
   }
@@ -500,7 +525,7 @@ public final class Appender implements AppendStream.Owner {
     moveTo = null;
     state = State.OPENING;
     AppendStream opened =
-        new AppendStream(address, leads, channel.to(address), thread, nodes, this);
+        new AppendStream(address, leads, channel.to(nodes, address), thread, nodes, this);
     stream = opened;
     opened.start();
     cancel(openTimer);
@@ -532,7 +557,7 @@ public final class Appender implements AppendStream.Owner {
   @Override
   public void ended(AppendStream ended, Failure failure) {
     if (stream == ended) {
-      streamEnded(failure);
+      streamEnded(route.afterFailure(nodes, failure));
     }
   }
 

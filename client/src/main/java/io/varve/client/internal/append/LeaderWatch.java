@@ -5,7 +5,6 @@ import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.LeaderSearch;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Network;
-import io.varve.client.internal.transport.Nodes;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
@@ -15,7 +14,6 @@ final class LeaderWatch {
   /** How often the node is asked for the leader while appends are being sent. */
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Nodes nodes;
   private final LogState log;
   private final Network network;
   private final BiConsumer<AppendStream, Address> whenAnotherLeads;
@@ -27,12 +25,8 @@ final class LeaderWatch {
    *
    * @param whenAnotherLeads called on the append thread with the checked stream and the new leader
    */
-  LeaderWatch(
-      Nodes nodes,
-      LogState log,
-      Network network,
-      BiConsumer<AppendStream, Address> whenAnotherLeads) {
-    this.nodes = nodes;
+  LeaderWatch(LogState log, Network network, BiConsumer<AppendStream, Address> whenAnotherLeads) {
+
     this.log = log;
     this.network = network;
     this.whenAnotherLeads = whenAnotherLeads;
@@ -45,7 +39,7 @@ final class LeaderWatch {
 
   /** Starts a search if a response has named a different leader. */
   void leaderNamed(AppendStream on) {
-    if (nodes.leader().filter(named -> !named.equals(on.address())).isPresent()) {
+    if (on.nodes().leader().filter(named -> !named.equals(on.address())).isPresent()) {
       search(on);
     }
   }
@@ -60,7 +54,7 @@ final class LeaderWatch {
     }
     askedNanos = now;
     LeaderSearch.askOne(
-        nodes,
+        on.nodes(),
         log,
         network,
         on.address(),
@@ -79,7 +73,7 @@ final class LeaderWatch {
     }
     searching = true;
     LeaderSearch.start(
-        nodes,
+        on.nodes(),
         log,
         network,
         on.address(),

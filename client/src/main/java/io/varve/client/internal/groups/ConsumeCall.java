@@ -15,6 +15,7 @@ import io.varve.client.internal.read.OpenReads;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.ConsumeResponse;
@@ -41,6 +42,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
 
   private static final int MAX_ANSWERS = 2_048;
 
+  private final Route route;
   private final Nodes nodes;
   private final Address address;
   private final ManagedChannel channel;
@@ -57,7 +59,8 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   private long heardNanos = System.nanoTime();
   private @Nullable VarveException end;
 
-  private ConsumeCall(Nodes nodes, Executor sender, OpenReads open, Join join) {
+  private ConsumeCall(Route route, Nodes nodes, Executor sender, OpenReads open, Join join) {
+    this.route = route;
     this.nodes = nodes;
     this.address = nodes.leaderOrAny();
     this.channel = nodes.lease(address);
@@ -73,9 +76,10 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
    *
    * @param sender a single-threaded executor; credit and answers are batched until it runs
    */
-  public static DeliveryStream begin(Nodes nodes, Executor sender, OpenReads open, Join join) {
+  public static DeliveryStream begin(
+      Route route, Nodes nodes, Executor sender, OpenReads open, Join join) {
     open.requireClientOpen();
-    ConsumeCall stream = new ConsumeCall(nodes, sender, open, join);
+    ConsumeCall stream = new ConsumeCall(route, nodes, sender, open, join);
     open.add(stream);
     stream.call.start(stream, new Metadata());
     stream.call.request(Integer.MAX_VALUE);
@@ -240,7 +244,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
       ended(new ClientClosedException("the consumer has left"));
       return;
     }
-    Failure failure = Failure.of(status, trailers);
+    Failure failure = route.afterFailure(nodes, Failure.of(status, trailers));
     // A node that names the leader is healthy; one that does not may be partitioned.
     if (nodes.learn(trailers).isEmpty() && failure.blamesNode() && !hasEnded()) {
       nodes.failed(address);

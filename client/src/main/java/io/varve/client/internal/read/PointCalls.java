@@ -18,6 +18,7 @@ import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Unary;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -147,6 +148,7 @@ public final class PointCalls {
               response.getExpiredUpToVersion());
         };
     return batches.read(
+        unary.route(),
         SmallRead.newBuilder().setSource(request.get()).build(),
         consistency,
         deadline,
@@ -172,6 +174,7 @@ public final class PointCalls {
       return streamed.apply(time);
     }
     return batches.read(
+        unary.route(),
         SmallRead.newBuilder().setEvents(ReadCall.whole(log, options)).build(),
         options.consistency(),
         time,
@@ -354,22 +357,26 @@ public final class PointCalls {
   }
 
   /** The cluster as the node that answers sees it. */
-  public CompletableFuture<ClusterDescription> describe() {
-    return unary.call(
-        ClusterServiceGrpc.getDescribeMethod(),
-        DescribeRequest::getDefaultInstance,
-        Convert::description,
-        false,
-        deadline);
+  public CompletableFuture<ClusterDescription> describe(Nodes cluster) {
+    return unary
+        .on(cluster)
+        .call(
+            ClusterServiceGrpc.getDescribeMethod(),
+            DescribeRequest::getDefaultInstance,
+            Convert::description,
+            false,
+            deadline);
   }
 
   /** Reads the responding node's own status. */
-  public CompletableFuture<NodeReport> nodeReport() {
-    return unary.call(
-        ClusterServiceGrpc.getDescribeMethod(),
-        DescribeRequest::getDefaultInstance,
-        Convert::nodeReport,
-        false,
-        deadline);
+  public CompletableFuture<NodeReport> nodeReport(Nodes cluster) {
+    return unary
+        .on(cluster)
+        .call(
+            ClusterServiceGrpc.getDescribeMethod(),
+            DescribeRequest::getDefaultInstance,
+            Convert::nodeReport,
+            false,
+            deadline);
   }
 }

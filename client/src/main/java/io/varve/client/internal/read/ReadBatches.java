@@ -9,6 +9,7 @@ import io.varve.client.internal.transport.Completions;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.Network;
 import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.client.internal.transport.UnaryCall;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -45,7 +46,6 @@ public final class ReadBatches {
   /** A batch fails over after this long, or after a third of a read's remaining time if less. */
   private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final Nodes nodes;
   private final Network network;
   private final Completions completions;
   private final TaskThread thread;
@@ -54,8 +54,8 @@ public final class ReadBatches {
   private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  public ReadBatches(Nodes nodes, Network network, Completions completions) {
-    this.nodes = nodes;
+  public ReadBatches(Network network, Completions completions) {
+
     this.network = network;
     this.completions = completions;
     this.thread = network.networkThread();
@@ -68,18 +68,23 @@ public final class ReadBatches {
    * @param alone performs the read individually within the remaining time
    */
   <T> CompletableFuture<T> read(
+      Route route,
       SmallRead request,
       ReadConsistency consistency,
       Duration deadline,
       Function<SmallAnswer, T> convert,
       Function<Duration, CompletableFuture<T>> alone) {
+    Nodes nodes = route.known().orElse(null);
+    if (nodes == null) {
+      return alone.apply(deadline);
+    }
     Address node = consistency.answersLocally() ? nodes.any() : nodes.leaderOrAny();
     if (!nodes.takesBatches(node)) {
       return alone.apply(deadline);
     }
     Read<T> read =
         new Read<>(
-            new Way(node, consistency.answersLocally()),
+            new Way(nodes, node, consistency.answersLocally()),
             request,
             network.clock().nanoTime() + deadline.toNanos(),
             convert,
@@ -93,7 +98,7 @@ public final class ReadBatches {
   }
 
   /** The batching key. Local reads are kept apart so that they do not wait for a read index. */
-  private record Way(Address node, boolean local) {}
+  private record Way(Nodes nodes, Address node, boolean local) {}
 
   private record Read<T>(
       Way way,
@@ -107,7 +112,7 @@ public final class ReadBatches {
     active.set(false);
     Map<Way, Batch> filling = new HashMap<>();
     for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
-      Batch batch = filling.computeIfAbsent(read.way, way -> new Batch(way.node));
+      Batch batch = filling.computeIfAbsent(read.way, Batch::new);
       batch.reads.add(read);
       if (batch.reads.size() == MAX_READS) {
         filling.remove(read.way).start();
@@ -156,11 +161,13 @@ public final class ReadBatches {
   }
 
   private final class Batch implements UnaryCall.Callback<ReadBatchResponse> {
+    private final Nodes nodes;
     private final Address node;
     private final List<Read<?>> reads = new ArrayList<>();
 
-    Batch(Address node) {
-      this.node = node;
+    Batch(Way way) {
+      this.nodes = way.nodes;
+      this.node = way.node;
     }
 
     void start() {

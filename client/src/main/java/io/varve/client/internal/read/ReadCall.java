@@ -5,7 +5,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
-import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadConsistency;
@@ -45,14 +45,14 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
    * @param head the head to read up to, or {@link #NONE} to take it from the first response
    */
   ReadCall(
-      Nodes nodes,
+      Route route,
       LogState log,
       TaskThread thread,
       RetryPolicy policy,
       ReadOptions options,
       long head,
       Sink sink) {
-    super(nodes, log, thread, policy, LogServiceGrpc.getReadMethod());
+    super(route, log, thread, policy, LogServiceGrpc.getReadMethod());
     this.log = log;
     this.options = options;
     this.head = head;

@@ -12,7 +12,7 @@ import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.Completions;
 import io.varve.client.internal.transport.Deadlines;
 import io.varve.client.internal.transport.LogState;
-import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ public final class Reads {
 
   private final ClientSettings settings;
   private final Transport transport;
-  private final Nodes nodes;
+  private final Route route;
   private final LogState log;
   private final PointCalls calls;
   private final Completions completions;
@@ -37,7 +37,7 @@ public final class Reads {
   public Reads(
       ClientSettings settings,
       Transport transport,
-      Nodes nodes,
+      Route route,
       LogState log,
       PointCalls calls,
       Completions completions,
@@ -46,7 +46,7 @@ public final class Reads {
       Function<ReadConsistency, CompletableFuture<Head>> readHead) {
     this.settings = settings;
     this.transport = transport;
-    this.nodes = nodes;
+    this.route = route;
     this.log = log;
     this.calls = calls;
     this.completions = completions;
@@ -82,7 +82,7 @@ public final class Reads {
 
   private ReadCall readCall(ReadOptions options, long head, Sink sink) {
     return new ReadCall(
-        nodes, log, transport.networkThread(), settings.retry(), options, head, sink);
+        route, log, transport.networkThread(), settings.retry(), options, head, sink);
   }
 
   private static boolean isWide(ReadOptions options) {

@@ -15,6 +15,7 @@ import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.client.retry.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ abstract class ResumableStream<Q, R> {
 
   private static final int LOUD_FAILURES = 10;
 
-  private final Nodes nodes;
+  private final Route route;
   private final LogState log;
   private final TaskThread thread;
   private final RetryPolicy policy;
@@ -50,12 +51,12 @@ abstract class ResumableStream<Q, R> {
   private boolean over;
 
   ResumableStream(
-      Nodes nodes,
+      Route route,
       LogState log,
       TaskThread thread,
       RetryPolicy policy,
       MethodDescriptor<Q, R> method) {
-    this.nodes = nodes;
+    this.route = route;
     this.log = log;
     this.thread = thread;
     this.policy = policy;
@@ -119,10 +120,10 @@ abstract class ResumableStream<Q, R> {
   /** Fails over from an unresponsive node. */
   final synchronized void restart(String why) {
     if (attempt != null && !over) {
-      Address silent = attempt.address;
+      Attempt silent = attempt;
       drop(why, true);
-      nodes.failed(silent);
-      retry(Failure.local(silent + " is silent"));
+      silent.nodes.failed(silent.address);
+      retry(route.afterFailure(silent.nodes, Failure.local(silent.address + " is silent")));
     }
   }
 
@@ -146,9 +147,25 @@ abstract class ResumableStream<Q, R> {
       finish();
       return;
     }
+    route.choose(this::openAt, this::lookupFailed);
+  }
+
+  private synchronized void lookupFailed(Failure failure) {
+    if (failure.retriable()) {
+      warnIfPersistent(failure);
+      retry(failure);
+    } else {
+      fail(failure.exception());
+    }
+  }
+
+  private synchronized void openAt(Nodes nodes) {
+    if (over) {
+      return;
+    }
     Address address = nodes.any();
     try {
-      Attempt opened = new Attempt(address, nodes.lease(address));
+      Attempt opened = new Attempt(nodes, address, nodes.lease(address));
       attempt = opened;
       opened.call.start(opened, new Metadata());
       if (buffered < BUFFERED) {
@@ -229,7 +246,7 @@ abstract class ResumableStream<Q, R> {
     Failure failure =
         status.isOk()
             ? Failure.local(from.address + " ended the stream")
-            : Failure.of(status, trailers);
+            : route.afterFailure(from.nodes, Failure.of(status, trailers));
     boolean lagging =
         failure.exception() instanceof OutOfRangeException
             && resumePosition() > 0
@@ -240,7 +257,7 @@ abstract class ResumableStream<Q, R> {
     }
     // A node that lags behind a position seen elsewhere is retried like any transient failure.
     if (!(failure.exception() instanceof OverloadedException)) {
-      nodes.failed(from.address);
+      from.nodes.failed(from.address);
     }
     tell(from.address, failure);
     retry(failure);
@@ -251,20 +268,30 @@ abstract class ResumableStream<Q, R> {
     String why = failure.exception().getMessage();
     if (endless() && backoff.failures() == 0) {
       LOG.info("subscription lost node {}, resuming on another: {}", address, why);
-    } else if (endless() && backoff.failures() == LOUD_FAILURES) {
-      LOG.warn("subscription found no node {} times in a row: {}", LOUD_FAILURES, why);
     } else {
       LOG.debug("stream from {} lost: {}", address, why);
+    }
+    warnIfPersistent(failure);
+  }
+
+  private void warnIfPersistent(Failure failure) {
+    if (endless() && backoff.failures() == LOUD_FAILURES) {
+      LOG.warn(
+          "subscription found no node {} times in a row: {}",
+          LOUD_FAILURES,
+          failure.exception().getMessage());
     }
   }
 
   private final class Attempt extends ClientCall.Listener<R> {
+    final Nodes nodes;
     final Address address;
     final ManagedChannel channel;
     final ClientCall<Q, R> call;
     volatile boolean broken;
 
-    Attempt(Address address, ManagedChannel channel) {
+    Attempt(Nodes nodes, Address address, ManagedChannel channel) {
+      this.nodes = nodes;
       this.address = address;
       this.channel = channel;
       this.call = channel.newCall(method, CallOptions.DEFAULT);

@@ -9,7 +9,7 @@ import io.varve.client.SubscriptionItem.CaughtUp;
 import io.varve.client.SubscriptionItem.Checkpoint;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
-import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
@@ -47,7 +47,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
    * @param silence the idle time after which the head is checked
    */
   SubscribeCall(
-      Nodes nodes,
+      Route route,
       LogState log,
       TaskThread thread,
       RetryPolicy policy,
@@ -55,7 +55,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
       Supplier<CompletableFuture<Head>> heads,
       Duration silence,
       Sink sink) {
-    super(nodes, log, thread, policy, SubscribeMessage.METHOD);
+    super(route, log, thread, policy, SubscribeMessage.METHOD);
     this.log = log;
     this.options = options;
     this.sink = sink;

@@ -6,7 +6,7 @@ import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionStream;
 import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.LogState;
-import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.Transport;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ public final class Subscriptions {
 
   private final ClientSettings settings;
   private final Transport transport;
-  private final Nodes nodes;
+  private final Route route;
   private final LogState log;
   private final OpenReads open;
   private final Supplier<CompletableFuture<Head>> linearizableHead;
@@ -27,13 +27,13 @@ public final class Subscriptions {
   public Subscriptions(
       ClientSettings settings,
       Transport transport,
-      Nodes nodes,
+      Route route,
       LogState log,
       OpenReads open,
       Supplier<CompletableFuture<Head>> linearizableHead) {
     this.settings = settings;
     this.transport = transport;
-    this.nodes = nodes;
+    this.route = route;
     this.log = log;
     this.open = open;
     this.linearizableHead = linearizableHead;
@@ -68,7 +68,7 @@ public final class Subscriptions {
 
   private SubscribeCall subscribeCall(SubscribeOptions options, Sink sink) {
     return new SubscribeCall(
-        nodes,
+        route,
         log,
         transport.networkThread(),
         settings.retry(),

@@ -33,6 +33,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.tls.TlsFailures;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,20 @@ public record Failure(
   /** Creates a retriable failure detected by the client. */
   public static Failure local(String message) {
     return new Failure(new UnavailableException(message, null), true, false, Duration.ZERO);
+  }
+
+  /** Classifies the error of {@link Route#lookUp}. */
+  public static Failure ofLookup(Throwable error) {
+    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+    VarveException exception =
+        cause instanceof VarveException known
+            ? known
+            : new InternalException("the lookup of a log failed", cause);
+    boolean retriable =
+        exception instanceof UnavailableException
+            || exception instanceof OverloadedException
+            || exception instanceof DeadlineExceededException;
+    return new Failure(exception, retriable, false, Duration.ZERO);
   }
 
   /** Whether to fail over to another node. Overload alone does not cause a failover. */

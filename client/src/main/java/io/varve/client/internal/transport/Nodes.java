@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * broken one is discarded, so that the client's retry policy applies instead of gRPC's reconnect
  * backoff.
  */
-public final class Nodes {
+public final class Nodes implements Route {
 
   private static final Logger LOG = LoggerFactory.getLogger(Nodes.class);
 
@@ -109,6 +110,32 @@ public final class Nodes {
     Collections.shuffle(shuffled, network.random());
     addresses.addAll(shuffled);
     current = shuffled.get(0);
+  }
+
+  @Override
+  public List<Nodes> clusters() {
+    return List.of(this);
+  }
+
+  @Override
+  public Optional<Nodes> known() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public CompletableFuture<Nodes> lookUp() {
+    return CompletableFuture.completedFuture(this);
+  }
+
+  @Override
+  public Failure afterFailure(Nodes cluster, Failure failure) {
+    return failure;
+  }
+
+  /** Names the cluster in messages. */
+  @Override
+  public String toString() {
+    return "the cluster at " + targets.get(0);
   }
 
   // ---- node selection ----
@@ -315,6 +342,11 @@ public final class Nodes {
   }
 
   // ---- connections ----
+
+  /** Opens a connection for append streams, with this cluster's credentials. */
+  public ManagedChannel appendChannel(Address address) {
+    return network.appendChannel(address);
+  }
 
   /** The shared connection for unary calls to a node. */
   synchronized ManagedChannel control(Address address) {

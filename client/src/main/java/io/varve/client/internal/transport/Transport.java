@@ -64,7 +64,7 @@ public final class Transport implements Network {
   private final EventLoopGroup networkGroup;
   private final ChannelCredentials credentials;
   private final List<ClientInterceptor> interceptors;
-  private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
+  private final Set<ManagedChannel> channels;
   private final Duration connectTimeout;
 
   public Transport(Optional<TlsOptions> tls, Optional<String> token, Duration connectTimeout) {
@@ -72,9 +72,22 @@ public final class Transport implements Network {
         tls.map(Transport::credentials).orElseGet(InsecureChannelCredentials::create);
     this.interceptors = token.map(Transport::authorization).stream().toList();
     this.connectTimeout = connectTimeout;
+    this.channels = ConcurrentHashMap.newKeySet();
     this.appendGroup = group(1, "varve-client-append");
     this.appendThread = new NettyThread(appendGroup.next());
     this.networkGroup = group(NETWORK_THREADS, "varve-client-network");
+  }
+
+  /** Uses other credentials on the threads of {@code owner}, and closes with it. */
+  public Transport(Transport owner, Optional<TlsOptions> tls, Optional<String> token) {
+    this.credentials =
+        tls.map(Transport::credentials).orElseGet(InsecureChannelCredentials::create);
+    this.interceptors = token.map(Transport::authorization).stream().toList();
+    this.connectTimeout = owner.connectTimeout;
+    this.channels = owner.channels;
+    this.appendGroup = owner.appendGroup;
+    this.appendThread = owner.appendThread;
+    this.networkGroup = owner.networkGroup;
   }
 
   private static EventLoopGroup group(int threads, String name) {

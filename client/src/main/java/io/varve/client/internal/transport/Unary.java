@@ -8,11 +8,13 @@ import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
 import io.varve.client.retry.Backoff;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,18 +25,38 @@ public final class Unary {
   /** An attempt gets a third of the deadline, but at least this long to wait for an election. */
   private static final long MIN_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Nodes nodes;
+  private final Route route;
   private final Network network;
   private final RetryPolicy policy;
   private final Completions completions;
-  private final Set<Attempts<?, ?, ?>> underWay = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
+  private final Set<Attempts<?, ?, ?>> underWay;
+  private final AtomicBoolean closed;
 
-  public Unary(Nodes nodes, Network network, RetryPolicy policy, Completions completions) {
-    this.completions = completions;
-    this.nodes = nodes;
+  public Unary(Route route, Network network, RetryPolicy policy, Completions completions) {
+    this.route = route;
     this.network = network;
     this.policy = policy;
+    this.completions = completions;
+    this.underWay = ConcurrentHashMap.newKeySet();
+    this.closed = new AtomicBoolean();
+  }
+
+  private Unary(Route route, Unary owner) {
+    this.route = route;
+    this.network = owner.network;
+    this.policy = owner.policy;
+    this.completions = owner.completions;
+    this.underWay = owner.underWay;
+    this.closed = owner.closed;
+  }
+
+  /** Returns an instance for another route, which closes with this one. */
+  public Unary on(Route other) {
+    return new Unary(other, this);
+  }
+
+  public Route route() {
+    return route;
   }
 
   /**
@@ -55,7 +77,7 @@ public final class Unary {
     underWay.add(attempts);
     CompletableFuture<T> unused =
         attempts.future.whenComplete((result, failure) -> underWay.remove(attempts));
-    if (closed) {
+    if (closed.get()) {
       attempts.failClosed();
     }
     attempts.next();
@@ -64,7 +86,7 @@ public final class Unary {
 
   /** Fails current and future calls directly, because the threads may be gone. */
   public void close() {
-    closed = true;
+    closed.set(true);
     underWay.forEach(Attempts::failClosed);
   }
 
@@ -77,8 +99,9 @@ public final class Unary {
     private final long timeoutNanos;
     private final Backoff backoff = new Backoff(policy, network::random);
     private final CompletableFuture<T> future = new CompletableFuture<>();
+    private @Nullable Nodes cluster;
     private @Nullable Address address;
-    private @Nullable VarveException last;
+    private volatile @Nullable VarveException last;
 
     Attempts(
         MethodDescriptor<Q, R> method,
@@ -98,12 +121,42 @@ public final class Unary {
       if (future.isDone()) {
         return;
       }
+      Optional<Nodes> known = route.known();
+      if (known.isPresent()) {
+        send(known.get());
+        return;
+      }
+      // A lookup is shared, so it can outlast this call's deadline.
+      TaskThread.Timer timer =
+          network
+              .networkThread()
+              .schedule(this::expire, deadlineNanos - network.clock().nanoTime());
+      if (timer == null) {
+        failClosed();
+        return;
+      }
+      route.choose(
+          nodes -> {
+            timer.cancel();
+            send(nodes);
+          },
+          failure -> {
+            timer.cancel();
+            retry(failure);
+          });
+    }
+
+    private void send(Nodes nodes) {
+      if (future.isDone()) {
+        return;
+      }
       long remaining = deadlineNanos - network.clock().nanoTime();
       if (remaining <= 0) {
         expire();
         return;
       }
       Address to = preferLeader ? nodes.leaderOrAny() : nodes.any();
+      cluster = nodes;
       address = to;
       long attempt = Math.min(remaining, Math.max(timeoutNanos / 3, MIN_ATTEMPT_NANOS));
       UnaryCall.start(nodes, to, method, request.get(), attempt, this);
@@ -122,11 +175,17 @@ public final class Unary {
     }
 
     @Override
-    public void failed(Failure failure, Optional<Address> leader) {
-      last = failure.exception();
+    public void failed(Failure reported, Optional<Address> leader) {
+      Nodes nodes = Objects.requireNonNull(cluster);
+      Failure failure = route.afterFailure(nodes, reported);
       if (address != null && failure.blamesNode()) {
         nodes.failed(address);
       }
+      retry(failure);
+    }
+
+    private void retry(Failure failure) {
+      last = failure.exception();
       if (!failure.retriable() || backoff.failures() + 1 >= policy.maxAttempts()) {
         completions.fail(future, failure.exception());
         return;

@@ -53,7 +53,7 @@ final class SimulatedClient implements Network, TaskThread {
             nodes,
             new LogState("", Optional.empty()),
             this,
-            new AppendConnections(this),
+            new AppendConnections(),
             new Completions(Optional.empty()),
             settings);
   }

@@ -1,0 +1,5 @@
+/** Finds the cluster that serves a log. */
+@NullMarked
+package io.varve.client.internal.routing;
+
+import org.jspecify.annotations.NullMarked;
