@@ -69,8 +69,22 @@ final class GroupConsumers implements SmartLifecycle {
       throw new IllegalStateException("varve.groups." + group + " has log and log-prefix: set one");
     }
     VarveClient log = options.log() == null ? client : client.log(options.log());
-    Groups groups =
-        options.logPrefix() == null ? log.groups() : log.groups().ofPrefix(options.logPrefix());
+    String prefix = options.logPrefix();
+    if (prefix == null) {
+      start(group, methods, options, log, log.groups());
+    } else {
+      for (VarveClient cluster : client.clusters()) {
+        start(group, methods, options, log, cluster.groups().ofPrefix(prefix));
+      }
+    }
+  }
+
+  private void start(
+      String group,
+      List<HandlerMethod> methods,
+      GroupProperties options,
+      VarveClient log,
+      Groups groups) {
     GroupConsumer.Builder builder =
         GroupConsumer.builder(log, group)
             .codec(codec(methods))

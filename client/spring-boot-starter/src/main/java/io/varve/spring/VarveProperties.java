@@ -1,5 +1,6 @@
 package io.varve.spring;
 
+import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.client.VarveClient;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param tls TLS settings.
  * @param warmUp Connecting at startup.
  * @param health The health indicator.
+ * @param otherClusters Further clusters in which logs are looked up, each with target, token and
+ *     tls.
  */
 @ConfigurationProperties("varve")
 public record VarveProperties(
@@ -38,10 +41,37 @@ public record VarveProperties(
     @DefaultValue("true") boolean learnAddresses,
     @DefaultValue Tls tls,
     @DefaultValue WarmUp warmUp,
-    @DefaultValue Health health) {
+    @DefaultValue Health health,
+    @DefaultValue List<OtherCluster> otherClusters) {
 
   @ConstructorBinding
   public VarveProperties {}
+
+  /** Creates properties for one cluster. */
+  public VarveProperties(
+      List<String> target,
+      @Nullable String token,
+      @Nullable String log,
+      @Nullable UUID logIdentity,
+      Duration deadline,
+      Duration connectTimeout,
+      boolean learnAddresses,
+      Tls tls,
+      WarmUp warmUp,
+      Health health) {
+    this(
+        target,
+        token,
+        log,
+        logIdentity,
+        deadline,
+        connectTimeout,
+        learnAddresses,
+        tls,
+        warmUp,
+        health,
+        List.of());
+  }
 
   /** Creates properties for the default log. */
   public VarveProperties(
@@ -66,6 +96,16 @@ public record VarveProperties(
         warmUp,
         health);
   }
+
+  /**
+   * A further cluster. It inherits no credentials from the first.
+   *
+   * @param target Node addresses, each HOST:PORT.
+   * @param token Access token.
+   * @param tls TLS settings.
+   */
+  public record OtherCluster(
+      @DefaultValue List<String> target, @Nullable String token, @DefaultValue Tls tls) {}
 
   /**
    * TLS settings. Files are in PEM format.
@@ -139,6 +179,11 @@ public record VarveProperties(
       builder.logIdentity(logIdentity);
     }
     tls.options().ifPresent(builder::tls);
+    for (OtherCluster other : otherClusters) {
+      builder.otherCluster(
+          new ClusterOptions(
+              other.target(), other.tls().options(), Optional.ofNullable(other.token())));
+    }
     return builder;
   }
 }

@@ -93,6 +93,20 @@ class GroupHandlerTest {
   }
 
   @Test
+  void prefixHandlerConsumesInEveryCluster(EmbeddedVarve varve) {
+    try (EmbeddedVarve other = EmbeddedVarve.start()) {
+      List<VarveClient> logs =
+          List.of(logWithOrders(varve, "spread-a"), logWithOrders(other, "spread-b"));
+      receipts(varve, "default", "log-prefix=spread-")
+          .withPropertyValues("varve.other-clusters[0].target=" + other.target())
+          .run(
+              context ->
+                  Eventually.holds(
+                      () -> logs.stream().allMatch(log -> log.version("receipts") == 3)));
+    }
+  }
+
+  @Test
   void whatCannotWorkStopsTheStart(EmbeddedVarve varve) {
     application(varve, Wrong.class)
         .run(
