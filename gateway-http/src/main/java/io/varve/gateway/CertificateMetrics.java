@@ -1,6 +1,7 @@
 package io.varve.gateway;
 
 import com.codahale.metrics.MetricRegistry;
+import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.tls.CertificateExpiry;
 import io.varve.tls.ReloadingKeyManager;
@@ -21,18 +22,20 @@ final class CertificateMetrics {
         .tls()
         .ifPresent(
             tls -> own.add(new ReloadingKeyManager(tls.certificateChain(), tls.privateKey())));
-    config
-        .clusterTls()
-        .ifPresent(
-            tls ->
-                tls.certificateChain()
-                    .ifPresent(
-                        chain ->
-                            own.add(
-                                new ReloadingKeyManager(chain, tls.privateKey().orElseThrow()))));
-    Stream.of(
-            config.tls().flatMap(TlsFiles::trustedCertificates),
-            config.clusterTls().flatMap(TlsOptions::trustedCertificates))
+    List<TlsOptions> clusters =
+        Stream.concat(
+                Stream.of(config.clusterTls()),
+                config.otherClusters().stream().map(ClusterOptions::tls))
+            .flatMap(Optional::stream)
+            .toList();
+    for (TlsOptions tls : clusters) {
+      tls.certificateChain()
+          .ifPresent(
+              chain -> own.add(new ReloadingKeyManager(chain, tls.privateKey().orElseThrow())));
+    }
+    Stream.concat(
+            Stream.of(config.tls().flatMap(TlsFiles::trustedCertificates)),
+            clusters.stream().map(TlsOptions::trustedCertificates))
         .filter(Optional::isPresent)
         .forEach(file -> trusted.add(ReloadingTrustManager.of(file)));
     registry.registerGauge(

@@ -173,6 +173,7 @@ public final class Gateway implements AutoCloseable {
             .deadline(config.deadline());
     config.clusterTls().ifPresent(client::tls);
     config.clusterToken().ifPresent(client::token);
+    config.otherClusters().forEach(client::otherCluster);
     return client.build();
   }
 

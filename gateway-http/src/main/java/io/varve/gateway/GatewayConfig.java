@@ -1,5 +1,6 @@
 package io.varve.gateway;
 
+import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.http.Limits;
 import io.varve.gateway.identity.Grants;
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
  *     Default 10 s
  * @param otherLogs other logs that requests may name: names, prefixes ending in {@code .}, {@code
  *     -} or {@code _}, or {@code *} for all. Default none
+ * @param otherClusters further clusters in which logs are looked up. Default none
  */
 public record GatewayConfig(
     InetSocketAddress listen,
@@ -52,7 +54,8 @@ public record GatewayConfig(
     StreamOptions streams,
     Limits limits,
     Duration drain,
-    List<String> otherLogs) {
+    List<String> otherLogs,
+    List<ClusterOptions> otherClusters) {
 
   private static final int MAX_ADMIN = 64;
   private static final Duration MAX_DEADLINE = Duration.ofSeconds(20);
@@ -82,6 +85,41 @@ public record GatewayConfig(
     requireWithin(deadline, MAX_DEADLINE, "deadline");
     requireWithin(drain, MAX_DRAIN, "drain");
     otherLogs = Grants.everything().in(otherLogs).logs();
+    otherClusters = List.copyOf(otherClusters);
+  }
+
+  /** Creates a configuration for one cluster. */
+  public GatewayConfig(
+      InetSocketAddress listen,
+      List<String> targets,
+      List<String> admin,
+      String log,
+      Optional<TlsFiles> tls,
+      Set<String> allowedOrigins,
+      Optional<TlsOptions> clusterTls,
+      Optional<String> clusterToken,
+      Duration deadline,
+      IdentityOptions identity,
+      StreamOptions streams,
+      Limits limits,
+      Duration drain,
+      List<String> otherLogs) {
+    this(
+        listen,
+        targets,
+        admin,
+        log,
+        tls,
+        allowedOrigins,
+        clusterTls,
+        clusterToken,
+        deadline,
+        identity,
+        streams,
+        limits,
+        drain,
+        otherLogs,
+        List.of());
   }
 
   /** Creates a configuration that serves a single log. */
@@ -157,6 +195,11 @@ public record GatewayConfig(
   /** Returns a copy that also serves these logs. */
   public GatewayConfig withOtherLogs(List<String> named) {
     return with(copy -> copy.otherLogs = named);
+  }
+
+  /** Returns a copy that also looks for logs in these clusters, and follows their moves. */
+  public GatewayConfig withOtherClusters(List<ClusterOptions> clusters) {
+    return with(copy -> copy.otherClusters = clusters);
   }
 
   /** Returns a copy that serves HTTPS. */
@@ -265,6 +308,7 @@ public record GatewayConfig(
     private Limits limits;
     private Duration drain;
     private List<String> otherLogs;
+    private List<ClusterOptions> otherClusters;
 
     private Copy(GatewayConfig of) {
       listen = of.listen;
@@ -281,6 +325,7 @@ public record GatewayConfig(
       limits = of.limits;
       drain = of.drain;
       otherLogs = of.otherLogs;
+      otherClusters = of.otherClusters;
     }
 
     private GatewayConfig build() {
@@ -298,7 +343,8 @@ public record GatewayConfig(
           streams,
           limits,
           drain,
-          otherLogs);
+          otherLogs,
+          otherClusters);
     }
   }
 }

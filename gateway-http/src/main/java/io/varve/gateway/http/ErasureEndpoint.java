@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.Erasures;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.LogMovedException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.json.ErasureJson;
 import io.varve.client.json.FilterJson;
@@ -101,6 +102,8 @@ final class ErasureEndpoint {
                         return HttpResponses.json(
                             identity,
                             HttpResponses.object(identity, work.apply(client.erasures())));
+                      } catch (LogMovedException e) {
+                        throw e;
                       } catch (PermissionDeniedException | FailedPreconditionException e) {
                         // An administrator can fix these, so do not mask them as gateway errors.
                         throw Access.denied(

@@ -3,6 +3,7 @@ package io.varve.gateway.http;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.LogMovedException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
@@ -40,7 +41,8 @@ final class LogCalls {
               Throwable cause = Problems.unwrap(failure);
               // The operator can fix these, so do not mask them as gateway errors.
               throw cause instanceof PermissionDeniedException
-                      || cause instanceof FailedPreconditionException
+                      || (cause instanceof FailedPreconditionException
+                          && !(cause instanceof LogMovedException))
                   ? Access.denied("the cluster refuses this gateway: " + cause.getMessage(), "")
                   : new CompletionException(cause);
             });

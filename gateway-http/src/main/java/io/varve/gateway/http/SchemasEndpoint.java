@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.EventSchema;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.InvalidArgumentException;
+import io.varve.client.LogMovedException;
 import io.varve.client.RegisteredSchema;
 import io.varve.client.SchemaCheck;
 import io.varve.client.SchemaMode;
@@ -147,6 +148,8 @@ final class SchemasEndpoint {
     } catch (InvalidArgumentException e) {
       throw ProblemException.invalid(
           e.field().equals("schema.type") ? "type" : Bodies.BODY, String.valueOf(e.getMessage()));
+    } catch (LogMovedException e) {
+      throw e;
     } catch (FailedPreconditionException e) {
       throw new ProblemException(
           Problem.of(ProblemCode.FAILED_PRECONDITION, String.valueOf(e.getMessage())));

@@ -19,7 +19,11 @@ final class Retries {
       EnumSet.of(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED, ErrorCode.DEADLINE_EXCEEDED);
 
   private static final Set<ProblemCode> PASSING_PROBLEMS =
-      EnumSet.of(ProblemCode.UNAVAILABLE, ProblemCode.OVERLOADED, ProblemCode.DEADLINE_EXCEEDED);
+      EnumSet.of(
+          ProblemCode.UNAVAILABLE,
+          ProblemCode.OVERLOADED,
+          ProblemCode.DEADLINE_EXCEEDED,
+          ProblemCode.LOG_MOVED);
 
   private Retries() {}
 

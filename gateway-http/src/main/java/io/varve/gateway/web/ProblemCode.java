@@ -51,6 +51,11 @@ public enum ProblemCode {
   OVERLOADED(429, "Too much at once"),
   /** No majority was reached in time; certainly nothing was appended. */
   UNAVAILABLE(503, "The cluster cannot be reached"),
+  /**
+   * The log is in a cluster that this gateway cannot use. At 503, devices keep their events and try
+   * other gateways.
+   */
+  LOG_MOVED(503, "The log has moved to another cluster"),
   /** The append may have landed or may still land. Retry with the same key, or look it up. */
   OUTCOME_UNKNOWN(504, "The outcome is unknown"),
   /** The deadline passed before anything was appended. */

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.ShuttingDownException;
 import io.varve.client.ConflictException;
 import io.varve.client.EventsGoneException;
 import io.varve.client.InvalidArgumentException;
+import io.varve.client.LogMovedException;
 import io.varve.client.OverloadedException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.SequenceGapException;
@@ -23,6 +24,9 @@ public final class Problems {
   /** The retry delay when the cluster has no leader: about the length of an election. */
   private static final Duration ELECTION = Duration.ofSeconds(1);
 
+  /** The retry delay when an operator must act. */
+  private static final Duration RECONFIGURATION = Duration.ofSeconds(5);
+
   private Problems() {}
 
   /** Maps a failure to a problem. Unexpected failures are logged and become {@code INTERNAL}. */
@@ -39,6 +43,10 @@ public final class Problems {
     }
     if (cause instanceof EventsGoneException gone) {
       return Problem.of(ProblemCode.EVENTS_MISSING, gone.getMessage() + ": missing=true");
+    }
+    if (cause instanceof LogMovedException moved) {
+      return Problem.of(ProblemCode.LOG_MOVED, String.valueOf(moved.getMessage()))
+          .retryAfter(RECONFIGURATION);
     }
     if (cause instanceof VarveException varve) {
       return of(varve);

@@ -1,5 +1,6 @@
 package io.varve.cli.servers;
 
+import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.TlsFiles;
@@ -72,10 +73,7 @@ public final class GatewayConfigFile {
   private static GatewayConfig read(ConfigSection root, MemoryBudget memory) {
     try (ConfigSection file = root) {
       HostAndPort listen = listen(file);
-      List<String> targets = file.texts("targets");
-      for (String target : targets) {
-        HostAndPort unused = file.taken("targets", () -> HostAndPort.parse(target));
-      }
+      List<String> targets = targets(file);
       IdentityOptions identity;
       try (ConfigSection section = file.section("identity")) {
         identity = identity(section);
@@ -115,8 +113,14 @@ public final class GatewayConfigFile {
         config = tls(section).map(config::withTls).orElse(config);
       }
       try (ConfigSection section = file.section("cluster")) {
-        config = cluster(section, config);
+        config = clusterTls(section).map(config::withClusterTls).orElse(config);
+        config = token(section).map(config::withClusterToken).orElse(config);
       }
+      config =
+          config.withOtherClusters(
+              file.sectionsOrNone("otherClusters").stream()
+                  .map(GatewayConfigFile::otherCluster)
+                  .toList());
       try (ConfigSection section = file.section("streams")) {
         config = config.withStreams(streams(section, memory));
       }
@@ -151,16 +155,37 @@ public final class GatewayConfigFile {
             path(section, "certificateChain", chain), path(section, "privateKey", key), trusted));
   }
 
-  private static GatewayConfig cluster(ConfigSection section, GatewayConfig config) {
+  private static List<String> targets(ConfigSection section) {
+    List<String> targets = section.texts("targets");
+    for (String target : targets) {
+      HostAndPort unused = section.taken("targets", () -> HostAndPort.parse(target));
+    }
+    return targets;
+  }
+
+  private static ClusterOptions otherCluster(ConfigSection section) {
+    try (section) {
+      List<String> targets = targets(section);
+      Optional<TlsOptions> tls = clusterTls(section);
+      ClusterOptions cluster =
+          section.taken("targets", () -> new ClusterOptions(targets, tls, Optional.empty()));
+      return section.taken("token", () -> token(section).map(cluster::withToken).orElse(cluster));
+    }
+  }
+
+  private static Optional<TlsOptions> clusterTls(ConfigSection section) {
     boolean encrypted = flag(section, "tls", false);
     Optional<Path> trusted = file(section, "trustedCertificates");
     Optional<Path> chain = file(section, "certificateChain");
     Optional<Path> key = file(section, "privateKey");
     TlsOptions tls = section.taken("privateKey", () -> new TlsOptions(trusted, chain, key));
-    String token = section.text("token", "");
-    GatewayConfig result =
-        encrypted || trusted.isPresent() || chain.isPresent() ? config.withClusterTls(tls) : config;
-    return token.isEmpty() ? result : result.withClusterToken(token);
+    return encrypted || trusted.isPresent() || chain.isPresent()
+        ? Optional.of(tls)
+        : Optional.empty();
+  }
+
+  private static Optional<String> token(ConfigSection section) {
+    return Optional.of(section.text("token", "")).filter(text -> !text.isEmpty());
   }
 
   private static Issuer issuer(ConfigSection section) {

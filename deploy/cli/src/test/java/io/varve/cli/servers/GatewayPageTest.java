@@ -2,6 +2,8 @@ package io.varve.cli.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.ClusterOptions;
+import io.varve.client.TlsOptions;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.SecureCookie;
@@ -89,6 +91,22 @@ class GatewayPageTest {
     assertThat(config.admin()).hasSize(3);
     assertThat(config.identity().signingKeys()).contains(Path.of("/etc/varve/signing-keys.json"));
     assertThat(config.identity().secureCookie()).isEqualTo(SecureCookie.OVER_TLS_OR_FORWARDED);
+  }
+
+  @Test
+  void otherClustersHaveTheirOwnCredentials() throws IOException {
+    List<String> blocks = Markdown.blocks(PAGE, "yaml");
+    Path file =
+        Files.writeString(directory.resolve("gateway.yaml"), blocks.get(0) + "\n" + blocks.get(1));
+    GatewayConfig config =
+        GatewayConfigFile.load(
+            file, GatewayConfigFile.overrides(), MemoryBudget.ofGateway(2L << 30));
+
+    assertThat(config.otherClusters())
+        .containsExactly(
+            ClusterOptions.of("b1:4520,b2:4520,b3:4520")
+                .withTls(TlsOptions.trusting(Path.of("/etc/varve/b/ca.crt")))
+                .withToken("TOKEN-OF-B"));
   }
 
   @Test
