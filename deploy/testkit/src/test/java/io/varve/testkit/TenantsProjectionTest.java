@@ -14,6 +14,7 @@ import io.varve.client.projections.NoTransaction;
 import io.varve.client.projections.ParkedAction;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionPartition;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -154,5 +156,25 @@ class TenantsProjectionTest {
     SnippetPage.assertShows(
         Checkout.file("docs/logs.md"),
         Checkout.file("deploy/testkit/src/test/java/io/varve/testkit/TenantsProjectionTest.java"));
+  }
+
+  @Test
+  void runnerSurvivesALateClaimFromTheLogsFormerCluster(VarveClient client) throws Exception {
+    String log = "arrived-a";
+    AtomicBoolean claimed = new AtomicBoolean();
+    Projection<NoTransaction> projection =
+        Projection.builder(log, store)
+            .handler(
+                (event, none) -> {
+                  if (!claimed.getAndSet(true)) {
+                    var unused = store.claim(new ProjectionPartition(log, 1, 0), 2);
+                  }
+                })
+            .build();
+    try (var runner = LogsRunner.start(client, "arrived-", name -> projection)) {
+      runner.await(log, append(client, log, "s"), LONG);
+    }
+    assertThat(store.checkpoints(log, 1)).singleElement().matches(last -> last.token() == 3);
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(log);
   }
 }
