@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends a domain to the host names advertised to clients, for those that lack it in their DNS
- * search path. Nodes keep using short names among themselves, so the domain can be added or removed
- * in a running cluster. Thread-safe.
+ * Appends a domain to the local host names advertised to clients, for those that lack it in their
+ * DNS search path. Nodes keep using short names among themselves, so the domain can be added or
+ * removed in a running cluster. Thread-safe.
  */
 public final class ClientAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAddresses.class);
@@ -63,7 +63,22 @@ public final class ClientAddresses {
   }
 
   private String withDomain(String host) {
-    return host.endsWith("." + domain) ? host : host + "." + domain;
+    return isLocal(host) && !host.endsWith("." + domain) ? host + "." + domain : host;
+  }
+
+  /**
+   * Whether a name is a single label or a sibling of this node's. Others belong to another site.
+   */
+  private boolean isLocal(String host) {
+    String parent = parent(host);
+    return parent.isEmpty()
+        || parent(ownHost).equalsIgnoreCase(parent)
+        || parent(ownHost).equalsIgnoreCase(parent + "." + domain);
+  }
+
+  private static String parent(String host) {
+    int dot = host.indexOf('.');
+    return dot < 0 ? "" : host.substring(dot);
   }
 
   private boolean certificateFits() {
