@@ -162,3 +162,11 @@ tests:
       - expr: count(ALERTS{alertname="VarveGroupParkedSources",alertstate="firing"})
         eval_time: 3h
         exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_standby_lag_seconds', values: 1+0x59 1+60x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveStandbyLags, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveStandbyLags",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]

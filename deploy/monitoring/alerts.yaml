@@ -114,6 +114,13 @@ groups:
         annotations:
           summary: "The group {{ $labels.group }} of {{ $labels.log }} has parked sources, whose events wait for an operator."
           runbook: docs/groups.md#when-an-event-fails
+      - alert: VarveStandbyLags
+        expr: varve_standby_lag_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby {{ $labels.instance }} may lack more than a minute of appends."
+          runbook: docs/standby.md#if-it-lags
       - alert: VarveCertificateEndsSoon
         expr: (varve_certificate_expiry_time_seconds > 0 or varve_gateway_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
         for: 10m

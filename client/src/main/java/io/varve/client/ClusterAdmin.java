@@ -41,6 +41,16 @@ public interface ClusterAdmin {
   /** Blocking form of {@link #addListenerAsync}. */
   void addListener(String id, String peerAddress, String clientAddress);
 
+  /**
+   * Adds a standby, or turns a listener into one. A standby is a listener that clients use only if
+   * it is among their targets. Blocks.
+   *
+   * @throws FailedPreconditionException if the node votes, or format level 5 is not active
+   */
+  default void addStandby(String id, String peerAddress, String clientAddress) {
+    throw new UnsupportedOperationException("addStandby");
+  }
+
   /** Promotes a listener to a voter once it has caught up. */
   CompletableFuture<Void> promoteMemberAsync(String id);
 

@@ -19,6 +19,8 @@ import java.util.UUID;
  *     them
  * @param formatLevel the active version of the log format; 1 is that of the first release. Raised
  *     by {@link ClusterAdmin#activate()}
+ * @param standbys the ids of the members that are {@linkplain ClusterAdmin#addStandby standbys}. A
+ *     token without access to the default log sees no such members
  */
 public record ClusterDescription(
     Optional<UUID> clusterId,
@@ -28,7 +30,8 @@ public record ClusterDescription(
     long term,
     List<Member> members,
     List<String> removedMembers,
-    int formatLevel) {
+    int formatLevel,
+    List<String> standbys) {
 
   public ClusterDescription {
     Objects.requireNonNull(clusterId, "clusterId");
@@ -37,6 +40,29 @@ public record ClusterDescription(
     Objects.requireNonNull(leaderId, "leaderId");
     members = List.copyOf(members);
     removedMembers = List.copyOf(removedMembers);
+    standbys = List.copyOf(standbys);
+  }
+
+  /** Creates a description without standbys. */
+  public ClusterDescription(
+      Optional<UUID> clusterId,
+      Optional<UUID> logIdentity,
+      String nodeId,
+      Optional<String> leaderId,
+      long term,
+      List<Member> members,
+      List<String> removedMembers,
+      int formatLevel) {
+    this(
+        clusterId,
+        logIdentity,
+        nodeId,
+        leaderId,
+        term,
+        members,
+        removedMembers,
+        formatLevel,
+        List.of());
   }
 
   /** Returns the highest format level that any member supports. */

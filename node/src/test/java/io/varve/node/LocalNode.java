@@ -27,6 +27,7 @@ import io.varve.node.routing.RoutingOptions;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaGuard;
+import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -161,7 +162,7 @@ public final class LocalNode implements AutoCloseable {
     }
 
     @Override
-    public void add(MemberConfig member, boolean listener, Collection<String> expected) {}
+    public void add(MemberConfig member, Belonging wanted, Collection<String> expected) {}
 
     @Override
     public void remove(String id, Collection<String> expected, boolean evenWithoutMajority) {}

@@ -2,11 +2,14 @@ package io.varve.client.internal;
 
 import io.grpc.MethodDescriptor;
 import io.varve.client.ClusterAdmin;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.internal.transport.Unary;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.ActivateResponse;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.DescribeRequest;
+import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
@@ -25,6 +28,8 @@ final class DefaultClusterAdmin implements ClusterAdmin {
   interface Waiter {
     <T> T await(Supplier<CompletableFuture<T>> answer);
   }
+
+  private static final int STANDBY_LEVEL = 5;
 
   private final Unary unary;
   private final Duration deadline;
@@ -46,7 +51,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
   @Override
   public CompletableFuture<Void> addMemberAsync(
       String id, String peerAddress, String clientAddress) {
-    return add(id, peerAddress, clientAddress, false);
+    return add(member(id, peerAddress, clientAddress));
   }
 
   @Override
@@ -57,7 +62,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
   @Override
   public CompletableFuture<Void> addListenerAsync(
       String id, String peerAddress, String clientAddress) {
-    return add(id, peerAddress, clientAddress, true);
+    return add(member(id, peerAddress, clientAddress).setListener(true));
   }
 
   @Override
@@ -65,17 +70,38 @@ final class DefaultClusterAdmin implements ClusterAdmin {
     Void unused = waiter.await(() -> addListenerAsync(id, peerAddress, clientAddress));
   }
 
-  private CompletableFuture<Void> add(
-      String id, String peerAddress, String clientAddress, boolean listener) {
+  @Override
+  public void addStandby(String id, String peerAddress, String clientAddress) {
+    // An older node would add a plain listener.
+    int level =
+        waiter.await(
+            () ->
+                call(
+                    ClusterServiceGrpc.getDescribeMethod(),
+                    DescribeRequest.getDefaultInstance(),
+                    DescribeResponse::getFormatLevel));
+    if (level < STANDBY_LEVEL) {
+      throw new FailedPreconditionException(
+          "a standby needs format level "
+              + STANDBY_LEVEL
+              + ": upgrade all nodes, and run 'varve cluster activate'");
+    }
+    Void unused =
+        waiter.await(
+            () -> add(member(id, peerAddress, clientAddress).setListener(true).setStandby(true)));
+  }
+
+  private static AddMemberRequest.Builder member(
+      String id, String peerAddress, String clientAddress) {
+    return AddMemberRequest.newBuilder()
+        .setId(id)
+        .setPeerAddress(peerAddress)
+        .setClientAddress(clientAddress);
+  }
+
+  private CompletableFuture<Void> add(AddMemberRequest.Builder member) {
     return change(
-        ClusterServiceGrpc.getAddMemberMethod(),
-        AddMemberRequest.newBuilder()
-            .setId(id)
-            .setPeerAddress(peerAddress)
-            .setClientAddress(clientAddress)
-            .setListener(listener)
-            .addAllExpectedMembers(expected)
-            .build());
+        ClusterServiceGrpc.getAddMemberMethod(), member.addAllExpectedMembers(expected).build());
   }
 
   @Override

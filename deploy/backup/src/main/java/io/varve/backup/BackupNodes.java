@@ -13,7 +13,7 @@ public final class BackupNodes {
   /**
    * Returns the available members in order of preference. The last backup's node comes first,
    * because the target already has its files (files differ between nodes). Followers come next,
-   * because they are least loaded.
+   * because they are least loaded. Standbys always come last.
    *
    * @param last the last backup's node id; empty if there is none
    */
@@ -21,7 +21,8 @@ public final class BackupNodes {
     return cluster.members().stream()
         .filter(member -> member.reachable() && member.role() != Role.WAITING)
         .sorted(
-            Comparator.comparing((Member member) -> !member.id().equals(last))
+            Comparator.comparing((Member member) -> cluster.standbys().contains(member.id()))
+                .thenComparing(member -> !member.id().equals(last))
                 .thenComparing(member -> member.role() != Role.FOLLOWER)
                 .thenComparing(member -> member.role() == Role.LEADER))
         .toList();

@@ -25,7 +25,9 @@ import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.RosterRecords;
 import io.varve.node.membership.SharedSettings;
 import io.varve.node.membership.ThreadWaits;
+import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.metrics.Samples;
 import io.varve.node.raft.AppliedIndexWaiters;
 import io.varve.node.raft.ClusterMetrics;
 import io.varve.node.raft.PendingEntries;
@@ -68,6 +70,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -107,6 +110,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final DiskDamage damage;
   private final DiskSpaceMonitor diskSpace;
   private final StallDetector stall = new StallDetector(System::nanoTime);
+  private final ReplicationLag lag = new ReplicationLag(System::nanoTime);
   private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
   private boolean closed;
 
@@ -178,7 +182,9 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             diskSpace,
             this::raft,
             answers -> {
-              raft().ifPresentOrElse(member -> observeProgress(member, answers), stall::reset);
+              OptionalLong leaderIndex = leaderIndex(answers);
+              raft().ifPresentOrElse(member -> observeProgress(member, leaderIndex), stall::reset);
+              lag.observe(leaderIndex, raft().map(RaftMember::appliedIndex).orElse(-1L));
               settings.compare(answers);
               restore.look();
             },
@@ -191,17 +197,27 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         members::otherIds,
         this::ownRole,
         formation::aside);
+    metrics.samples(
+        "varve_standby_lag_seconds",
+        MetricType.GAUGE,
+        "On a standby: it has everything that was acknowledged this long ago.",
+        () ->
+            members.isStandby(config.nodeId()) ? new Samples().add(lag.seconds()) : new Samples());
   }
 
-  private void observeProgress(RaftMember member, Map<String, ProbeResponse> answers) {
-    // A member that rejects entries never learns the commit index from Raft.
+  /** The applied index of the peer that leads, if it has answered. */
+  private OptionalLong leaderIndex(Map<String, ProbeResponse> answers) {
     ByteString clusterId = clusterId();
-    long committed =
-        answers.values().stream()
-            .filter(peer -> peer.getRole() == MemberRole.MEMBER_ROLE_LEADER)
-            .filter(peer -> peer.getClusterId().equals(clusterId))
-            .mapToLong(ProbeResponse::getAppliedIndex)
-            .reduce(member.commitIndex(), Math::max);
+    return answers.values().stream()
+        .filter(peer -> peer.getRole() == MemberRole.MEMBER_ROLE_LEADER)
+        .filter(peer -> peer.getClusterId().equals(clusterId))
+        .mapToLong(ProbeResponse::getAppliedIndex)
+        .max();
+  }
+
+  private void observeProgress(RaftMember member, OptionalLong leaderIndex) {
+    // A member that rejects entries never learns the commit index from Raft.
+    long committed = Math.max(member.commitIndex(), leaderIndex.orElse(-1));
     stall.observe(
         new StallDetector.Sample(
             member.appliedIndex(), member.snapshots().receivedBytes(), member.isInstalling()),
@@ -539,7 +555,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             .setDiverged(answer.getDiverged());
       }
       Optional.ofNullable(links.get(member.id())).ifPresent(described::setLink);
-      response.addMembers(described);
+      if (members.isStandby(member.id())) {
+        response.addStandbys(described);
+      } else {
+        response.addMembers(described);
+      }
     }
     return response.addAllRemovedMembers(members.removed()).build();
   }

@@ -141,7 +141,12 @@ public final class Members {
 
   /** Whether a member is meant to stay a non-voting listener. */
   public boolean listensOnly(String id) {
-    return belonging(id).equals(Optional.of(Belonging.BELONGING_LISTENER));
+    return belonging(id).equals(Optional.of(Belonging.BELONGING_LISTENER)) || isStandby(id);
+  }
+
+  /** Whether a member is a listener that is not advertised to clients. */
+  public boolean isStandby(String id) {
+    return belonging(id).equals(Optional.of(Belonging.BELONGING_STANDBY));
   }
 
   /** The ids of removed members. */
@@ -152,7 +157,7 @@ public final class Members {
         .toList();
   }
 
-  /** Returns the version, a space, and the comma-separated client addresses. */
+  /** Returns the version, a space, and the comma-separated client addresses of all but standbys. */
   public String addresses() {
     Addresses known = addresses;
     long now = newest.getVersion();
@@ -160,7 +165,12 @@ public final class Members {
       known =
           new Addresses(
               now,
-              now + " " + all().stream().map(MemberConfig::clientAddress).collect(joining(",")));
+              now
+                  + " "
+                  + all().stream()
+                      .filter(member -> !isStandby(member.id()))
+                      .map(MemberConfig::clientAddress)
+                      .collect(joining(",")));
       addresses = known;
     }
     return known.text;

@@ -163,7 +163,7 @@ public final class Membership implements MembershipChanges {
     if (!now.listeners().contains(id)) {
       throw refused(id + " is not a listener");
     }
-    if (members.refresh().belonging(id).equals(Optional.of(Belonging.BELONGING_LISTENER))) {
+    if (members.refresh().listensOnly(id)) {
       throw refused(id + " stays a listener until it is promoted: varve cluster promote " + id);
     }
     if (appliedIndex < now.index()) {
@@ -196,9 +196,8 @@ public final class Membership implements MembershipChanges {
   // ---- an operator changes the members ----
 
   @Override
-  public synchronized void add(MemberConfig asked, boolean listener, Collection<String> expected) {
+  public synchronized void add(MemberConfig asked, Belonging wanted, Collection<String> expected) {
     requireLeader();
-    Belonging wanted = listener ? Belonging.BELONGING_LISTENER : Belonging.BELONGING_VOTER;
     Optional<Belonging> belonging = members.refresh().belonging(asked.id());
     MemberConfig member = members.complete(asked);
     Optional<MemberConfig> known = members.member(member.id());
@@ -208,7 +207,8 @@ public final class Membership implements MembershipChanges {
     requireExpected(expected);
     if (known.isPresent()) {
       requirePeerAddress(known.get(), member);
-      if (belonging.equals(Optional.of(Belonging.BELONGING_VOTER)) && listener) {
+      if (belonging.equals(Optional.of(Belonging.BELONGING_VOTER))
+          && wanted != Belonging.BELONGING_VOTER) {
         throw refused(member.id() + " votes already; remove it first if it is to listen only");
       }
     }

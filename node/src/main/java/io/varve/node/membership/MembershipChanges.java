@@ -3,6 +3,7 @@ package io.varve.node.membership;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.wire.ErrorException;
+import io.varve.proto.peer.v1.Belonging;
 import java.util.Collection;
 
 /**
@@ -21,9 +22,9 @@ public interface MembershipChanges {
    * Adds or re-adds a member, which participates once it is running and has caught up.
    *
    * @param member the id and addresses; an empty address keeps its previous value
-   * @param listener whether the member stays non-voting until promoted
+   * @param wanted voter, listener or standby
    */
-  void add(MemberConfig member, boolean listener, Collection<String> expected);
+  void add(MemberConfig member, Belonging wanted, Collection<String> expected);
 
   /**
    * Removes a member permanently.

@@ -29,9 +29,14 @@ public final class RosterRecords {
 
   private static final ImmutableBiMap<String, Belonging> TYPES =
       ImmutableBiMap.of(
-          "MemberAdded", Belonging.BELONGING_VOTER,
-          "ListenerAdded", Belonging.BELONGING_LISTENER,
-          "MemberRemoved", Belonging.BELONGING_REMOVED);
+          "MemberAdded",
+          Belonging.BELONGING_VOTER,
+          "ListenerAdded",
+          Belonging.BELONGING_LISTENER,
+          "StandbyAdded",
+          Belonging.BELONGING_STANDBY,
+          "MemberRemoved",
+          Belonging.BELONGING_REMOVED);
 
   private static final SystemRecords<RosterEntry> ENTRIES =
       new SystemRecords<>(SOURCE, OnMalformed.FAIL, RosterRecords::decode);

@@ -6,6 +6,7 @@ import io.varve.node.disk.NodeIdentity;
 import io.varve.node.membership.Administration;
 import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.Fields;
+import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.v1.ActivateResponse;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.AddMemberResponse;
@@ -50,7 +51,7 @@ public final class ClusterAdministration {
     List<Member.Builder> members = response.getMembersBuilderList();
     members.forEach(member -> member.setClientAddress(advertised.apply(member.getClientAddress())));
     if (!visible.test(LogNames.DEFAULT)) {
-      response.clearLogIdentity().clearNode();
+      response.clearLogIdentity().clearNode().clearStandbys();
       members.forEach(member -> member.clearHead().clearAppliedIndex());
     }
     return response.build();
@@ -63,7 +64,14 @@ public final class ClusterAdministration {
   AddMemberResponse add(AddMemberRequest request) {
     MemberConfig member =
         new MemberConfig(request.getId(), request.getPeerAddress(), request.getClientAddress());
-    cluster.membership().add(member, request.getListener(), request.getExpectedMembersList());
+    Belonging wanted =
+        request.getListener() ? Belonging.BELONGING_LISTENER : Belonging.BELONGING_VOTER;
+    cluster
+        .membership()
+        .add(
+            member,
+            request.getStandby() ? Belonging.BELONGING_STANDBY : wanted,
+            request.getExpectedMembersList());
     return AddMemberResponse.getDefaultInstance();
   }
 

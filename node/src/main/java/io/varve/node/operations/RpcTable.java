@@ -105,7 +105,14 @@ public final class RpcTable {
         .right(Right.ADMINISTER)
         .validate((node, r) -> ClusterAdministration.check(r))
         .audit()
-        .run(LEADER, (node, r, logs) -> node.cluster().add(r));
+        .run(
+            LEADER,
+            (node, r, logs) -> {
+              if (r.getStandby()) {
+                node.leader().requireLevel(FormatLevel.EXPIRED_ERASURES);
+              }
+              return node.cluster().add(r);
+            });
     row(ClusterServiceGrpc.getRemoveMemberMethod())
         .right(Right.ADMINISTER)
         .validate(

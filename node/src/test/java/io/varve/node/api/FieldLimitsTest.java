@@ -365,6 +365,7 @@ class FieldLimitsTest {
       RULES.put("AddMemberRequest." + address, refuses(bad("here", "HOST:PORT", "'here'")));
     }
     RULES.put("AddMemberRequest.listener", free());
+    RULES.put("AddMemberRequest.standby", free());
     RULES.put("RemoveMemberRequest.even_without_majority", free());
     RULES.put("TransferLeadershipRequest.to", refuses(noId));
     RULES.put("TransferLeadershipRequest.from", refuses(noId));

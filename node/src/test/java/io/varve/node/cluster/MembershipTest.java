@@ -7,6 +7,7 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.membership.Membership;
+import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;
@@ -104,7 +105,8 @@ class MembershipTest extends WithOwnCluster {
                 .filter(why -> why.contains("n4 was removed from this cluster"))
                 .isPresent());
 
-    leading().add(cluster.config("n4").self(), false, List.of("n1", "n2", "n3"));
+    leading()
+        .add(cluster.config("n4").self(), Belonging.BELONGING_VOTER, List.of("n1", "n2", "n3"));
     cluster.awaitReady();
     long head = cluster.append("s", 10).lastPosition();
     cluster.awaitHead("n4", head);
@@ -143,7 +145,7 @@ class MembershipTest extends WithOwnCluster {
     Eventually.holds(gone + " to take no part", () -> cluster.node(gone).standing().isEmpty());
     cluster.append("while it was gone", 10);
 
-    leading().add(cluster.config(gone).self(), false, List.of());
+    leading().add(cluster.config(gone).self(), Belonging.BELONGING_VOTER, List.of());
     cluster.awaitReady();
 
     cluster.awaitHead(gone, cluster.append("s", 10).lastPosition());
@@ -154,7 +156,7 @@ class MembershipTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.STEADY).start().awaitReady();
     cluster.append("s", 10);
     cluster.addJoining("n2", "n1");
-    leading().add(cluster.config("n2").self(), true, List.of());
+    leading().add(cluster.config("n2").self(), Belonging.BELONGING_LISTENER, List.of());
 
     cluster.start("n2");
     cluster.awaitReady();

@@ -260,7 +260,11 @@ final class FormationSchedule {
         membership -> {
           switch (what) {
             case 1, 2 -> membership.remove(id, List.of(), false);
-            case 3 -> membership.add(SimulatedCluster.member(id), listens, List.of());
+            case 3 ->
+                membership.add(
+                    SimulatedCluster.member(id),
+                    listens ? Belonging.BELONGING_LISTENER : Belonging.BELONGING_VOTER,
+                    List.of());
             case 4 -> membership.promote(id, List.of());
             default -> membership.transfer(time.random().nextBoolean() ? id : "", "");
           }

@@ -3,6 +3,7 @@ package io.varve.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.cluster.WithOwnCluster;
+import io.varve.proto.peer.v1.Belonging;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.lang.reflect.Field;
@@ -20,7 +21,10 @@ class ListenerTimerTest extends WithOwnCluster {
   void theChangeOfRoleDoesNotWaitForATimerThatWaitsForIt() throws Exception {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     cluster.addJoining("timed", "n1");
-    cluster.node("n1").membership().add(cluster.config("timed").self(), true, List.of());
+    cluster
+        .node("n1")
+        .membership()
+        .add(cluster.config("timed").self(), Belonging.BELONGING_LISTENER, List.of());
     cluster.start("timed");
     cluster.awaitReady();
     Thread timer =

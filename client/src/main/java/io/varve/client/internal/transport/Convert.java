@@ -38,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Converts between public API types and protobuf messages. */
 public final class Convert {
@@ -260,7 +261,8 @@ public final class Convert {
 
   public static ClusterDescription description(DescribeResponse from) {
     List<ClusterDescription.Member> members = new ArrayList<>(from.getMembersCount());
-    for (Member member : from.getMembersList()) {
+    for (Member member :
+        Stream.concat(from.getMembersList().stream(), from.getStandbysList().stream()).toList()) {
       members.add(
           new ClusterDescription.Member(
               member.getId(),
@@ -290,7 +292,8 @@ public final class Convert {
         from.getTerm(),
         members,
         from.getRemovedMembersList(),
-        Math.max(1, from.getFormatLevel()));
+        Math.max(1, from.getFormatLevel()),
+        from.getStandbysList().stream().map(Member::getId).toList());
   }
 
   public static LogDescription description(LogInfo log) {

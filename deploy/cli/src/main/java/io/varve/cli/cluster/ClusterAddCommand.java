@@ -41,6 +41,12 @@ public final class ClusterAddCommand extends ClusterChangeCommand {
           "Add it as a listener (learner), which replicates but does not vote until promoted.")
   private boolean listener;
 
+  @Option(
+      names = "--standby",
+      description =
+          "Add it as a listener that clients are not sent to, such as one in another site.")
+  private boolean standby;
+
   public ClusterAddCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -48,7 +54,9 @@ public final class ClusterAddCommand extends ClusterChangeCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     ClusterAdmin admin = admin(client);
-    if (listener) {
+    if (standby) {
+      admin.addStandby(id, addresses.peer(), addresses.client());
+    } else if (listener) {
       admin.addListener(id, addresses.peer(), addresses.client());
     } else {
       admin.addMember(id, addresses.peer(), addresses.client());

@@ -52,6 +52,9 @@ public final class ClusterDescribeCommand extends ClientCommand {
             out.writeNumberField("head", member.head());
             out.writeNumberField("appliedIndex", member.appliedIndex());
             out.writeBooleanField("listener", member.listener());
+            if (cluster.standbys().contains(member.id())) {
+              out.writeBooleanField("standby", true);
+            }
             out.writeNumberField("formatLevel", member.formatLevel());
             if (member.link().isPresent()) {
               Link link = member.link().get();
@@ -112,6 +115,9 @@ public final class ClusterDescribeCommand extends ClientCommand {
         + cluster.members().stream()
             .map(ClusterDescribeCommand::notes)
             .collect(Collectors.joining())
+        + (cluster.standbys().isEmpty()
+            ? ""
+            : "\nstandby: " + String.join(", ", cluster.standbys()))
         + (cluster.removedMembers().isEmpty()
             ? ""
             : "\nremoved: " + String.join(", ", cluster.removedMembers()));

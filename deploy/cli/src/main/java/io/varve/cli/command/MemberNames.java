@@ -20,6 +20,7 @@ public final class MemberNames {
   public static Optional<String> unknown(ClusterDescription cluster) {
     List<String> hosts =
         cluster.members().stream()
+            .filter(member -> !cluster.standbys().contains(member.id()))
             .map(ClusterDescription.Member::clientAddress)
             .filter(address -> !address.isEmpty())
             .map(address -> HostAndPort.parse(address).host())

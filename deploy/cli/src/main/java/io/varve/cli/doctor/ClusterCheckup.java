@@ -106,7 +106,10 @@ public final class ClusterCheckup {
 
   private void majority(SurveyedNode best) {
     List<Member> members = best.cluster().members();
-    long listeners = members.stream().filter(member -> member.role() == Role.LISTENER).count();
+    long listeners =
+        members.stream()
+            .filter(member -> member.listener() || member.role() == Role.LISTENER)
+            .count();
     long voters = members.size() - listeners;
     long voting = members.stream().filter(ClusterCheckup::votes).count();
     long majority = voters / 2 + 1;
@@ -192,7 +195,8 @@ public final class ClusterCheckup {
               seen,
               "look again in a minute: it should be catching up;"
                   + " docs/runbook.md#a-node-is-not-ready"));
-    } else if (survey.silent().containsKey(member.clientAddress())) {
+    } else if (survey.silent().containsKey(member.clientAddress())
+        && !best.cluster().standbys().contains(member.id())) {
       findings.add(
           Finding.warning(
               "member",

@@ -30,6 +30,11 @@ final class MetricsCheckup {
               "subscriptions are more than 10,000 positions behind",
               "docs/runbook.md#subscriptions-lag"),
           new Rule(
+              "varve_standby_lag_seconds",
+              60,
+              "a takeover would lose the appends of that time",
+              "docs/standby.md#if-it-lags"),
+          new Rule(
               "varve_scrub_damaged_files_total",
               0,
               "damaged files were found since it started; it repairs itself",
@@ -78,7 +83,10 @@ final class MetricsCheckup {
               if (blank > 0) {
                 String name = line.substring(0, blank).replaceAll("\\{.*", "");
                 try {
-                  values.merge(name, Double.parseDouble(line.substring(blank + 1)), Math::max);
+                  values.merge(
+                      name,
+                      Double.parseDouble(line.substring(blank + 1).replace("Inf", "Infinity")),
+                      Math::max);
                 } catch (NumberFormatException e) {
                   // Not a sample; perhaps an error page.
                 }

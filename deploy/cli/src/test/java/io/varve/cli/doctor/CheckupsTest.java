@@ -121,6 +121,13 @@ class CheckupsTest {
     assertThat(ThreadDump.of(report(self, Optional.empty()))).startsWith("none: ");
   }
 
+  @Test
+  void highOrUnknownStandbyLagIsAWarning() {
+    assertThat(MetricsCheckup.of("s", "varve_standby_lag_seconds 0.9")).isEmpty();
+    assertThat(MetricsCheckup.of("s", "varve_standby_lag_seconds 61")).hasSize(1);
+    assertThat(MetricsCheckup.of("s", "varve_standby_lag_seconds +Inf")).hasSize(1);
+  }
+
   private static SurveyedNode clock(String id, long aheadMillis, long errorMillis) {
     return new SurveyedNode(
         "127.0.0.1:1",
