@@ -87,11 +87,22 @@ public interface Erasures {
   }
 
   /**
-   * A member whose files may still contain erased bytes.
+   * A member whose files may still contain erased bytes, or a {@link FormerCluster} that still has
+   * its copy.
    *
    * @param state a human-readable description of its progress
    */
   record Pending(String id, boolean reachable, String state) {}
+
+  /**
+   * A cluster that had a log before it moved here. Erasures here reach neither its files nor its
+   * backups.
+   *
+   * @param clusterId its id at the time of the move
+   * @param hasCopy whether the move is unfinished. Once it is finished, that cluster's own status
+   *     shows when the copy is purged
+   */
+  record FormerCluster(String log, String clusterId, boolean hasCopy) {}
 
   /**
    * Where bytes of the cluster's erased events and dropped logs may remain. Does not cover devices
@@ -101,13 +112,26 @@ public interface Erasures {
    * @param removedMembers former members, whose disks the cluster cannot purge
    * @param backedUp whether a backup has recorded the latest erasure, so that a restore repeats it
    * @param mayMatchExpired whether any erasure had {@link Expired#UNIDENTIFIED} events
+   * @param formerClusters where the accessible logs were before; at most 1,000, those with a copy
+   *     first
    */
   record Status(
       Optional<Instant> newest,
       List<Pending> pending,
       List<String> removedMembers,
       boolean backedUp,
-      boolean mayMatchExpired) {
+      boolean mayMatchExpired,
+      List<FormerCluster> formerClusters) {
+    /** The status of a cluster that no log has moved to. */
+    public Status(
+        Optional<Instant> newest,
+        List<Pending> pending,
+        List<String> removedMembers,
+        boolean backedUp,
+        boolean mayMatchExpired) {
+      this(newest, pending, removedMembers, backedUp, mayMatchExpired, List.of());
+    }
+
     /** The status of erasures that matched no unidentified events. */
     public Status(
         Optional<Instant> newest,
@@ -120,9 +144,12 @@ public interface Erasures {
     public Status {
       pending = List.copyOf(pending);
       removedMembers = List.copyOf(removedMembers);
+      formerClusters = List.copyOf(formerClusters);
     }
 
-    /** Returns whether all members have purged the erased bytes from their files. */
+    /**
+     * Returns whether all members have purged the erased bytes, and no former cluster keeps a copy.
+     */
     public boolean gone() {
       return pending.isEmpty();
     }

@@ -7,6 +7,7 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.FormerCluster;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import java.util.Optional;
@@ -87,6 +88,9 @@ final class DefaultErasures implements Erasures {
             .toList(),
         status.getRemovedMembersList(),
         status.getBackedUp(),
-        status.getMayMatchExpired());
+        status.getMayMatchExpired(),
+        status.getFormerClustersList().stream()
+            .map(one -> new FormerCluster(one.getLog(), one.getClusterId(), one.getHasCopy()))
+            .toList());
   }
 }

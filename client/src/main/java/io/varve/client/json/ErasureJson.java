@@ -46,5 +46,16 @@ public final class ErasureJson {
     if (status.mayMatchExpired()) {
       out.writeBooleanField("mayMatchExpired", true);
     }
+    if (!status.formerClusters().isEmpty()) {
+      out.writeArrayFieldStart("formerClusters");
+      for (Erasures.FormerCluster former : status.formerClusters()) {
+        out.writeStartObject();
+        out.writeStringField("log", former.log());
+        out.writeStringField("clusterId", former.clusterId());
+        out.writeBooleanField("hasCopy", former.hasCopy());
+        out.writeEndObject();
+      }
+      out.writeEndArray();
+    }
   }
 }

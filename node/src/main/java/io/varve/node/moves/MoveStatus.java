@@ -151,17 +151,28 @@ public final class MoveStatus {
   /** Adds the clusters that had the caller's logs before, which this cluster cannot purge. */
   public GetErasureStatusResponse withFormerClusters(
       GetErasureStatusResponse status, Predicate<String> visible) {
-    return status.toBuilder()
-        .addAllFormerClusters(
-            MoveRecord.ALL
-                .all(leader.defaultLog(), "")
-                .filter(
-                    record -> visible.test(record.log()) && record.move().getMovedTo().isEmpty())
-                .flatMap(MoveStatus::formerClusters)
-                .sorted(Comparator.comparing(former -> !former.getHasCopy()))
-                .limit(MAX_LISTED)
-                .toList())
-        .build();
+    List<FormerCluster> clusters =
+        MoveRecord.ALL
+            .all(leader.defaultLog(), "")
+            .filter(record -> visible.test(record.log()) && record.move().getMovedTo().isEmpty())
+            .flatMap(MoveStatus::formerClusters)
+            .sorted(Comparator.comparing(former -> !former.getHasCopy()))
+            .limit(MAX_LISTED)
+            .toList();
+    GetErasureStatusResponse.Builder result = status.toBuilder().addAllFormerClusters(clusters);
+    // Clients of every release take an empty pending list to mean that the data is gone.
+    clusters.stream()
+        .filter(former -> former.getHasCopy() && status.hasNewest())
+        .forEach(
+            former ->
+                result
+                    .addPendingBuilder()
+                    .setId(former.getClusterId())
+                    .setState(
+                        "this former cluster keeps a copy of "
+                            + former.getLog()
+                            + " until 'varve log move --finish'"));
+    return result.build();
   }
 
   private static Stream<FormerCluster> formerClusters(MoveRecord record) {

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -112,6 +114,17 @@ public final class EraseStatusCommand extends ClientCommand {
     if (!status.removedMembers().isEmpty()) {
       lines.add("  the disks of former members: " + String.join(", ", status.removedMembers()));
     }
+    status.formerClusters().stream()
+        .collect(
+            Collectors.groupingBy(
+                Erasures.FormerCluster::clusterId,
+                TreeMap::new,
+                Collectors.mapping(Erasures.FormerCluster::log, Collectors.joining(", "))))
+        .forEach(
+            (cluster, logs) ->
+                lines.add(
+                    "  the backups of cluster %s, and its files until its own status says gone; it had %s"
+                        .formatted(cluster, logs)));
     lines.add(
         status.backedUp()
             ? "A backup has recorded it, so a restore from that target repeats it."

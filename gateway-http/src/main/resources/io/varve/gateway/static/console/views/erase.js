@@ -6,7 +6,7 @@ const EVERY_MS = 3000;
 const ERASING_MS = 600_000;
 
 /** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[]}} Report */
-/** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean}} Status */
+/** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean, formerClusters?: {clusterId: string}[]}} Status */
 
 /** @type {Record<string, [string, (text: string) => unknown]>} */
 const SELECTIONS = {
@@ -33,13 +33,14 @@ function inWords({ outcome, events, unprovable, sources, examples, blockedGroups
 }
 
 /** @param {Status} status */
-function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp }) {
+function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp, formerClusters }) {
   if (!newest) return h('p', {}, 'Nothing was ever erased or dropped.');
   return [
     h('p', {}, gone ? 'No member’s files have' : 'Some members’ files may still have', ' what was erased or dropped up to ', time(newest), '.'),
     h('ul', {}, pending.map(({ id, state }) => h('li', {}, label(`${id}: ${state}`)))),
     h('p', { class: 'fine' }, 'Beyond reach: older backups and exports, devices that have not caught up', removedMembers.length > 0 && label(`, the disks of ${removedMembers.join(', ')}`), '. ',
       backedUp ? 'A backup has recorded it, so a restore repeats it.' : 'Until a backup has recorded it, a restore brings it back.'),
+    formerClusters && h('p', { class: 'fine' }, 'Also beyond reach: the backups and unpurged files of the clusters that logs moved here from: ', label([...new Set(formerClusters.map(({ clusterId }) => clusterId))].join(', ')), '.'),
   ];
 }
 
