@@ -121,6 +121,20 @@ groups:
         annotations:
           summary: "The standby {{ $labels.instance }} may lack more than a minute of appends."
           runbook: docs/standby.md#if-it-lags
+      - alert: VarveMoveStuck
+        expr: max by (state) (varve_log_move_seconds{state=~"sealed|arriving"} and on (instance) varve_raft_role{role="leader"} == 1) > 600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A log has been {{ $labels.state }} for more than ten minutes; varve doctor names it."
+          runbook: docs/runbook.md#a-move-does-not-end
+      - alert: VarveMoveUnfinished
+        expr: max(varve_log_move_seconds{state="released"} and on (instance) varve_raft_role{role="leader"} == 1) > 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A log moved away more than a day ago, and its copy here was never deleted."
+          runbook: docs/runbook.md#a-move-does-not-end
       - alert: VarveCertificateEndsSoon
         expr: (varve_certificate_expiry_time_seconds > 0 or varve_gateway_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
         for: 10m

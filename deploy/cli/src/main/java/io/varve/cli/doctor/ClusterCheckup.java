@@ -1,6 +1,7 @@
 package io.varve.cli.doctor;
 
 import io.varve.cli.text.MemberText;
+import io.varve.cli.text.UnitText;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.ClusterDescription.Role;
 import java.time.Duration;

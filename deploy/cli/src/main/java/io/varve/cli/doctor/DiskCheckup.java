@@ -1,5 +1,6 @@
 package io.varve.cli.doctor;
 
+import io.varve.cli.text.UnitText;
 import io.varve.node.NodeConfig;
 import io.varve.node.disk.DataDirectory;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.varve.cli.doctor;
 
+import io.varve.cli.text.UnitText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -112,6 +112,7 @@ public final class DoctorCommand implements Callable<Integer> {
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));
+      findings.addAll(MoveCheckup.of(survey, this::connect));
       findings.addAll(GroupCheckup.of(survey, this::connect, globals.deadline(TIMEOUT)));
     }
     // Most severe first.

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     sortOptions = false,
-    description = "Print a log's head position and size.",
+    description = "Print a log's head position, size and move state.",
     footer = {"", "Examples:", "  varve log describe tenant-acme"})
 public final class LogDescribeCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The log.")
@@ -26,7 +26,7 @@ public final class LogDescribeCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    LogText.print(List.of(LogText.require(client, name)), output);
+    LogText.print(List.of(LogRow.require(client, name).withMoveTime(client)), output);
     return ExitCode.DONE;
   }
 }

@@ -1,11 +1,13 @@
 package io.varve.cli.logs;
 
 import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.moves.Moves;
 import io.varve.cli.text.Sizes;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
@@ -14,8 +16,11 @@ import io.varve.client.Paged;
 import io.varve.client.VarveClient;
 import io.varve.node.config.ByteSize;
 import io.varve.node.config.QuotaOverride;
+import io.varve.proto.v1.LogMove;
+import io.varve.proto.v1.MoveState;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
+import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +84,11 @@ public final class LogLimitCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    LogText.require(client, name);
+    boolean changes = reset || appends != null || bytes != null;
+    LogRow.require(client, name)
+        .move()
+        .filter(move -> changes || move.getState() != MoveState.MOVE_STATE_SEALED)
+        .ifPresent(move -> refuse(move, "nothing was done"));
     QuotaOverride before = reset ? QuotaOverride.NONE : current(client);
     QuotaOverride quota =
         new QuotaOverride(
@@ -93,6 +102,10 @@ public final class LogLimitCommand extends ClientCommand {
                   .data(quota.json())
                   .build())
           .orThrow();
+      // The record is in the default log, so a seal does not stop it.
+      LogRow.require(client, name)
+          .move()
+          .ifPresent(move -> refuse(move, "the move may have missed this change"));
     }
     output.result(
         out -> {
@@ -106,6 +119,12 @@ public final class LogLimitCommand extends ClientCommand {
             + ", size "
             + text(quota.bytes(), Sizes::text));
     return ExitCode.DONE;
+  }
+
+  private void refuse(LogMove move, String consequence) {
+    throw CommandException.refused(
+        "%s is %s, so %s. Repeat the command where the log is open after the move"
+            .formatted(name, Moves.text(move, Instant.now()), consequence));
   }
 
   private QuotaOverride current(VarveClient client) {

@@ -28,7 +28,7 @@ public final class LogListCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    LogText.print(client.logs().list(prefix), output);
+    LogText.print(LogRow.list(client, prefix), output);
     return ExitCode.DONE;
   }
 }

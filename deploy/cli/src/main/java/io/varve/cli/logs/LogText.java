@@ -1,6 +1,8 @@
 package io.varve.cli.logs;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.Output;
+import io.varve.cli.moves.Moves;
 import io.varve.cli.text.Sizes;
 import io.varve.cli.text.TextTable;
 import io.varve.client.LogDescription;
@@ -8,7 +10,11 @@ import io.varve.client.LogNotFoundException;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
 import io.varve.client.json.LogJson;
+import io.varve.node.moves.MoveStatus;
+import io.varve.proto.v1.LogMove;
 import io.varve.sources.LogNames;
+import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 
 /** Looks up and prints log descriptions. */
@@ -24,20 +30,45 @@ final class LogText {
   }
 
   /** Prints a table, or one JSON line per log. */
-  static void print(List<LogDescription> logs, Output output) {
+  static void print(List<LogRow> rows, Output output) {
     if (output.json()) {
-      logs.forEach(log -> output.line(Json.object(out -> LogJson.writeFields(out, log))));
+      rows.forEach(row -> output.line(Json.object(out -> writeFields(out, row))));
       return;
     }
-    TextTable table = new TextTable("LOG", "HEAD", "SIZE", "CREATED", "IDENTITY");
-    for (LogDescription log : logs) {
+    boolean anyMove = rows.stream().anyMatch(row -> row.move().isPresent());
+    TextTable table =
+        new TextTable("LOG", "HEAD", "SIZE", "CREATED", "IDENTITY", anyMove ? "MOVE" : "");
+    for (LogRow row : rows) {
       table.row(
-          log.name(),
-          Long.toString(log.head()),
-          Sizes.text(log.bytes()),
-          log.created().map(Json::time).orElse(""),
-          log.identity().toString());
+          row.name(),
+          row.log().map(log -> Long.toString(log.head())).orElse(""),
+          row.log().map(log -> Sizes.text(log.bytes())).orElse(""),
+          row.log().flatMap(LogDescription::created).map(Json::time).orElse(""),
+          row.log().map(log -> log.identity().toString()).orElse(""),
+          row.move().map(move -> Moves.text(move, Instant.now())).orElse(""));
     }
     output.line(table.toString());
+  }
+
+  private static void writeFields(JsonGenerator out, LogRow row) throws IOException {
+    if (row.log().isPresent()) {
+      LogJson.writeFields(out, row.log().get());
+    } else {
+      // Scripts expect these fields in every line.
+      out.writeStringField("log", row.name());
+      out.writeNumberField("head", 0);
+      out.writeNumberField("bytes", 0);
+      out.writeStringField("logIdentity", "");
+    }
+    if (row.move().isPresent()) {
+      LogMove move = row.move().get();
+      out.writeObjectFieldStart("move");
+      out.writeStringField("state", MoveStatus.word(move));
+      out.writeStringField("cluster", Moves.otherCluster(move));
+      if (move.hasSince()) {
+        out.writeStringField("since", Json.time(MoveStatus.since(move)));
+      }
+      out.writeEndObject();
+    }
   }
 }

@@ -225,7 +225,7 @@ public final class MoveSide {
     return await(start(method, request));
   }
 
-  private static <R> R await(CompletableFuture<R> call) {
+  static <R> R await(CompletableFuture<R> call) {
     try {
       return call.join();
     } catch (CompletionException e) {

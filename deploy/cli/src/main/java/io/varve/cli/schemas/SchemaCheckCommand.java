@@ -5,9 +5,11 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.moves.Moves;
 import io.varve.cli.text.TextTable;
 import io.varve.client.EventSchema;
 import io.varve.client.LogDescription;
+import io.varve.client.LogMovedException;
 import io.varve.client.SchemaCheck;
 import io.varve.client.SchemaViolation;
 import io.varve.client.Schemas;
@@ -58,7 +60,11 @@ public final class SchemaCheckCommand extends ScopedCommand {
     }
     boolean valid = true;
     for (LogDescription log : logs) {
-      valid &= check(client.log(log.name()).schemas(), schema, Optional.of(log.name()), output);
+      try {
+        valid &= check(client.log(log.name()).schemas(), schema, Optional.of(log.name()), output);
+      } catch (LogMovedException e) {
+        output.remark(Moves.skipped(log.name(), e.movedTo()));
+      }
     }
     return valid ? ExitCode.DONE : ExitCode.REFUSED;
   }

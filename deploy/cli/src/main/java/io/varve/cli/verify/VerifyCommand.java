@@ -8,11 +8,13 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.moves.Moves;
 import io.varve.cli.text.TextTable;
 import io.varve.client.ChainHash;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ErrorCode;
 import io.varve.client.LogDescription;
+import io.varve.client.LogMovedException;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -86,7 +88,7 @@ public final class VerifyCommand extends EventsCommand {
     private Optional<ChainHash> head = Optional.empty();
     private Optional<ChainHash> common = Optional.empty();
     private String failure = "";
-    private Optional<VarveException> logNotFound = Optional.empty();
+    private Optional<VarveException> logAbsent = Optional.empty();
 
     /** Divergence that the node reports. Hashes may miss it if the Raft entries are not applied. */
     private Optional<String> diverged = Optional.empty();
@@ -116,7 +118,12 @@ public final class VerifyCommand extends EventsCommand {
         return Optional.of(hash);
       } catch (VarveException e) {
         failure = String.valueOf(e.getMessage());
-        logNotFound = Optional.of(e).filter(error -> error.code() == ErrorCode.LOG_NOT_FOUND);
+        logAbsent =
+            Optional.of(e)
+                .filter(
+                    error ->
+                        error.code() == ErrorCode.LOG_NOT_FOUND
+                            || error instanceof LogMovedException);
         return Optional.empty();
       }
     }
@@ -193,10 +200,15 @@ public final class VerifyCommand extends EventsCommand {
   private static ExitCode compareAll(List<LogDescription> logs, List<Node> nodes, Output output) {
     ExitCode worst = ExitCode.DONE;
     for (LogDescription log : logs) {
-      ExitCode exit =
-          compare(nodes.stream().map(node -> node.inLog(log.name())).toList(), log.name(), output);
-      if (exit != ExitCode.DONE && worst != ExitCode.REFUSED) {
-        worst = exit;
+      try {
+        ExitCode exit =
+            compare(
+                nodes.stream().map(node -> node.inLog(log.name())).toList(), log.name(), output);
+        if (exit != ExitCode.DONE && worst != ExitCode.REFUSED) {
+          worst = exit;
+        }
+      } catch (LogMovedException e) {
+        output.remark(Moves.skipped(log.name(), e.movedTo()));
       }
     }
     return worst;
@@ -205,8 +217,8 @@ public final class VerifyCommand extends EventsCommand {
   /** Compares one log; the result has its name unless that is empty. */
   private static ExitCode compare(List<Node> asked, String log, Output output) {
     answering(asked).forEach(node -> node.head = node.ask(0));
-    if (asked.stream().allMatch(node -> node.logNotFound.isPresent())) {
-      throw asked.get(0).logNotFound.orElseThrow();
+    if (asked.stream().allMatch(node -> node.logAbsent.isPresent())) {
+      throw asked.get(0).logAbsent.orElseThrow();
     }
     requireDistinct(answering(asked));
     boolean sameLog = answering(asked).stream().map(Node::log).distinct().count() <= 1;

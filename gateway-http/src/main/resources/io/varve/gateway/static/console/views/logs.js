@@ -6,7 +6,7 @@ import { table } from '../table.js';
 const EVERY_MS = 3000;
 const MOST_SHOWN = 200;
 
-/** @typedef {{log: string, head: number, bytes: number}} Log */
+/** @typedef {{log: string, head: number, bytes: number, movedTo?: string}} Log */
 
 /** @param {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} context */
 export function show({ api, query, signal, fail }) {
@@ -20,7 +20,8 @@ export function show({ api, query, signal, fail }) {
    * @param {Log} log
    * @param {string} chosen
    */
-  function row({ log, head, bytes: size }, chosen) {
+  function row({ log, head, bytes: size, movedTo }, chosen) {
+    if (movedTo) return [[label(log), ` (moved to cluster ${movedTo})`], digits(head), '–', '–'];
     const before = heads.get(log);
     const rate = before === undefined ? '–' : short(((head - before) * 1000) / (performance.now() - askedAt));
     const name = h('a', { href: `?log=${log}#/log`, 'data-log': log }, label(log));

@@ -1,29 +1,29 @@
-package io.varve.cli.doctor;
+package io.varve.cli.text;
 
 import java.time.Duration;
 import java.util.Locale;
 
 /** Formats sizes and durations. */
-final class UnitText {
+public final class UnitText {
   private static final long MIB = 1L << 20;
   private static final long GIB = 1L << 30;
 
   private UnitText() {}
 
-  static String bytes(long bytes) {
+  public static String bytes(long bytes) {
     return bytes < 10 * GIB ? bytes / MIB + " MiB" : bytes / GIB + " GiB";
   }
 
-  static String millis(Duration duration) {
+  public static String millis(Duration duration) {
     return String.format(Locale.ROOT, "%.1f ms", duration.toNanos() / 1e6);
   }
 
-  static String seconds(Duration duration) {
+  public static String seconds(Duration duration) {
     return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1e3);
   }
 
   /** Rounds down to days, hours or minutes. */
-  static String age(Duration duration) {
+  public static String age(Duration duration) {
     if (duration.toDays() > 0) {
       return duration.toDays() + " d";
     }

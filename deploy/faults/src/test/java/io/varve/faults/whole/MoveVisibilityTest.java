@@ -1,0 +1,114 @@
+package io.varve.faults.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.cli.moves.LogMover;
+import io.varve.client.Erasures;
+import io.varve.client.GroupSettings;
+import io.varve.client.NewEvent;
+import io.varve.proto.v1.MoveStep;
+import io.varve.testing.Eventually;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the other commands say at each stage of a move. */
+@Tag("integration")
+class MoveVisibilityTest {
+  private static final String LOG = "tenant-a";
+
+  @Test
+  void commandsShowEveryStage(@TempDir Path directory) {
+    try (InProcessNodes a = new InProcessNodes(directory.resolve("a"), 1);
+        InProcessNodes b = new InProcessNodes(directory.resolve("b"), 1);
+        World source = new World(a, 1);
+        World target = source.another(b)) {
+      source.client.logs().create(List.of(LOG, "tenant-b"));
+      source.client.log(LOG).append(NewEvent.builder("person", "Named").build()).orThrow();
+      source.client.log(LOG).groups().create("mailer", GroupSettings.defaults());
+      assertThat(source.run("log", "describe", LOG).done().has("move")).isFalse();
+
+      stopBeforeRelease(source, target);
+      assertState(source, "sealed", target);
+      assertState(target, "arriving", source);
+      assertThat(target.run("log", "list", "other-").out()).isEmpty();
+      assertThat(source.run("log", "limit", LOG).done().get("quota")).isEmpty();
+      assertThat(text(source, "doctor")).contains(LOG + " is sealed for cluster " + id(target));
+
+      source.run("log", "move", LOG, "--to=" + b.target(), "--yes").done();
+      assertState(source, "released", target);
+      assertSkipped(source);
+      Erasures erasures = target.client.log(LOG).erasures();
+      assertThat(erasures.status().gone()).as("nothing is erased yet").isTrue();
+      erasures.erase(new Erasures.Selection.Source("person"), "asked");
+      Eventually.holds(() -> erasures.purge().pending().size() == 1);
+      assertThat(erasures.status().formerClusters())
+          .containsExactly(new Erasures.FormerCluster(LOG, id(source), true));
+      assertThat(text(target, "erase", "status"))
+          .startsWith("pending")
+          .contains("keeps a copy of " + LOG);
+
+      source.run("log", "move", LOG, "--to=" + b.target(), "--finish", "--force").done();
+      assertState(source, "moved", target);
+      assertSkipped(source);
+      assertThat(target.run("erase", "status").done().at("/formerClusters/0/hasCopy").asText())
+          .isEqualTo("false");
+      assertThat(text(target, "erase", "status"))
+          .startsWith("gone")
+          .contains("the backups of cluster " + id(source));
+    }
+  }
+
+  private static void stopBeforeRelease(World source, World target) {
+    LogMover mover =
+        InterceptedCalls.mover(
+            source,
+            target,
+            LOG,
+            (request, call) -> {
+              if (MoveOperations.isStep(request, MoveStep.MOVE_STEP_RELEASE)) {
+                throw new InterceptedCalls.Killed();
+              }
+              return call.get();
+            });
+    assertThatThrownBy(() -> mover.move(events -> {})).isInstanceOf(InterceptedCalls.Killed.class);
+  }
+
+  private static void assertState(World world, String state, World other) {
+    JsonNode move = world.run("log", "describe", LOG).done().path("move");
+    assertThat(move.path("state").asText()).isEqualTo(state);
+    assertThat(move.path("cluster").asText()).isEqualTo(id(other));
+    assertThat(move.has("since")).isTrue();
+    assertThat(text(world, "log", "list"))
+        .containsPattern(LOG + " .* " + state + " .* " + id(other));
+    Cli.Result limit = world.run("log", "limit", LOG, "--bytes=1GiB");
+    assertThat(limit.exit()).isOne();
+    assertThat(limit.err()).contains(state, "nothing was done");
+  }
+
+  private static void assertSkipped(World source) {
+    for (String command : List.of("verify --all-logs", "schema check --log-prefix=tenant-")) {
+      Cli.Result result =
+          new Cli().with("VARVE_TARGET", source.nodes.target()).run(command.split(" "));
+      assertThat(result.exit()).as("%s", result).isZero();
+      assertThat(result.out()).contains("tenant-b").doesNotContain(LOG);
+      assertThat(result.err()).contains(LOG + ": skipped");
+    }
+    assertThat(text(source, "doctor", "--deadline=60"))
+        .contains("no parked sources")
+        .doesNotContain("not checked");
+  }
+
+  private static String text(World world, String... arguments) {
+    return new Cli().with("VARVE_TARGET", world.nodes.target()).run(arguments).out();
+  }
+
+  private static String id(World world) {
+    return world.client.describe().clusterId().orElseThrow().toString();
+  }
+}
