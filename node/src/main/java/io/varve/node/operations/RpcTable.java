@@ -109,7 +109,7 @@ public final class RpcTable {
             LEADER,
             (node, r, logs) -> {
               if (r.getStandby()) {
-                node.leader().requireLevel(FormatLevel.EXPIRED_ERASURES);
+                node.leader().requireLevel(FormatLevel.MOVES);
               }
               return node.cluster().add(r);
             });
