@@ -22,10 +22,10 @@ export function startLogPicker(select, api, view) {
 
   async function load() {
     try {
-      /** @type {{own: string, logs: {log: string}[]}} */
+      /** @type {{own: string, logs: {log: string, movedTo?: string}[]}} */
       const { own, logs } = await api.get('logs');
       chosen ||= own;
-      render(logs.map(({ log }) => log));
+      render(logs.filter(({ movedTo }) => !movedTo).map(({ log }) => log));
     } catch {
       // The next focus retries, and the page "All logs" shows the error.
     }
