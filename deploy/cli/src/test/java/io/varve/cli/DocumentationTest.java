@@ -136,6 +136,7 @@ class DocumentationTest {
             "log limit",
             "log restore",
             "log drop",
+            "log move",
             "group create",
             "group update",
             "group list",

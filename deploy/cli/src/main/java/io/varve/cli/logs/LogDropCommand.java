@@ -39,7 +39,7 @@ public final class LogDropCommand extends ClientCommand {
           "this would drop the log "
               + name
               + " with its "
-              + LogText.require(client, name).head()
+              + client.log(name).head().position()
               + " events, for good. Nothing was done: add --yes");
     }
     client.logs().drop(name);

@@ -6,13 +6,10 @@ import io.varve.cli.moves.Moves;
 import io.varve.cli.text.Sizes;
 import io.varve.cli.text.TextTable;
 import io.varve.client.LogDescription;
-import io.varve.client.LogNotFoundException;
-import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
 import io.varve.client.json.LogJson;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.LogMove;
-import io.varve.sources.LogNames;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -20,14 +17,6 @@ import java.util.List;
 /** Looks up and prints log descriptions. */
 final class LogText {
   private LogText() {}
-
-  /** Describes a log, or throws the same error as a node if it is missing. */
-  static LogDescription require(VarveClient client, String name) {
-    return client
-        .logs()
-        .describe(name)
-        .orElseThrow(() -> new LogNotFoundException(LogNames.notFound(name)));
-  }
 
   /** Prints a table, or one JSON line per log. */
   static void print(List<LogRow> rows, Output output) {

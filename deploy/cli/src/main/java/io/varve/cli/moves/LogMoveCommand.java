@@ -3,7 +3,9 @@ package io.varve.cli.moves;
 import static io.varve.cli.moves.MoveSide.step;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_REOPEN;
 
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -68,7 +70,8 @@ public final class LogMoveCommand extends ClientCommand {
 
   @Option(
       names = "--finish",
-      description = "Delete and purge this cluster's copy of the moved log.")
+      description =
+          "Delete and purge this cluster's copy of the moved log. If the other cluster is lost, use --force instead of --to.")
   private boolean finish;
 
   @Option(
@@ -96,7 +99,7 @@ public final class LogMoveCommand extends ClientCommand {
       throw new UsageException(
           "NAME: the log default keeps the cluster's records, and never moves");
     }
-    if (!abort && reopen == to.isGiven()) {
+    if (reopen ? to.isGiven() : !(to.isGiven() || abort || (finish && force))) {
       throw new UsageException(
           reopen ? "--reopen takes no --to" : "name the other cluster with --to");
     }
@@ -112,6 +115,8 @@ public final class LogMoveCommand extends ClientCommand {
     MoveSide source = MoveSide.of(client, name);
     if (reopen) {
       reopen(source, output);
+    } else if (finish && !to.isGiven()) {
+      finishHere(source, output);
     } else if (!to.isGiven()) {
       abortHere(source, output);
     } else {
@@ -237,6 +242,21 @@ public final class LogMoveCommand extends ClientCommand {
           output);
     } else {
       throw LogMover.tooLate(side);
+    }
+  }
+
+  /** For when the other cluster is lost. */
+  private void finishHere(MoveSide side, Output output) {
+    LogMove move = side.state();
+    if (move.getState() == MOVE_STATE_RELEASED) {
+      side.advance(step(MOVE_STEP_FINISH, move.getNumber()));
+      report("finished", "this cluster's copy is deleted", output);
+    } else if (move.getFormerCopy()) {
+      side.advance(step(MOVE_STEP_CONFIRM_FINISH, move.getArrival()));
+      report(
+          "finished", "the former cluster's copy now counts as deleted. Destroy its disks", output);
+    } else {
+      report("unchanged", "no move waits to be finished here", output);
     }
   }
 

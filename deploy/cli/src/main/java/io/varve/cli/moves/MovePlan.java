@@ -42,7 +42,7 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
       risks.add(
           "its last move is not finished: the cluster "
               + Iterables.getLast(from.getMove().getFormerClustersList())
-              + " still has a copy");
+              + " still has a copy, which the erasure status would no longer report");
     }
     if (from.getContext().getLinkedLogsCount() > 0) {
       risks.add(

@@ -226,6 +226,20 @@ class LogMoveTest {
   }
 
   @Test
+  void targetStopsWaitingForALostSourcesCopyOnlyByForce() throws IOException {
+    move("--yes").done();
+    assertThat(source.run("log", "drop", log.name).err()).contains("has moved");
+    assertThat(target.run("log", "move", log.name, "--finish").err()).contains("--to");
+    assertThat(target.client.erasures().status().formerClusters())
+        .map(Erasures.FormerCluster::hasCopy)
+        .containsExactly(true);
+
+    target.run("log", "move", log.name, "--finish", "--force").done();
+
+    new RemovalOperations(target).purge();
+  }
+
+  @Test
   void dryRunNamesWhatTheClustersDoNotShare() {
     source.client.schemas().ofPrefix("tenant-").add("Strict", WriteOperations.SCHEMA);
     source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
