@@ -89,8 +89,11 @@ final class Backlog {
       }
       if (!events.staysParked(source)) {
         counts.setWaiting(counts.getWaiting() + count(source, events));
-        if (events.log().event(position) instanceof StoredEvent first) {
-          waits(first);
+        for (ListedSource kept : events.log().kept(source.getSource(), source.getNext(), 1)) {
+          if (kept.version() <= source.getLast()
+              && events.log().event(kept.lastPosition()) instanceof StoredEvent first) {
+            waits(first);
+          }
         }
       } else {
         parked.put(
@@ -180,10 +183,12 @@ final class Backlog {
         }
         counts.setWaiting(counts.getWaiting() + 1);
         if (!foundOldest) {
-          foundOldest = true;
+          // A gap marker has no time, so the age is that of the next event.
+          foundOldest = !event.isMissing();
           waits(event);
           holdsCheckpoint(event.isMissing() ? GapMarkers.firstPosition(event) : event.position());
-          if (events.isUnfiltered()
+          if (foundOldest
+              && events.isUnfiltered()
               && skipped.isEmpty()
               && events.log().gone().newestExpired() <= event.position()
               && !systemSources(events.log()).more()) {

@@ -108,6 +108,18 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
+  void theBacklogKeepsItsAgeWhenItsOldestEventsExpire() {
+    create(group -> group);
+    append("a", "a", "a");
+    expire("", 1L);
+    assertThat(describe().hasOldest()).isTrue();
+
+    refuseAll(join(9, 1));
+    expire("", 2L);
+    assertThat(describe().hasOldest()).isTrue();
+  }
+
+  @Test
   void aSkipHoldsAfterItsLastEventHasExpired() {
     create(group -> group.setAttempts(1).setMaxBehind(1));
     append("a", "b", "a", "a");
