@@ -138,6 +138,7 @@ public final class LogMoveCommand extends ClientCommand {
   private void run(LogMover mover, Output output) {
     if (yes) {
       move(mover, output);
+      remindOfConsumers(mover, output);
     } else if (abort) {
       reportAbort(mover.abort(), "", output);
     } else if (finish) {
@@ -148,7 +149,22 @@ public final class LogMoveCommand extends ClientCommand {
           output);
     } else {
       plan(mover, output);
+      remindOfConsumers(mover, output);
     }
+  }
+
+  private void remindOfConsumers(LogMover mover, Output output) {
+    mover
+        .source()
+        .prefixGroups()
+        .forEach(
+            group ->
+                output.remark(
+                    "To get the events of "
+                        + name
+                        + ", "
+                        + MovePlan.name(group)
+                        + " needs a consumer at the target."));
   }
 
   private void plan(LogMover mover, Output output) {
