@@ -1,10 +1,11 @@
-"""Three Varve nodes on loopback, each a process that the launcher started."""
+"""Varve nodes on loopback, each a process that the launcher started."""
 import contextlib
 import json
 import os
 import re
 import subprocess
 import time
+from pathlib import Path
 
 from load import Load, listens
 
@@ -15,11 +16,14 @@ START_LIMIT_SECONDS = 120
 CLIENTS, PEERS, ADMIN = 0, 1, 2
 
 
-class Cluster:
-    NODES = (1, 2, 3)
+def peak_mib(process):
+    return int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{process.pid}/status").read_text())[1]) >> 10
 
-    def __init__(self, launcher, work, seconds, first_port=5100):
+
+class Cluster:
+    def __init__(self, launcher, work, seconds, first_port=5100, nodes=3):
         """The cluster uses ports from `first_port` to 80 above it."""
+        self.NODES = tuple(range(1, nodes + 1))
         self.launcher, self.work, self.seconds, self.first_port = launcher, work, seconds, first_port
         self.gateway_url = f"http://127.0.0.1:{first_port + 80}"
         self.processes = {}
@@ -41,6 +45,16 @@ class Cluster:
         began = time.monotonic()
         self.varve(command)
         return time.monotonic() - began
+
+    def measure(self, command):
+        """Returns its seconds, its peak resident set in MiB, and its output."""
+        began = time.monotonic()
+        process = self.spawn(command, "command")
+        printed = process.stdout.read()
+        _, status, usage = os.wait4(process.pid, 0)
+        if status != 0:
+            raise RuntimeError(f"{command}: {printed}{(self.work / 'command.log').read_text()}")
+        return time.monotonic() - began, usage.ru_maxrss >> 10, printed
 
     @contextlib.contextmanager
     def load(self, scenario, warmup):
