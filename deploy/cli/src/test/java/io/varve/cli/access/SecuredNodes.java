@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -43,17 +44,8 @@ public final class SecuredNodes implements AutoCloseable {
     administrator = variables("administrator.sh").get("VARVE_TOKEN");
     nodes =
         new CliNodes(directory)
-            .with(variables("node.env"))
-            .with(
-                Map.of(
-                    "VARVE_SECURITY_TOKEN_GRACE",
-                    "5s",
-                    "VARVE_TLS_CERTIFICATE_CHAIN",
-                    secrets + "/node/tls.crt",
-                    "VARVE_TLS_PRIVATE_KEY",
-                    secrets + "/node/tls.key",
-                    "VARVE_TLS_TRUSTED_CERTIFICATES",
-                    secrets + "/node/ca.crt"));
+            .with(nodeVariables(secrets))
+            .with(Map.of("VARVE_SECURITY_TOKEN_GRACE", "5s"));
     nodes.with(more.apply(nodes)).startAll();
   }
 
@@ -68,10 +60,23 @@ public final class SecuredNodes implements AutoCloseable {
 
   /** What one of the files with variables sets. */
   Map<String, String> variables(String file) throws IOException {
+    return variables(secrets.resolve(file));
+  }
+
+  public static Map<String, String> variables(Path file) throws IOException {
     return Pattern.compile("(?m)(\\w+)='?(.*?)'?$")
-        .matcher(Files.readString(secrets.resolve(file)))
+        .matcher(Files.readString(file))
         .results()
         .collect(Collectors.toMap(line -> line.group(1), line -> line.group(2)));
+  }
+
+  /** The environment of a node that uses these secrets. */
+  public static Map<String, String> nodeVariables(Path secrets) throws IOException {
+    Map<String, String> variables = new HashMap<>(variables(secrets.resolve("node.env")));
+    variables.put("VARVE_TLS_CERTIFICATE_CHAIN", secrets + "/node/tls.crt");
+    variables.put("VARVE_TLS_PRIVATE_KEY", secrets + "/node/tls.key");
+    variables.put("VARVE_TLS_TRUSTED_CERTIFICATES", secrets + "/node/ca.crt");
+    return variables;
   }
 
   /** The administrator's command line. */
