@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  */
 public final class ImageTransfer {
   /** How long after the seal the copy waits for open deliveries before it cancels them. */
-  private static final Duration DRAIN = Duration.ofSeconds(5);
+  public static final Duration DRAIN = Duration.ofSeconds(5);
 
   private final LeaderContext leader;
   private final GroupManager groups;

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.groups.GroupManager;
 import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.restore.RestoreRecords;
@@ -31,6 +32,7 @@ import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +41,12 @@ import java.util.function.Supplier;
  */
 public final class MoveSteps {
   private static final int MAX_FORMER_CLUSTERS = 16;
+
+  private static final Set<MoveStep> AFTER_A_DROP =
+      Set.of(
+          MoveStep.MOVE_STEP_FINISH,
+          MoveStep.MOVE_STEP_CONFIRM_FINISH,
+          MoveStep.MOVE_STEP_CONFIRM_DROP);
 
   private final LeaderContext leader;
   private final GroupManager groups;
@@ -54,7 +62,7 @@ public final class MoveSteps {
   public synchronized AdvanceMoveResponse advance(AdvanceMoveRequest request) {
     leader.requireLead();
     String log = request.getLog();
-    if (request.getStep() != MoveStep.MOVE_STEP_CONFIRM_FINISH
+    if (!AFTER_A_DROP.contains(request.getStep())
         && leader.logs().find(log).filter(CatalogEntry::dropped).isPresent()) {
       throw refused(
           "the log \"" + log + "\" was dropped in this cluster, and its name is never used again");
@@ -69,6 +77,7 @@ public final class MoveSteps {
       case MOVE_STEP_FINISH -> finish(request, next);
       case MOVE_STEP_CONFIRM_FINISH ->
           next.setFormerCopy(current.getFormerCopy() && current.getArrival() > request.getNumber());
+      case MOVE_STEP_CONFIRM_DROP -> drop(request, current);
       case MOVE_STEP_ABORT -> abort(request, next);
       case MOVE_STEP_DISCARD -> discard(request, next);
       case MOVE_STEP_REOPEN -> reopen(request, next);
@@ -162,6 +171,14 @@ public final class MoveSteps {
         request,
         move);
     move.clearState();
+  }
+
+  private void drop(AdvanceMoveRequest request, LogMove move) {
+    require(
+        isAt(MOVE_STATE_UNSPECIFIED, request, move) && !move.getMovedTo().isEmpty(), request, move);
+    leader.replicate(
+        CommandFactory.drop(
+            request.getLog(), ErasureRecord.ofDrop(request.getLog()), leader.now()));
   }
 
   private static void abort(AdvanceMoveRequest request, LogMove.Builder move) {

@@ -77,7 +77,9 @@ public final class MoveReplay {
           Optional<CatalogEntry> entry = core.logs().find(name);
           LogMove current = entry.map(CatalogEntry::move).orElse(LogMove.getDefaultInstance());
           LogMove.Builder next = recorded.toBuilder().setMovedTo(movedTo(name).orElse(""));
-          if (entry.filter(CatalogEntry::isComplete).isEmpty()) {
+          if (entry.filter(CatalogEntry::dropped).isPresent()) {
+            next.setState(current.getState());
+          } else if (entry.filter(CatalogEntry::isComplete).isEmpty()) {
             next.clearState().setMovedTo(movedTo(name).orElse(current.getMovedTo()));
             // A copy in another cluster is the only one now, and must not be finished.
             if (recorded.getMovedTo().isEmpty()) {

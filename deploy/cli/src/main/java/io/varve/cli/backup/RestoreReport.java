@@ -108,6 +108,7 @@ final class RestoreReport {
             + "\nIts identity is "
             + identity
             + "."
+            + (log.cut() > 0 ? " Groups do not repeat reactions that were cut." : "")
             + lackingKeysText(log.lackingKeys())
             + toRepeat(toRepeat));
   }

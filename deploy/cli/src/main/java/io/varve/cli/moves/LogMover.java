@@ -5,6 +5,7 @@ import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_SEALED;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_ABORT;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_DROP;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_FINISH;
@@ -125,7 +126,9 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
         source.log() + " is already released. Complete the move with --yes; then it can move back");
   }
 
-  /** Deletes the source's copy, once the target has the log and a backup of it. */
+  /**
+   * Deletes the source's copy, once the target has the log and a backup of it, or has dropped it.
+   */
   public void finish() {
     LogMove here = source.state();
     if (here.getMovedTo().isEmpty()) {
@@ -139,6 +142,9 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
     source.advance(step(MOVE_STEP_FINISH, here.getNumber()));
     if (hasArrived(here, there.getMove())) {
       target.advance(step(MOVE_STEP_CONFIRM_FINISH, here.getNumber()));
+      if (there.getDropped()) {
+        source.advance(step(MOVE_STEP_CONFIRM_DROP, here.getNumber()));
+      }
     }
   }
 

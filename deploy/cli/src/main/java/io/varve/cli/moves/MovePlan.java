@@ -3,6 +3,7 @@ package io.varve.cli.moves;
 import com.google.common.collect.Iterables;
 import io.varve.cli.command.CommandException;
 import io.varve.client.text.Printable;
+import io.varve.node.moves.ImageTransfer;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.LogContext;
@@ -73,9 +74,10 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
     return new MovePlan(log, toCreate, risks);
   }
 
-  /** A rough estimate of how long writers wait. */
+  /** A rough estimate of how long writers wait, if a handler is reacting to the log. */
   long pauseSeconds() {
-    return 1 + Math.round(log.getHead() / EVENTS_PER_SECOND + log.getBytes() / BYTES_PER_SECOND);
+    return ImageTransfer.DRAIN.toSeconds()
+        + Math.round(log.getHead() / EVENTS_PER_SECOND + log.getBytes() / BYTES_PER_SECOND);
   }
 
   private static void requireVacant(String log, DescribeMoveResponse target, String sourceId) {

@@ -14,6 +14,7 @@ import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
+import io.varve.client.LogNotFoundException;
 import io.varve.client.NewEvent;
 import io.varve.client.OverloadedException;
 import io.varve.client.ReadOptions;
@@ -237,6 +238,22 @@ class LogMoveTest {
     target.run("log", "move", log.name, "--finish", "--force").done();
 
     new RemovalOperations(target).purge();
+  }
+
+  @Test
+  void finishingAgainCarriesADropToTheSourceAndItsBackups() throws IOException {
+    String backups = directory.resolve("backups-a").toString();
+    String before = source.run("backup", backups).done().get("backup").asText();
+    move("--yes").done();
+    move("--finish", "--force").done();
+    target.client.logs().drop(log.name);
+
+    move("--finish").done();
+
+    assertThatThrownBy(() -> source.client(log).head()).isInstanceOf(LogNotFoundException.class);
+    source.restore(List.of(backUp(source), "--backup=" + before));
+    assertThat(source.client.logs().list("tenant-")).isEmpty();
+    assertThat(source.run("log", "list").out()).doesNotContain(log.name);
   }
 
   @Test
