@@ -25,12 +25,17 @@ final class ClusterEndpoint implements Endpoint {
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     Access.requireOperator(exchange.caller(), "to see the cluster");
-    return cluster
-        .call(exchange.expectedIdentity(), client -> described.get())
-        .thenCombine(cluster.identity(), ClusterEndpoint::answer);
+    return cluster.call(
+        exchange.expectedIdentity(),
+        client ->
+            described
+                .get()
+                .thenCombine(
+                    cluster.identity(),
+                    (first, identity) -> answer(first, identity, client.clusters().size())));
   }
 
-  private static HttpResponse answer(ClusterDescription described, UUID identity) {
+  private static HttpResponse answer(ClusterDescription described, UUID identity, int clusters) {
     long head = described.members().stream().mapToLong(Member::head).max().orElse(0);
     return HttpResponses.json(
         identity,
@@ -42,6 +47,9 @@ final class ClusterEndpoint implements Endpoint {
               }
               if (described.leaderId().isPresent()) {
                 out.writeStringField("leader", described.leaderId().get());
+              }
+              if (clusters > 1) {
+                out.writeNumberField("clusters", clusters);
               }
               out.writeNumberField("term", described.term());
               out.writeNumberField("head", head);

@@ -1,5 +1,6 @@
 package io.varve.gateway.pages;
 
+import io.varve.client.ClusterOptions;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
 import io.varve.gateway.Gateway;
@@ -23,7 +24,15 @@ final class ConsoleGateways {
     return openAt(nodes, 0);
   }
 
-  /** The same at a port; 0 = any. */
+  /** An open gateway of two clusters. */
+  static Gateway open(TestCluster first, TestCluster second) {
+    return Gateway.start(
+        config(first, IdentityOptions.open())
+            .withOtherClusters(List.of(ClusterOptions.of(second.target())))
+            .withListen(Ports.awaitFree(0)));
+  }
+
+  /** An open gateway at a port; 0 = any. */
   static Gateway openAt(TestCluster nodes, int port) {
     return Gateway.start(config(nodes, IdentityOptions.open()).withListen(Ports.awaitFree(port)));
   }

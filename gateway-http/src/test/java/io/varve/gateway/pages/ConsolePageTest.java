@@ -246,12 +246,18 @@ class ConsolePageTest {
         Gateway keys =
             ConsoleGateways.keys(
                 node, signingKeys, port, letThisBrowserIn(node, log, signingKeys, port))) {
-      for (String data : List.of("1", "\"secret\"")) {
-        log.append(NewEvent.builder("leaving", "T").data(data).build());
-      }
+      long expired =
+          log.append(NewEvent.builder("leaving", "T").data("1").build()).orThrow().lastPosition();
+      long erased =
+          log.append(NewEvent.builder("leaving", "T").data("\"secret\"").build())
+              .orThrow()
+              .lastPosition();
       log.rules().trim("leaving", 1);
       ConsolePage there = new ConsolePage(browser, keys.uri());
       erase(there);
+      there.open("/event/" + expired, "Event " + expired).awaitText("#view .notice", "has expired");
+      there.open("/event/" + erased, "Event " + erased).awaitText("#view .notice", "was erased");
+      assertThat(there.text("#view")).doesNotContain("live write", "no payload");
       eraseUnderAFilteredTail(there, log);
     }
   }
@@ -960,9 +966,22 @@ class ConsolePageTest {
   }
 
   @Test
+  void overviewAndHealthSayThatTheyShowTheFirstOfSeveralClusters() {
+    page.open("/overview", "Overview").awaitState("live");
+    assertThat(page.text(".first-cluster")).isEmpty();
+    try (TestCluster other = TestCluster.whole(directory.resolve("other"), 1).start().awaitReady();
+        Gateway both = ConsoleGateways.open(nodes, other)) {
+      ConsolePage there = new ConsolePage(browser, both.uri());
+      there.open("/overview", "Overview").awaitText(".first-cluster", "shows the first");
+      there.open("/health", "Health").awaitText(".first-cluster", "shows the first");
+    }
+  }
+
+  @Test
   void unknownLogIsReportedAndOnlyValidNamesAreGranted() {
     browser.driver().get(gateway.uri().resolve("/console/?log=gone").toString());
     page.awaitText("#view .problem", "LOG_NOT_FOUND");
+    page.awaitState("log not found");
 
     String command = "return (await import('/console/problems.js')).grantCommand";
     assertThat(browser.run(command + "('c', 'tenant-a')"))

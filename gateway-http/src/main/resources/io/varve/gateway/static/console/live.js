@@ -14,7 +14,8 @@ const MAX_POINTS = 720;
 
 /**
  * The poller. `state` is one of: `connecting`, `live`, `no-majority` (the gateway answers, the cluster
- * does not decide), `stale` (the gateway does not answer), `refused` (this client may not look).
+ * does not decide), `stale` (the gateway does not answer), `refused` (this client may not look),
+ * `no-log` (the chosen log is not found, or has moved out of the gateway's reach).
  */
 export class Live extends EventTarget {
   #api;
@@ -65,7 +66,8 @@ export class Live extends EventTarget {
     if (!this.answeredAt) return this.statsError && this.clusterError ? 'stale' : 'connecting';
     if (performance.now() - this.answeredAt > STALE_MS) return 'stale';
     if (!this.cluster && !(this.clusterError instanceof ProblemError)) return 'connecting';
-    return this.#majority() ? 'live' : 'no-majority';
+    if (!this.#majority()) return 'no-majority';
+    return ['LOG_NOT_FOUND', 'LOG_MOVED'].includes(this.logError?.problem?.code) ? 'no-log' : 'live';
   }
 
   #refused() {

@@ -102,6 +102,7 @@ const STATES = {
   live: 'live',
   stale: 'no answer',
   'no-majority': 'no majority',
+  'no-log': 'log not found',
   refused: 'no access',
 };
 

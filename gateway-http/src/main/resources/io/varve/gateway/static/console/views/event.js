@@ -33,7 +33,9 @@ export function show({ api, live, rest, signal, go, fail }) {
       replace(body, whole(event, { api, signal }));
     } catch (error) {
       if (signal.aborted) return;
-      replace(body, fail(error, load));
+      replace(body, error.problem?.code === 'EVENTS_MISSING'
+        ? h('div', { class: 'notice' }, h('p', {}, 'This event has expired: a retention rule or a trim removed it.'))
+        : fail(error, load));
     } finally {
       body.removeAttribute('aria-busy');
     }
@@ -55,13 +57,14 @@ export function show({ api, live, rest, signal, go, fail }) {
 }
 
 function whole(event, context) {
+  const erased = event.type === '_varve/Erased';
   return [
     h('div', { class: 'card' }, labels(event)),
-    payload(event, context),
+    erased ? h('div', { class: 'notice' }, h('p', {}, 'This event was erased. Its data and origin are no longer shown.')) : payload(event, context),
     event.metadata !== undefined || event.metadataBase64 !== undefined
       ? h('section', {}, h('h2', {}, 'Metadata'), event.metadata !== undefined ? jsonBlock(event.metadata, 'Metadata') : binary(event.metadataBase64))
       : null,
-    origin(event),
+    erased ? null : origin(event),
     history(event, context),
     h('details', { class: 'card pad' }, h('summary', {}, 'The event as JSON'), jsonBlock(event, 'The event as JSON'), copyButton(pretty(event), 'the event as JSON')),
   ];

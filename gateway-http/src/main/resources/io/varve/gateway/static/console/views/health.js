@@ -1,5 +1,6 @@
 // @ts-check
 // For operators: warnings, the nodes, their subscribers, and what was done to the cluster.
+import { firstClusterNote } from '../cluster-note.js';
 import { bytes, duration, grouped, h, label, replace, time } from '../dom.js';
 import { table } from '../table.js';
 import { warnings } from '../warnings.js';
@@ -27,7 +28,7 @@ function actRow(event) {
   ];
 }
 
-/** @param {{api: import('../api.js').Api, live: EventTarget & {stats: any}, signal: AbortSignal, fail: Function}} context */
+/** @param {{api: import('../api.js').Api, live: EventTarget & {stats: any, cluster: any}, signal: AbortSignal, fail: Function}} context */
 export function show({ api, live, signal, fail }) {
   const advice = h('div', { class: 'warnings' });
   const [figures, subscribers, acts] = ['nodes', 'subscribers', 'acts'].map((name) => h('div', { class: `card ${name}` }));
@@ -59,6 +60,6 @@ export function show({ api, live, signal, fail }) {
   load();
   return {
     title: 'Health',
-    element: h('div', {}, advice, figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
+    element: h('div', {}, firstClusterNote(live, signal), advice, figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
   };
 }

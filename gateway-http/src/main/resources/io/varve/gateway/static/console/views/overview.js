@@ -1,4 +1,5 @@
 // The cluster at a glance: members, positions and lag, live rates and latencies.
+import { firstClusterNote } from '../cluster-note.js';
 import { bytes, copyButton, digits, duration, grouped, h, label, replace, setText, short, when, zone } from '../dom.js';
 import { nodeName } from '../live.js';
 import { NOTHING_YET, Plot, PlotGroup } from '../plot.js';
@@ -10,7 +11,7 @@ const MIN_LAG_SCALE = 100;
 
 const perSecond = (value) => `${short(value)}/s`;
 
-export function show({ api, live, fail }) {
+export function show({ api, live, signal, fail }) {
   const group = new PlotGroup();
   group.windowMs = Number(sessionStorage.getItem('varve-console.window')) || 120_000;
   const tiles = makeTiles();
@@ -74,7 +75,7 @@ export function show({ api, live, fail }) {
       replace(banner, h('div', { class: 'notice bad' }, h('p', {}, h('b', {}, 'No majority. '),
         'The gateway answers, but no leader decides: nothing can be appended until a majority of the members is up. What was acknowledged is safe.',
         live.clusterError ? [' ', label(live.clusterError.message)] : null)));
-    } else if (state === 'refused' || error?.problem?.code === 'LOG_NOT_FOUND') {
+    } else if (state === 'refused' || state === 'no-log' || error?.problem?.code === 'LOG_NOT_FOUND') {
       replace(banner, fail(error, async () => {
         await api.renewIdentity().catch(() => {});
         live.now();
@@ -108,7 +109,7 @@ export function show({ api, live, fail }) {
     h('div', { class: 'section-head' }, h('h2', {}, 'Live ', h('span', { class: 'fine' }, `times in ${zone()}`)), windows),
     h('div', { class: 'plots' }, group.plots.map((plot) => plot.element)),
     h('h2', {}, 'Requests of this gateway'), routes);
-  const element = h('div', { class: 'overview' }, banner, figures);
+  const element = h('div', { class: 'overview' }, banner, firstClusterNote(live, signal), figures);
   live.addEventListener('change', render);
   render();
   return {
