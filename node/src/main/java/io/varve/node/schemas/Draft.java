@@ -105,9 +105,18 @@ final class Draft {
                 + part.getKey()
                 + first.getInstanceLocation()
                 + "\": "
-                + first.getMessage());
+                + first.getMessage()
+                + hint(first));
       }
     }
     return Optional.empty();
+  }
+
+  private static String hint(Error error) {
+    return error.getInstanceLocation().toString().matches(".*/exclusiveM(in|ax)imum")
+            && error.getInstanceNode().isBoolean()
+        ? "; replace OpenAPI 3.0's true with the bound itself and omit false,"
+            + " or generate JSON Schema 2020-12 (zod's default target)"
+        : "";
   }
 }

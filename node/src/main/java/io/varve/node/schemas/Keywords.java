@@ -105,7 +105,8 @@ final class Keywords {
         && !schema.has("type")
         && Stream.of("$ref", "allOf", "anyOf", "oneOf").anyMatch(schema::has)) {
       throw new IllegalArgumentException(
-          "has nullable without type; use anyOf with {\"type\":\"null\"}");
+          "has nullable without type; replace it with a branch {\"type\":\"null\"} in anyOf,"
+              + " or generate JSON Schema 2020-12 (zod's default target)");
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles one document to a {@link CompiledSchema}, without file or network access. */
@@ -32,6 +33,12 @@ final class SchemaCompiler {
   private static final int MAX_SIZE = 100_000;
 
   private static final int KEYWORD_SIZE = 10;
+
+  /** Keywords that only name, describe or hold schemas. */
+  private static final Pattern NO_CONSTRAINT =
+      Pattern.compile(
+          "\\$(?!ref$).*|x-.*|components|definitions|title|description|default|deprecated|examples?"
+              + "|readOnly|writeOnly|format|content.*|discriminator|externalDocs|nullable|xml");
 
   private final SchemaDialect dialect;
   private final List<UnionKeyword> unions = new ArrayList<>();
@@ -55,6 +62,14 @@ final class SchemaCompiler {
       throw new IllegalArgumentException(problem.get());
     }
     CompiledSchema schema = compile(document, dialect);
+    // A document of only $defs checks nothing either, but released versions accept it.
+    if (document.has("components")
+        && document.properties().stream()
+            .allMatch(keyword -> NO_CONSTRAINT.matcher(keyword.getKey()).matches())) {
+      throw new IllegalArgumentException(
+          "has components but no constraint at its root, so it would check nothing;"
+              + " add \"$ref\":\"#/components/schemas/NAME\"");
+    }
     schema
         .check(JsonNodeFactory.instance.objectNode(), new Steps(0))
         .filter(violation -> violation.getRule().equals(Violations.LIMIT))
@@ -76,8 +91,15 @@ final class SchemaCompiler {
           .filter(IllegalArgumentException.class::isInstance)
           .map(IllegalArgumentException.class::cast)
           .findFirst()
-          .orElseGet(() -> new IllegalArgumentException("cannot be used: " + e.getMessage(), e));
+          .orElseGet(() -> new IllegalArgumentException(describe(e), e));
     }
+  }
+
+  private static String describe(SchemaException failure) {
+    // The registry knows only the root's draft, and has no exception type for any other.
+    return String.valueOf(failure.getMessage()).contains("Unknown dialect")
+        ? "has a nested $schema that differs from the root's draft; declare $schema only at the root"
+        : "cannot be used: " + failure.getMessage();
   }
 
   private CompiledSchema run(JsonNode document) {

@@ -107,6 +107,9 @@ class SchemaCompilerTest {
       {'$id':'Tree','type':'array','items':{'$ref':'Tree'}} | [[1]] | type /0/0
       {'$schema':'http://json-schema.org/draft-07/schema','items':[{'format':'email'},{'minimum':1}]} | ['a',0] | minimum /1
       {'$schema':'https://json-schema.org/draft/2019-09/schema','items':[{'minimum':1}]} | [1,0] | valid
+      {'items':{'$ref':'#/components/schemas/A'},'components':{'schemas':{'A':{'minimum':1}}}} | [0] | minimum /0
+      {'$defs':{'a':false},'definitions':{'b':false}} | 1 | valid
+      {'items':{'$schema':'https://json-schema.org/draft/2020-12/schema','minimum':1}} | [0] | minimum /0
       false | 1 | false
       {} | {'a':1,'a':2} | json
       {} | {} {} | json
@@ -145,6 +148,13 @@ class SchemaCompilerTest {
       {'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'minimun':1}}}} | unknown keyword "minimun"
       {'$id':'Order','items':{'$ref':'Line'}} | refers to Line,
       {'nullable':true,'allOf':[{'type':'string'}]} | nullable without type
+      {'nullable':true,'anyOf':[{'type':'string'},{'type':'number'}]} | a branch {"type":"null"} in anyOf
+      {'properties':{'v':{'minimum':0,'exclusiveMinimum':true}}} | with the bound itself
+      {'maximum':0,'exclusiveMaximum':false} | omit false
+      {'components':{'schemas':{'A':{'required':['b']}}}} | add "$ref"
+      {'$id':'A','title':'t','x-a':1,'$defs':{},'definitions':{},'components':{}} | add "$ref"
+      {'$ref':'#/definitions/a','definitions':{'a':{'$schema':'http://json-schema.org/draft-07/schema#'}}} | nested $schema
+      {'items':{'$schema':'http://json-schema.org/draft-07/schema#'}} | nested $schema
       {'type' 'string'} | line 1, column 9
       {'items':{'$ref':'#/$defs/none'}} | /$defs/none
       {'items':{'$ref':'#none'}} | none
