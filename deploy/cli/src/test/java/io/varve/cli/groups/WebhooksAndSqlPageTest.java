@@ -83,11 +83,13 @@ class WebhooksAndSqlPageTest {
 
   @Test
   void theQueryCountsEveryJsonPayload() throws Exception {
-    String spaced = Base64.getEncoder().encodeToString("{ \"total\": 2.5 }".getBytes(UTF_8));
+    String spaced =
+        Base64.getEncoder()
+            .encodeToString("{ \"total\": 2.5, \"s\": \"\\uDE00\" }".getBytes(UTF_8));
     cli.input(
         """
         {"source":"expired","type":"OrderPlaced","data":{"total":100}}
-        {"source":"a","type":"OrderPlaced","data":{"total":40}}
+        {"source":"a","type":"OrderPlaced","data":{"total":40,"s":"\\ud83d\\ud83d\\ude00\\\\ud83d"}}
         {"source":"b","type":"OrderPlaced","dataBase64":"%s"}
         {"source":"binary","type":"Photo","dataBase64":"/9j/"}
         {"source":"text","type":"Note","dataBase64":"aGk="}
@@ -101,8 +103,13 @@ class WebhooksAndSqlPageTest {
         directory.resolve(".duckdbrc"), "SET autoinstall_known_extensions = false;\n");
 
     String printed =
-        shell(block(1).replace("\nSQL", "\nSELECT count(*), count(data) FROM events;\nSQL"));
+        shell(
+            block(1)
+                .replace(
+                    "\nSQL",
+                    "\nSELECT count(*), count(data) FROM events;"
+                        + "\nSELECT url_encode(data->>'s') FROM events;\nSQL"));
 
-    assertThat(printed.lines()).contains("2026-03-01,2,42.50", "4,2");
+    assertThat(printed.lines()).contains("2026-03-01,2,42.50", "4,2", "%F0%9F%98%80%5Cud83d");
   }
 }
