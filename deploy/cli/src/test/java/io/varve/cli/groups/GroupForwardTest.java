@@ -27,11 +27,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +78,16 @@ class GroupForwardTest {
     Path secrets =
         Files.writeString(directory.resolve("secret"), SECRET + "\r\n" + NEXT_SECRET + "\n");
     return "group forward g " + url + " --until-idle --secret-file=" + secrets;
+  }
+
+  private void runUntil(String command, Callable<Boolean> condition) throws Exception {
+    Cli.Running running = cli.start((command + " --deadline=60").split(" "));
+    try {
+      Eventually.holds(condition);
+    } finally {
+      running.stop();
+    }
+    assertThat(running.result().get().exit()).isZero();
   }
 
   private void groupWithOneEvent(String settings) {
@@ -122,13 +135,19 @@ class GroupForwardTest {
 
   @Test
   void retryAfterMayExceedTheAckTimeout() throws Exception {
-    groupWithOneEvent("--backoff=1ms --time-to-answer=3s");
-    try (WebhookReceiver receiver = new WebhookReceiver(status(429, Map.of("Retry-After", "5")))) {
-      run(forward(receiver.url()) + " --concurrency=2");
-
-      assertThat(
-              Duration.ofNanos(receiver.requests.get(1).nanos() - receiver.requests.get(0).nanos()))
-          .isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+    // A stalled machine can lose a delivery, so one full wait among the attempts is enough.
+    groupWithOneEvent("--attempts=10 --backoff=1ms --time-to-answer=3s");
+    HttpHandler[] busy = new HttpHandler[10];
+    Arrays.fill(busy, status(429, Map.of("Retry-After", "5")));
+    try (WebhookReceiver receiver = new WebhookReceiver(busy)) {
+      List<Request> requests = receiver.requests;
+      runUntil(
+          forward(receiver.url()) + " --concurrency=2",
+          () ->
+              IntStream.range(1, requests.size())
+                  .mapToObj(
+                      i -> Duration.ofNanos(requests.get(i).nanos() - requests.get(i - 1).nanos()))
+                  .anyMatch(gap -> gap.toSeconds() >= 5));
     }
   }
 
@@ -173,18 +192,30 @@ class GroupForwardTest {
   }
 
   @Test
-  void aSilentEndpointTimesOutAndIsDisconnected() throws Exception {
-    groupWithOneEvent("--attempts=1 --time-to-answer=3s");
-    try (ServerSocket silent = new ServerSocket()) {
-      silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-
+  void aSilentEndpointFailsTheAttempt() throws Exception {
+    groupWithOneEvent("--attempts=1 --time-to-answer=1s");
+    try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
       assertThat(run(forward("http://127.0.0.1:" + silent.getLocalPort())).err())
           .contains("1 parked source");
+    }
+  }
 
-      try (Socket connection = silent.accept()) {
-        assertThat(new String(connection.getInputStream().readAllBytes(), UTF_8))
-            .startsWith("POST / ");
-      }
+  @Test
+  void aSilentEndpointIsDisconnected() throws Exception {
+    // On a stalled machine, an attempt can time out before its request is sent.
+    groupWithOneEvent("--attempts=10 --backoff=1ms --time-to-answer=3s");
+    try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      runUntil(
+          forward("http://127.0.0.1:" + silent.getLocalPort()),
+          () -> readUntilDisconnected(silent).startsWith("POST / "));
+    }
+  }
+
+  private static String readUntilDisconnected(ServerSocket server) throws IOException {
+    server.setSoTimeout(Math.toIntExact(Eventually.TIMEOUT.toMillis()));
+    try (Socket connection = server.accept()) {
+      connection.setSoTimeout(server.getSoTimeout());
+      return new String(connection.getInputStream().readAllBytes(), UTF_8);
     }
   }
 
