@@ -44,6 +44,11 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
     LogMove released = source.state();
     LogMove there = target.state();
     if (there.getState() == MOVE_STATE_ARRIVING && there.getNumber() == released.getNumber()) {
+      if (released.getImage().getDigest().isEmpty()) {
+        throw CommandException.refused(
+            source.log()
+                + " was restored while it was sealed, so this move cannot be completed. Without --to, run --reopen --force here, and --abort --force at the target");
+      }
       target.advance(step(MOVE_STEP_OPEN, released.getNumber()).setPeerMove(released));
     } else if (!hasArrived(released, there)) {
       throw CommandException.refused(
@@ -133,7 +138,8 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
     LogMove here = source.state();
     if (here.getMovedTo().isEmpty()) {
       throw CommandException.refused(
-          source.log() + " has not moved away from this cluster; --target names the former one");
+          source.log()
+              + " has not moved away from this cluster. --target must name the former one. If the log was reopened or restored here, --finish --force at the other cluster, without --to, ends its wait for this copy");
     }
     DescribeMoveResponse there = target.describe(false);
     if (here.getState() == MOVE_STATE_RELEASED && !force) {

@@ -257,6 +257,19 @@ class LogMoveTest {
   }
 
   @Test
+  void restoredSourceOfASealedLogNamesTheWayOut() throws IOException {
+    stopBefore(MoveStep.MOVE_STEP_RELEASE);
+    source.restore(List.of(backUp(source)));
+
+    assertThat(move("--yes").err())
+        .contains("--reopen --force here, and --abort --force at the target");
+    source.run("log", "move", log.name, "--reopen", "--force").done();
+    target.run("log", "move", log.name, "--abort", "--force").done();
+    move("--yes").done();
+    MoveOperations.check(source, target, log);
+  }
+
+  @Test
   void dryRunNamesWhatTheClustersDoNotShare() {
     source.client.schemas().ofPrefix("tenant-").add("Strict", WriteOperations.SCHEMA);
     source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
