@@ -10,6 +10,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.core.StoreCore;
+import io.varve.statemachine.store.restore.RestoredStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -89,7 +89,10 @@ public class RpcTableTest {
                 row(method).needsLeader(prototype(method))
                     && row(method).auditRecord(prototype(method)).isEmpty())
         .map(MethodDescriptor::getBareMethodName)
-        .containsExactlyInAnyOrder("GetErasureStatus", "DescribeGroup");
+
+        // Chunks pass only between the audited steps of a move.
+        .containsExactlyInAnyOrder(
+            "GetErasureStatus", "DescribeGroup", "ReadLogImage", "WriteLogImage");
   }
 
   /** Checks a request by the row of its method. */
