@@ -49,11 +49,6 @@ final class NodeConfigFile {
   /** Describes a default that depends on the available memory. */
   private static final String BY_MEMORY = "by memory";
 
-  /** Heap bytes required per cached source or label. */
-  private static final int HEAP_PER_CACHED = 16 << 10;
-
-  private static final int MIN_CACHED = 4_096;
-
   /** A minimal configuration. Parsing it looks up every key. */
   private static final String MINIMAL =
       "nodeId: n\ndataDirectory: d\nmembers: [{id: n, peerAddress: 'h:1', clientAddress: 'h:2'}]";
@@ -444,9 +439,6 @@ final class NodeConfigFile {
                 .withWriteBufferBytes(
                     tuning.bytes(
                         "writeBufferBytes", memory.writeBuffers(), BY_MEMORY, MIB, 1L << 40))
-                .withCachedSources(
-                    (int) memory.ofHeap(HEAP_PER_CACHED, MIN_CACHED, store.cachedSources()))
-                .withCachedLabels(
-                    (int) memory.ofHeap(HEAP_PER_CACHED, MIN_CACHED, store.cachedLabels())));
+                .withNameCacheBytes(memory.ofHeap(8, MIB, store.nameCacheBytes())));
   }
 }

@@ -6,8 +6,7 @@ package io.varve.statemachine;
  * @param blockCacheBytes the size of the cache of uncompressed blocks, for all column families
  * @param writeBufferBytes the memtable limit for all column families; slightly exceeded during a
  *     flush
- * @param cachedSources how many sources keep their number and version in memory
- * @param cachedLabels how many labels keep their number and newest position in memory
+ * @param nameCacheBytes the heap for the writer's cache of sources and labels
  * @param flushOnClose whether closing flushes. If not, the store reopens at an older index, as
  *     after a crash, and the Raft log is replayed from there
  * @param formatLevel the highest supported {@link FormatLevel}; the node stops at a higher one.
@@ -16,8 +15,7 @@ package io.varve.statemachine;
 public record StoreOptions(
     long blockCacheBytes,
     long writeBufferBytes,
-    int cachedSources,
-    int cachedLabels,
+    long nameCacheBytes,
     boolean flushOnClose,
     int formatLevel) {
 
@@ -26,47 +24,33 @@ public record StoreOptions(
   public StoreOptions {
     requirePositive("blockCacheBytes", blockCacheBytes);
     requirePositive("writeBufferBytes", writeBufferBytes);
-    requirePositive("cachedSources", cachedSources);
-    requirePositive("cachedLabels", cachedLabels);
+    requirePositive("nameCacheBytes", nameCacheBytes);
     requirePositive("formatLevel", formatLevel);
   }
 
-  /**
-   * 64 MiB of block cache, 64 MiB of write buffers, 65,536 sources and as many labels cached,
-   * flushed on close.
-   */
+  /** 64 MiB of block cache, 64 MiB of write buffers, 128 MiB of name cache, flushed on close. */
   public static StoreOptions defaults() {
-    return new StoreOptions(64 * MIB, 64 * MIB, 65_536, 65_536, true, FormatLevel.NEWEST);
+    return new StoreOptions(64 * MIB, 64 * MIB, 128 * MIB, true, FormatLevel.NEWEST);
   }
 
   public StoreOptions withBlockCacheBytes(long bytes) {
-    return new StoreOptions(
-        bytes, writeBufferBytes, cachedSources, cachedLabels, flushOnClose, formatLevel);
+    return new StoreOptions(bytes, writeBufferBytes, nameCacheBytes, flushOnClose, formatLevel);
   }
 
   public StoreOptions withWriteBufferBytes(long bytes) {
-    return new StoreOptions(
-        blockCacheBytes, bytes, cachedSources, cachedLabels, flushOnClose, formatLevel);
+    return new StoreOptions(blockCacheBytes, bytes, nameCacheBytes, flushOnClose, formatLevel);
   }
 
-  public StoreOptions withCachedSources(int sources) {
-    return new StoreOptions(
-        blockCacheBytes, writeBufferBytes, sources, cachedLabels, flushOnClose, formatLevel);
-  }
-
-  public StoreOptions withCachedLabels(int labels) {
-    return new StoreOptions(
-        blockCacheBytes, writeBufferBytes, cachedSources, labels, flushOnClose, formatLevel);
+  public StoreOptions withNameCacheBytes(long bytes) {
+    return new StoreOptions(blockCacheBytes, writeBufferBytes, bytes, flushOnClose, formatLevel);
   }
 
   public StoreOptions withFlushOnClose(boolean flush) {
-    return new StoreOptions(
-        blockCacheBytes, writeBufferBytes, cachedSources, cachedLabels, flush, formatLevel);
+    return new StoreOptions(blockCacheBytes, writeBufferBytes, nameCacheBytes, flush, formatLevel);
   }
 
   public StoreOptions withFormatLevel(int level) {
-    return new StoreOptions(
-        blockCacheBytes, writeBufferBytes, cachedSources, cachedLabels, flushOnClose, level);
+    return new StoreOptions(blockCacheBytes, writeBufferBytes, nameCacheBytes, flushOnClose, level);
   }
 
   private static void requirePositive(String name, long value) {

@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ActiveLogCache {
 
-  /** The fixed memory cost of a log, in units of one cached source. */
-  private static final int BASE_WEIGHT = 32;
+  /** The fixed memory cost of a log, in units of one cached origin. */
+  private static final int BASE_WEIGHT = 16;
+
+  /** Scales the limit with the name cache: 8,192 logs for 128 MiB. */
+  private static final int NAME_CACHE_BYTES_PER_WEIGHT = 1_024;
 
   private static final class ActiveLog {
     private final LogCore core;
@@ -49,7 +52,7 @@ final class ActiveLogCache {
     this.staged = staged;
     this.catalog = catalog;
     this.plain = plain;
-    this.maxWeight = (long) options.cachedSources() + options.cachedLabels();
+    this.maxWeight = options.nameCacheBytes() / NAME_CACHE_BYTES_PER_WEIGHT;
   }
 
   /** Decides an append to a log. */
@@ -103,7 +106,7 @@ final class ActiveLogCache {
     for (ActiveLog log : used.values()) {
       log.core.published();
       weight -= log.weight;
-      log.weight = BASE_WEIGHT + log.core.staged().cached();
+      log.weight = BASE_WEIGHT + log.core.staged().cachedOrigins();
       weight += log.weight;
     }
     for (Iterator<ActiveLog> eldest = active.values().iterator();

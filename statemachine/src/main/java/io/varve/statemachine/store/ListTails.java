@@ -99,8 +99,8 @@ public final class ListTails {
     ListColumn labels = store.labels();
     if (!FormatLevel.BLOCKS.isIn(formatLevel)
         || eventBytes >= maxEventBytes
-        || sources.tails().size() + labels.tails().size() >= maxLists
-        || sources.tailPositions() + labels.tailPositions() >= maxPositions) {
+        || sources.tails().lists() + labels.tails().lists() >= maxLists
+        || sources.tails().positions() + labels.tails().positions() >= maxPositions) {
       writeWithTails(entry, formatLevel, head);
     } else {
       store.write(entry);
@@ -109,7 +109,7 @@ public final class ListTails {
 
   /** Writes the tails now, between two entries. */
   public void writeNow() {
-    if (store.bySource().tailPositions() > 0) {
+    if (store.bySource().tails().positions() > 0) {
       writeWithTails(new Batch(), store.formatLevel(), store.defaultLog().state().head());
     }
   }

@@ -1,7 +1,6 @@
 package io.varve.statemachine.store;
 
-import io.varve.statemachine.store.index.ListBlock;
-import java.util.Map;
+import io.varve.statemachine.store.index.TailTable;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
@@ -16,16 +15,16 @@ public final class StoreView implements AutoCloseable {
 
   private final LogStore store;
   private final Snapshot snapshot;
-  private final Map<Long, ListBlock> sourceTails;
-  private final Map<Long, ListBlock> labelTails;
+  private final TailTable sourceTails;
+  private final TailTable labelTails;
   private final ReadOptions reads;
   private @Nullable ReadOptions listReads;
 
   @SuppressWarnings("ReferenceEquality") // tails are replaced when they are written
   public StoreView(LogStore store) {
     this.store = store;
-    Map<Long, ListBlock> ofSources;
-    Map<Long, ListBlock> ofLabels;
+    TailTable ofSources;
+    TailTable ofLabels;
     Snapshot taken;
     while (true) {
       ofSources = store.bySource().tails();
@@ -55,11 +54,11 @@ public final class StoreView implements AutoCloseable {
     return listReads;
   }
 
-  Map<Long, ListBlock> sourceTails() {
+  TailTable sourceTails() {
     return sourceTails;
   }
 
-  Map<Long, ListBlock> labelTails() {
+  TailTable labelTails() {
     return labelTails;
   }
 

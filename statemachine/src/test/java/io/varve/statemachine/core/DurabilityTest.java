@@ -121,7 +121,7 @@ class DurabilityTest {
   @Test
   void cachesAndRestartsNeverChangeAnOutcome() {
     List<ByteString> entries = entries(60);
-    StoreOptions hardlyAnyCache = StoreOptions.defaults().withCachedSources(1).withCachedLabels(1);
+    StoreOptions hardlyAnyCache = StoreOptions.defaults().withNameCacheBytes(1);
     Path cached = directory.resolve("cached");
     Path uncached = directory.resolve("uncached");
     Path restarted = directory.resolve("restarted");

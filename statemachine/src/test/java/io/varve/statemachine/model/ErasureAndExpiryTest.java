@@ -60,10 +60,7 @@ class ErasureAndExpiryTest {
       shaken =
           new CoreReplica(
               scratch,
-              CoreReplica.SMALL
-                  .withCachedLabels(1)
-                  .withCachedSources(1)
-                  .withFlushOnClose(random.nextBoolean()));
+              CoreReplica.SMALL.withNameCacheBytes(1).withFlushOnClose(random.nextBoolean()));
     }
 
     void apply(Command command) {

@@ -36,8 +36,7 @@ class LongHistoryTest {
     StoreOptions options = StoreOptions.defaults();
     try (Scratch scratch = new Scratch();
         CoreReplica steady = new CoreReplica(scratch, options);
-        CoreReplica restarting =
-            new CoreReplica(scratch, options.withCachedLabels(2).withCachedSources(2))) {
+        CoreReplica restarting = new CoreReplica(scratch, options.withNameCacheBytes(256))) {
       Command founding =
           Notation.founding(Notation.words("founding window=" + WINDOW)).toBuilder()
               .setFormat(FormatLevel.NEWEST)

@@ -66,8 +66,7 @@ class ManyLogsTest {
     Cluster(boolean flushes) {
       shaken =
           new CoreReplica(
-              scratch,
-              CoreReplica.SMALL.withCachedLabels(1).withCachedSources(1).withFlushOnClose(flushes));
+              scratch, CoreReplica.SMALL.withNameCacheBytes(1).withFlushOnClose(flushes));
     }
 
     List<AppendOutcome> apply(Command.Builder command) {

@@ -22,7 +22,7 @@ class ModelAgreementTest {
 
   @Property(edgeCases = EdgeCasesMode.NONE)
   void coreAndModelAgreeWithinASmallStepLimitAndSmallCaches(@ForAll("narrow") Plan plan) {
-    run(plan, CoreReplica.SMALL.withCachedLabels(2).withCachedSources(2), NARROW_TALLY);
+    run(plan, CoreReplica.SMALL.withNameCacheBytes(256), NARROW_TALLY);
   }
 
   private static void run(Plan plan, StoreOptions options, Tally tally) {

@@ -29,8 +29,7 @@ class ReplicaEqualityTest {
       @ForAll("disturbances") List<Disturbance> second,
       @ForAll("disturbances") List<Disturbance> third) {
     StoreOptions options = CoreReplica.SMALL;
-    StoreOptions forgetful =
-        options.withCachedLabels(1).withCachedSources(1).withWriteBufferBytes(64 << 10);
+    StoreOptions forgetful = options.withNameCacheBytes(1).withWriteBufferBytes(64 << 10);
     try (Scratch scratch = new Scratch();
         CoreReplica undisturbed = new CoreReplica(scratch, options);
         CoreReplica flushing = new CoreReplica(scratch, forgetful);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class WideScopeTest {
 
   private static final StoreOptions OPTIONS = StoreOptions.defaults();
-  private static final StoreOptions SMALL_CACHES = OPTIONS.withCachedLabels(1).withCachedSources(1);
+  private static final StoreOptions SMALL_CACHES = OPTIONS.withNameCacheBytes(1);
 
   /** Alternations of the two tags. */
   private static final int STRETCH = 300;

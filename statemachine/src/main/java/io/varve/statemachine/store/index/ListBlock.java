@@ -1,38 +1,31 @@
 package io.varve.statemachine.store.index;
 
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
-/** A non-empty, ascending run of a list's positions. One thread may add while others read. */
+/** A non-empty, ascending run of a list's positions. */
 public final class ListBlock {
-  private static final AtomicIntegerFieldUpdater<ListBlock> SIZE =
-      AtomicIntegerFieldUpdater.newUpdater(ListBlock.class, "size");
-
   private final long start;
-  private volatile long[] positions;
-  private volatile int size;
+  private final long[] positions;
+  private final int offset;
+  private final int size;
   private @Nullable Gap gap;
 
   /**
-   * A block of one position.
+   * Wraps a part of an array, without copying.
    *
-   * @param start its {@linkplain ListColumn place} in the list
+   * @param start the {@linkplain ListColumn place} of the first position in the list
    */
-  ListBlock(long start, long position) {
-    this(start, new long[] {position, 0}, 1);
-  }
-
-  /** Wraps the first {@code size} positions of an array, without copying. */
-  public ListBlock(long start, long[] positions, int size) {
+  public ListBlock(long start, long[] positions, int offset, int size) {
     this.start = start;
     this.positions = positions;
+    this.offset = offset;
     this.size = size;
   }
 
   /** Represents a gap as a block that holds only the gap's last version. */
   public static ListBlock of(Gap gap) {
-    ListBlock block = new ListBlock(gap.lastVersion(), gap.lastPosition());
+    ListBlock block = new ListBlock(gap.lastVersion(), new long[] {gap.lastPosition()}, 0, 1);
     block.gap = gap;
     return block;
   }
@@ -47,17 +40,6 @@ public final class ListBlock {
     return gap == null ? first() : gap.firstPosition();
   }
 
-  /** Adds a position above the last. */
-  void add(long position) {
-    int index = size;
-    if (index == positions.length) {
-      positions = Arrays.copyOf(positions, index * 2);
-    }
-    positions[index] = position;
-    // A release store orders the two writes for readers, without the cost of a full fence.
-    SIZE.lazySet(this, index + 1);
-  }
-
   /** The place of its first position. */
   public long start() {
     return start;
@@ -68,7 +50,7 @@ public final class ListBlock {
   }
 
   public long get(int index) {
-    return positions[index];
+    return positions[offset + index];
   }
 
   long first() {
@@ -77,9 +59,7 @@ public final class ListBlock {
 
   /** How many of its positions are at or below a bound. */
   public int countUpTo(long bound) {
-    // Read the size first: an array read afterwards has at least that many elements.
-    int known = size;
-    int found = Arrays.binarySearch(positions, 0, known, bound);
-    return found >= 0 ? found + 1 : -found - 1;
+    int found = Arrays.binarySearch(positions, offset, offset + size, bound);
+    return (found >= 0 ? found + 1 : -found - 1) - offset;
   }
 }

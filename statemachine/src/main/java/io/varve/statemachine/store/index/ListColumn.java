@@ -7,11 +7,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A column family of numbered posting lists. A row holds one block of a list. Its key is the list
@@ -24,14 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * writes it. One thread adds; any thread may read through {@link ListReads}.
  */
 public abstract class ListColumn extends Column {
-  /** Replaced, never cleared, so that a reader keeps the map that matches its snapshot. */
-  private volatile Map<Long, ListBlock> tails = new ConcurrentHashMap<>();
+  /** Replaced, never cleared, so that a reader keeps the table that matches its snapshot. */
+  private volatile TailTable tails = new TailTable();
 
-  /** The tails that a {@link ListEntry} refers to, numbered from {@link #firstNumber}. */
-  private final List<ListBlock> numbered = new ArrayList<>();
-
-  private long firstNumber;
-  private long tailPositions;
   private final ByteWriter value = new ByteWriter(1 << 10);
 
   ListColumn(Family family) {
@@ -49,64 +40,27 @@ public abstract class ListColumn extends Column {
 
   /** Adds a position to a list's tail. */
   public final void add(long list, long place, long position) {
-    ListBlock tail = tails.get(list);
-    if (tail == null) {
-      var unused = begin(list, place, position);
-    } else {
-      tail.add(position);
-      tailPositions++;
-    }
-  }
-
-  /** Adds a position to a list's tail, without a map lookup if {@code entry} refers to it. */
-  public final void add(ListEntry entry, long list, long place, long position) {
-    if (entry.tail >= firstNumber) {
-      numbered.get((int) (entry.tail - firstNumber)).add(position);
-      tailPositions++;
-    } else if (tails.containsKey(list)) {
-      add(list, place, position);
-    } else {
-      entry.tail = firstNumber + numbered.size();
-      numbered.add(begin(list, place, position));
-    }
-  }
-
-  private ListBlock begin(long list, long place, long position) {
-    ListBlock tail = new ListBlock(place, position);
-    tails.put(list, tail);
-    tailPositions++;
-    return tail;
+    tails.add(list, place, position);
   }
 
   /** The tails by list number. They may include positions of the entry being applied. */
-  public final Map<Long, ListBlock> tails() {
+  public final TailTable tails() {
     return tails;
-  }
-
-  public final long tailPositions() {
-    return tailPositions;
   }
 
   /** Puts all tails into a batch, in key order, in which RocksDB inserts fastest. */
   public final void putTails(Batch batch, int positionsPerRow) {
-    for (long list : listsWithTails()) {
-      ListBlock tail = tails.get(list);
-      for (int from = 0; from < tail.size(); from += positionsPerRow) {
-        put(batch, list, tail, from, Math.min(tail.size(), from + positionsPerRow));
-      }
-    }
-  }
-
-  private long[] listsWithTails() {
-    return tails.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
+    tails.forEach(
+        (list, tail) -> {
+          for (int from = 0; from < tail.size(); from += positionsPerRow) {
+            put(batch, list, tail, from, Math.min(tail.size(), from + positionsPerRow));
+          }
+        });
   }
 
   /** Drops the tails, after the batch of {@link #putTails} is written. */
   public final void forgetTails() {
-    tails = new ConcurrentHashMap<>();
-    tailPositions = 0;
-    firstNumber += numbered.size();
-    numbered.clear();
+    tails = tails.successor();
   }
 
   public final void put(Batch batch, long list, ListBlock block, int from, int to) {
@@ -156,7 +110,7 @@ public abstract class ListColumn extends Column {
       position += in.readVarint();
       positions[size++] = position;
     }
-    return new ListBlock(start, positions, size);
+    return new ListBlock(start, positions, 0, size);
   }
 
   /** Removes the positions above a bound from a row. */

@@ -2,7 +2,6 @@ package io.varve.statemachine.store.index;
 
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Keys;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
@@ -20,7 +19,7 @@ public class ListReads implements AutoCloseable {
   private final ReadOptions options;
 
   /** Captured before any row is read, so every position is either here or in the rows. */
-  private final Map<Long, ListBlock> tails;
+  private final TailTable tails;
 
   private final byte[] key = new byte[2 * Long.BYTES];
   private @Nullable RocksIterator rows;
@@ -29,7 +28,7 @@ public class ListReads implements AutoCloseable {
   private long currentList;
   private @Nullable ListBlock current;
 
-  protected ListReads(ListColumn column, ReadOptions options, Map<Long, ListBlock> tails) {
+  protected ListReads(ListColumn column, ReadOptions options, TailTable tails) {
     this.column = column;
     this.options = options;
     this.tails = tails;

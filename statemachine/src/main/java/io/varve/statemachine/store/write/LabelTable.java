@@ -9,7 +9,6 @@ import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.index.LabelsColumn;
 import io.varve.statemachine.store.index.ListBlock;
 import io.varve.statemachine.store.index.LongList;
-import io.varve.statemachine.store.index.SecondChanceMap;
 import io.varve.statemachine.store.rocksdb.Batch;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,10 +23,14 @@ final class LabelTable {
 
   private static final int READS = 8;
 
+  // A label's cached values: its number, 0 if it has none, and its lazily loaded newest position.
+  private static final int NUMBER = 0;
+  private static final int NEWEST = 1;
+
   private final LogColumns log;
   private final NamesColumn names;
   private final LabelsColumn labels;
-  private final SecondChanceMap<Label, LabelEntry> cache;
+  private final NameCache cache;
 
   private long nextNumber;
 
@@ -37,11 +40,11 @@ final class LabelTable {
    */
   private final @Nullable LabelReads[] reads = new LabelReads[READS];
 
-  LabelTable(LogColumns log, int capacity, long nextNumber) {
+  LabelTable(LogColumns log, NameCache cache, long nextNumber) {
     this.log = log;
     this.names = log.names();
     this.labels = log.store().labels();
-    this.cache = new SecondChanceMap<>(capacity);
+    this.cache = cache;
     this.nextNumber = nextNumber;
   }
 
@@ -54,27 +57,27 @@ final class LabelTable {
     if (value.isEmpty()) {
       return;
     }
-    Label label = new Label(kind, value);
-    LabelEntry entry = find(label);
-    if (entry == null) {
-      entry = new LabelEntry(nextNumber++);
-      names.put(batch, label, entry.number());
-      cache.put(label, entry);
+    NameCache.Entry entry = find(kind, value);
+    if (entry.get(NUMBER) == 0) {
+      entry.set(NUMBER, nextNumber++);
+      names.put(batch, new Label(kind, value), entry.get(NUMBER));
     }
-    if (entry.add(position)) {
-      labels.add(entry, log.list(entry.number()), position, position);
+    if (entry.get(NEWEST) != position) {
+      entry.set(NEWEST, position);
+      labels.add(log.list(entry.get(NUMBER)), position);
     }
   }
 
   /** Removes ascending positions from a label's rows, and deletes the label if none remain. */
   void remove(Label label, LongList positions, Batch batch) {
-    LabelEntry entry = find(label);
-    if (entry == null) {
+    NameCache.Entry entry = find(label.kind(), label.value());
+    long number = entry.get(NUMBER);
+    if (number == 0) {
       return;
     }
-    entry.forgetNewest();
-    long list = log.list(entry.number());
-    LabelReads rows = reads(entry.number());
+    entry.set(NEWEST, NameCache.UNKNOWN);
+    long list = log.list(number);
+    LabelReads rows = reads(number);
     Set<Long> emptied = new HashSet<>();
     for (int next = 0; next < positions.size(); ) {
       ListBlock block = rows.holding(list, positions.get(next++));
@@ -89,7 +92,11 @@ final class LabelTable {
           emptied.add(block.start());
         } else {
           labels.put(
-              batch, list, new ListBlock(staying[0], staying, staying.length), 0, staying.length);
+              batch,
+              list,
+              new ListBlock(staying[0], staying, 0, staying.length),
+              0,
+              staying.length);
         }
         next = positions.countBelow(block.get(block.size() - 1) + 1);
       }
@@ -100,21 +107,23 @@ final class LabelTable {
     }
     if (newest == null) {
       names.delete(batch, label);
-      cache.remove(label);
+      entry.set(NUMBER, 0);
     }
   }
 
   /** Walks a label's list backward. Valid while this entry is applied. */
   Walk backward(LabelKind kind, String value) {
-    LabelEntry entry = find(new Label(kind, value));
-    return entry == null ? Walk.empty() : position -> entry.floor(position, this::reads);
+    NameCache.Entry entry = find(kind, value);
+    return entry.get(NUMBER) == 0 ? Walk.empty() : position -> floor(entry, position);
   }
 
-  /** Called after the entry's batch is written. */
-  void commit() {
-
-    cache.trim();
-    close();
+  /** A label's newest position at or below a bound; 0 if there is none. */
+  private long floor(NameCache.Entry label, long bound) {
+    long number = label.get(NUMBER);
+    if (label.get(NEWEST) == NameCache.UNKNOWN) {
+      label.set(NEWEST, reads(number).floor(number, Long.MAX_VALUE));
+    }
+    return label.get(NEWEST) <= bound ? label.get(NEWEST) : reads(number).floor(number, bound);
   }
 
   /** Closes the open iterators. */
@@ -128,18 +137,12 @@ final class LabelTable {
     }
   }
 
-  private @Nullable LabelEntry find(Label label) {
-    LabelEntry cached = cache.get(label);
-    if (cached != null) {
-      return cached;
+  private NameCache.Entry find(LabelKind kind, String value) {
+    NameCache.Entry entry = cache.find(log.number(), kind.code(), value);
+    if (entry.get(NUMBER) == NameCache.UNKNOWN) {
+      entry.set(NUMBER, names.number(new Label(kind, value)));
     }
-    long number = names.number(label);
-    if (number == 0) {
-      return null;
-    }
-    LabelEntry loaded = new LabelEntry(number);
-    cache.put(label, loaded);
-    return loaded;
+    return entry;
   }
 
   private LabelReads reads(long label) {
@@ -150,9 +153,5 @@ final class LabelTable {
       reads[at] = opened;
     }
     return opened;
-  }
-
-  int cached() {
-    return cache.size();
   }
 }

@@ -1,79 +1,41 @@
 package io.varve.statemachine.store.write;
 
-import io.varve.statemachine.store.index.ListEntry;
+/** The writer's view of a source: its number and its newest event. Valid during one Raft entry. */
+record SourceEntry(NameCache.Entry cached) {
+  private static final int NUMBER = 0;
+  private static final int VERSION = 1;
 
-/** The writer's cache entry for a source: its number and its newest event. */
-final class SourceEntry extends ListEntry {
+  /** Negated if that event has expired. */
+  private static final int NEWEST_POSITION = 2;
 
-  private final String name;
-
-  private long number;
-
-  private long version;
-  private long newestPosition;
-  private boolean newestExpired;
-
-  /** The first position of the append that last added to it. */
-  private long addedBy;
-
-  /** Creates an entry; {@code version} and {@code newestPosition} are 0 without events. */
-  SourceEntry(String name, long number, long version, long newestPosition) {
-    this.name = name;
-    this.number = number;
-    this.version = version;
-    this.newestPosition = newestPosition;
+  boolean isLoaded() {
+    return number() != NameCache.UNKNOWN;
   }
 
-  /** A source that does not exist: it has no number yet, and no events. */
-  static SourceEntry missing(String name) {
-    return new SourceEntry(name, 0, 0, 0);
-  }
-
-  boolean exists() {
-    return number != 0;
-  }
-
-  /** Assigns a new source its number. */
-  void create(long newNumber) {
-    number = newNumber;
-  }
-
-  String name() {
-    return name;
+  /** All three are 0 for a source that does not exist. */
+  void set(long number, long version, long newestPosition) {
+    cached.set(NUMBER, number);
+    cached.set(VERSION, version);
+    cached.set(NEWEST_POSITION, newestPosition);
   }
 
   long number() {
-    return number;
+    return cached.get(NUMBER);
   }
 
   long version() {
-    return version;
+    return cached.get(VERSION);
   }
 
   long newestPosition() {
-    return newestPosition;
+    return Math.abs(cached.get(NEWEST_POSITION));
   }
 
   boolean hasNewestExpired() {
-    return newestExpired;
+    return cached.get(NEWEST_POSITION) < 0;
   }
 
   void expireNewest() {
-    newestExpired = true;
-  }
-
-  /** Adds an event; returns its version. */
-  long add(long position) {
-
-    newestPosition = position;
-    newestExpired = false;
-    return ++version;
-  }
-
-  /** Whether this append (named by its first position) adds to the source for the first time. */
-  boolean isFirstOf(long append) {
-    boolean first = addedBy != append;
-    addedBy = append;
-    return first;
+    cached.set(NEWEST_POSITION, -newestPosition());
   }
 }

@@ -8,7 +8,6 @@ import io.varve.statemachine.store.VersionReads;
 import io.varve.statemachine.store.column.SourcesColumn;
 import io.varve.statemachine.store.index.BySourceColumn;
 import io.varve.statemachine.store.index.LongList;
-import io.varve.statemachine.store.index.SecondChanceMap;
 import io.varve.statemachine.store.rocksdb.Batch;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +20,18 @@ final class SourceTable {
   private final SourcesColumn sources;
   private final BySourceColumn bySource;
   private final LogColumns log;
-  private final SecondChanceMap<String, SourceEntry> cache;
+  private final NameCache cache;
 
   private long nextNumber;
 
   /** The iterator for the current entry, opened lazily. */
   private @Nullable VersionReads reads;
 
-  SourceTable(LogColumns log, int capacity, long nextNumber) {
+  SourceTable(LogColumns log, NameCache cache, long nextNumber) {
     this.log = log;
     this.sources = log.sources();
     this.bySource = log.store().bySource();
-    this.cache = new SecondChanceMap<>(capacity);
+    this.cache = cache;
     this.nextNumber = nextNumber;
   }
 
@@ -42,19 +41,17 @@ final class SourceTable {
 
   /** Returns a source's entry, even if the source does not exist. */
   SourceEntry find(String name) {
-    SourceEntry cached = cache.get(name);
-    if (cached != null) {
-      return cached;
+    SourceEntry source = new SourceEntry(cache.find(log.number(), NameCache.SOURCE, name));
+    if (!source.isLoaded()) {
+      load(name, source);
     }
-    SourceEntry loaded = load(name);
-    cache.put(name, loaded);
-    return loaded;
+    return source;
   }
 
   SourceEntry findOrCreate(String name, Batch batch) {
     SourceEntry source = find(name);
-    if (!source.exists()) {
-      source.create(nextNumber++);
+    if (source.number() == 0) {
+      source.set(nextNumber++, 0, 0);
       sources.put(batch, name, source.number());
     }
     return source;
@@ -62,8 +59,9 @@ final class SourceTable {
 
   /** Adds an event to a source; returns its version. */
   long add(SourceEntry source, long position) {
-    long version = source.add(position);
-    bySource.add(source, log.list(source.number()), version, position);
+    long version = source.version() + 1;
+    source.set(source.number(), version, position);
+    bySource.add(log.list(source.number()), version, position);
     return version;
   }
 
@@ -90,13 +88,6 @@ final class SourceTable {
                 : reads().nextKept(source.number(), version, newest, Direction.BACKWARD));
   }
 
-  /** Called after the entry's batch is written. */
-  void commit() {
-
-    cache.trim();
-    close();
-  }
-
   /** Closes the open iterator. */
   void close() {
     if (reads != null) {
@@ -105,17 +96,17 @@ final class SourceTable {
     }
   }
 
-  private SourceEntry load(String name) {
+  private void load(String name, SourceEntry source) {
     long number = sources.number(name);
     if (number == 0) {
-      return SourceEntry.missing(name);
+      source.set(0, 0, 0);
+      return;
     }
     long version = reads().version(number, Long.MAX_VALUE);
-    SourceEntry source = new SourceEntry(name, number, version, reads().position(number, version));
+    source.set(number, version, reads().position(number, version));
     if (reads().find(number, version) == 0) {
       source.expireNewest();
     }
-    return source;
   }
 
   private VersionReads reads() {
@@ -123,9 +114,5 @@ final class SourceTable {
       reads = new VersionReads(log);
     }
     return reads;
-  }
-
-  int cached() {
-    return cache.size();
   }
 }

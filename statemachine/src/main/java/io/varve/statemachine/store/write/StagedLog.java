@@ -9,7 +9,6 @@ import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.LogIndex;
@@ -65,7 +64,7 @@ public final class StagedLog implements LogView {
   private long writtenHead;
   private long recordedMicros;
 
-  StagedLog(StagedStore staged, LogColumns log, StoreOptions options) {
+  StagedLog(StagedStore staged, LogColumns log, NameCache names) {
     this.staged = staged;
     this.batch = staged.batch();
     this.salts = staged.salts();
@@ -75,8 +74,8 @@ public final class StagedLog implements LogView {
     this.settings = log.settings();
     this.head = committed.head();
     this.recordedMicros = committed.recordedMicros();
-    this.sources = new SourceTable(log, options.cachedSources(), committed.nextSource());
-    this.labels = new LabelTable(log, options.cachedLabels(), committed.nextLabel());
+    this.sources = new SourceTable(log, names, committed.nextSource());
+    this.labels = new LabelTable(log, names, committed.nextLabel());
     this.origins = new OriginTable(log);
     this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
@@ -112,7 +111,7 @@ public final class StagedLog implements LogView {
   public AppendOutcome.Appended append(EncodedEvents encoded, long recorded) {
     long first = head + 1;
     recordedMicros = recorded;
-    List<SourceEntry> touched = new ArrayList<>(1);
+    List<String> touched = new ArrayList<>(1);
     for (int i = 0; i < encoded.count(); i++) {
       append(encoded, i, StoredEvent.NO_ORIGIN, NOBODY, first, touched);
     }
@@ -135,19 +134,19 @@ public final class StagedLog implements LogView {
     }
     long first = head + 1;
     recordedMicros = recorded;
-    List<SourceEntry> touched = new ArrayList<>(1);
+    List<String> touched = new ArrayList<>(1);
     for (int i = from; i < encoded.count(); i++) {
       append(encoded, i, sequences[i - from], origin.headerPart(), first, touched);
     }
     return appended(first, touched);
   }
 
-  private AppendOutcome.Appended appended(long first, List<SourceEntry> touched) {
-    List<SourceVersion> versions = new ArrayList<>(touched.size());
-    for (SourceEntry source : touched) {
-      versions.add(new SourceVersion(source.name(), source.version()));
+  private AppendOutcome.Appended appended(long first, List<String> touched) {
+    SourceVersion[] versions = new SourceVersion[touched.size()];
+    for (int i = 0; i < versions.length; i++) {
+      versions[i] = new SourceVersion(touched.get(i), version(touched.get(i)));
     }
-    return new AppendOutcome.Appended(first, head, versions, recordedMicros, false);
+    return new AppendOutcome.Appended(first, head, List.of(versions), recordedMicros, false);
   }
 
   private void append(
@@ -156,10 +155,14 @@ public final class StagedLog implements LogView {
       long clientSequence,
       byte[] origin,
       long first,
-      List<SourceEntry> touched) {
+      List<String> touched) {
     long position = ++head;
     EventNames names = encoded.names(index);
-    SourceEntry source = sources.findOrCreate(names.source(), batch);
+    String name = names.source();
+    SourceEntry source = sources.findOrCreate(name, batch);
+    if (source.newestPosition() < first) {
+      touched.add(name);
+    }
     long version = sources.add(source, position);
     // The record has the type first, but new labels are numbered in the order of their kinds.
     String type = names.label(LabelKind.EVENT_TYPE);
@@ -175,9 +178,6 @@ public final class StagedLog implements LogView {
       log.latest().put(batch, source.number(), key, position);
     }
     writeRecord(encoded, index, position, version, clientSequence, origin);
-    if (source.isFirstOf(first)) {
-      touched.add(source);
-    }
   }
 
   private void writeRecord(
@@ -371,15 +371,13 @@ public final class StagedLog implements LogView {
     return writtenHead;
   }
 
-  /** The number of cached sources, labels and origins. */
-  public int cached() {
-    return sources.cached() + labels.cached() + origins.cached();
+  public int cachedOrigins() {
+    return origins.cached();
   }
 
   /** Called after the entry's batch is written. */
   void written() {
-    sources.commit();
-    labels.commit();
+    close();
     origins.commit();
     writtenHead = head;
     stagedEvents.clear(head);

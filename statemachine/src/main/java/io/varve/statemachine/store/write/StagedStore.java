@@ -32,7 +32,7 @@ public final class StagedStore implements AutoCloseable {
   private final Batch batch = new Batch();
   private final Salts salts = new Salts();
   private final ListTails tails;
-  private final StoreOptions options;
+  private final NameCache nameCache;
   private final StagedLog log;
 
   /** The non-default logs that the current entry has used. */
@@ -44,8 +44,8 @@ public final class StagedStore implements AutoCloseable {
     this.store = store;
     this.formatLevel = store.formatLevel();
     this.tails = new ListTails(store, options);
-    this.log = new StagedLog(this, store.defaultLog(), options);
-    this.options = options;
+    this.nameCache = new NameCache(options.nameCacheBytes());
+    this.log = new StagedLog(this, store.defaultLog(), nameCache);
   }
 
   public StagedLog defaultLog() {
@@ -54,7 +54,7 @@ public final class StagedStore implements AutoCloseable {
 
   /** Loads a non-default log. Keep at most one instance per log, and report each {@link #use}. */
   public StagedLog wake(CatalogEntry entry) {
-    return new StagedLog(this, store.log(entry.number()), options);
+    return new StagedLog(this, store.log(entry.number()), nameCache);
   }
 
   /** Includes a non-default log in the current entry's commit. */
@@ -193,9 +193,10 @@ public final class StagedStore implements AutoCloseable {
     }
   }
 
-  /** Derives the salts of events appended from now on from this seed. */
+  /** Sets the seed of the entry's salts. Must come before its first event. */
   public void seedSalts(ByteString seed) {
     salts.seed(seed);
+    nameCache.seedOnce(seed);
   }
 
   /** Writes the staged changes as of a Raft entry, and returns the default log's new state. */
@@ -212,6 +213,7 @@ public final class StagedStore implements AutoCloseable {
     log.written();
     used.forEach(StagedLog::written);
     used.clear();
+    nameCache.trim();
     return state;
   }
 
