@@ -1,5 +1,6 @@
 package io.varve.node.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -103,21 +104,34 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
     }
     session.together(
         () -> {
-          long bytes = take(request, request.getAppend(), request.getTimeoutMillis());
+          long bytes =
+              take(
+                  request.getLog(),
+                  request.getLogIdentity(),
+                  request.getAppend(),
+                  request.getTimeoutMillis());
           for (FurtherAppend next : request.getFurtherList()) {
-            bytes += take(request, next.getAppend(), next.getTimeoutMillis());
+            boolean sameLog = next.getLog().isEmpty();
+            bytes +=
+                take(
+                    sameLog ? request.getLog() : next.getLog(),
+                    sameLog && next.getLogIdentity().isEmpty()
+                        ? request.getLogIdentity()
+                        : next.getLogIdentity(),
+                    next.getAppend(),
+                    next.getTimeoutMillis());
           }
           window.arrived(1 + further, bytes);
         });
   }
 
   /** Returns how many bytes are held until the append is answered. */
-  private int take(AppendStreamRequest request, Append sent, int timeoutMillis) {
-    Optional<Error> denied = caller.flatMap(known -> known.check(request.getLog(), sent));
+  private int take(String log, ByteString identity, Append sent, int timeoutMillis) {
+    Optional<Error> denied = caller.flatMap(known -> known.check(log, sent));
     LogGates.Admitted admitted =
         denied.isPresent()
-            ? new LogGates.Admitted(LogGates.unknown(request.getLog()), denied)
-            : gates.admit(request.getLog(), request.getLogIdentity(), sent, fromGateway);
+            ? new LogGates.Admitted(LogGates.unknown(log), denied)
+            : gates.admit(log, identity, sent, fromGateway);
     if (admitted.refusal().isPresent()) {
       session.refuse(admitted.destination(), admitted.refusal().get());
       return 0;

@@ -8,6 +8,9 @@ import java.util.stream.Stream;
 public enum Feature {
   /** Several appends, or their answers, in one message of a stream. */
   FRAMES("frames"),
+
+  /** Appends to different logs in one frame. */
+  SHARED_FRAMES("shared-frames"),
   /** The method ReadBatch. */
   READ_BATCH("read-batch");
 

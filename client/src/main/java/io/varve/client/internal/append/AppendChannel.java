@@ -1,6 +1,5 @@
 package io.varve.client.internal.append;
 
-import io.grpc.ManagedChannel;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Nodes;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +18,12 @@ final class AppendChannel {
   }
 
   /** Returns a connection to the node, releasing any connection to another node. */
-  ManagedChannel to(Nodes cluster, Address node) {
+  AppendConnections.Connection to(Nodes cluster, Address node) {
     if (held == null || !node.equals(held.address)) {
       release();
       held = connections.take(cluster, node);
     }
-    return held.channel;
+    return held;
   }
 
   /** Discards a suspect connection, so that the next {@link #to} gets another. */

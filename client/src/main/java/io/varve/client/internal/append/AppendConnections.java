@@ -2,9 +2,11 @@ package io.varve.client.internal.append;
 
 import io.grpc.ManagedChannel;
 import io.varve.client.internal.transport.Address;
+import io.varve.client.internal.transport.Network;
 import io.varve.client.internal.transport.Nodes;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The connection pool for the append streams of a client's logs. Append thread only. */
 public final class AppendConnections {
@@ -14,12 +16,25 @@ public final class AppendConnections {
   /** A connection to a node, and how many logs use it. */
   static final class Connection {
     final Address address;
-    final ManagedChannel channel;
+    private final ManagedChannel channel;
     private int users;
+    private @Nullable AppendCall sharedCall;
 
     private Connection(Address address, ManagedChannel channel) {
       this.address = address;
       this.channel = channel;
+    }
+
+    /** Returns the call that this connection's quiet logs share, or a new one for a single log. */
+    AppendCall call(boolean shared, Nodes cluster, Network network) {
+      if (shared && sharedCall != null && !sharedCall.isEnding()) {
+        return sharedCall;
+      }
+      AppendCall call = new AppendCall(address, channel, cluster, network);
+      if (shared) {
+        sharedCall = call;
+      }
+      return call;
     }
   }
 

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +47,15 @@ public final class AppendFrame {
   /** A larger append is sent in its own frame. */
   private static final int MAX_BYTES = 256 << 10;
 
-  private final byte[] log;
   private final List<Part> parts = new ArrayList<>();
   private int size;
 
   /** One append. Its field numbers are the same at the top level and within {@code further}. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Part(byte[] body, byte[] id, int timeoutMillis) {
+  private record Part(byte[] log, byte[] body, byte[] id, int timeoutMillis) {
     int size() {
-      return delimited(body.length + id.length)
+      return log.length
+          + delimited(body.length + id.length)
           + CodedOutputStream.computeUInt32Size(
               AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, timeoutMillis);
     }
@@ -69,17 +70,21 @@ public final class AppendFrame {
    * @param timeoutMillis how long the node may take, positive
    */
   AppendFrame(byte[] log, byte[] body, byte[] id, int timeoutMillis) {
-    this.log = log;
-    parts.add(new Part(body, id, timeoutMillis));
-    size = log.length + parts.get(0).size();
+    parts.add(new Part(log, body, id, timeoutMillis));
+    size = parts.get(0).size();
   }
 
-  /** Adds another append to the same log; returns false if the frame is full. */
-  boolean add(byte[] body, byte[] id, int timeoutMillis) {
+  /** Whether the first append is for this log. */
+  boolean isFor(byte[] log) {
+    return Arrays.equals(parts.get(0).log, log);
+  }
+
+  /** Adds an append to the same log or to a named one; returns false if the frame is full. */
+  boolean add(byte[] log, byte[] body, byte[] id, int timeoutMillis) {
     if (parts.size() == Feature.MAX_FRAME_APPENDS || size + body.length > MAX_BYTES) {
       return false;
     }
-    Part part = new Part(body, id, timeoutMillis);
+    Part part = new Part(isFor(log) ? NONE : log, body, id, timeoutMillis);
     parts.add(part);
     size += delimited(part.size());
     return true;
@@ -140,13 +145,14 @@ public final class AppendFrame {
   void writeTo(OutputStream to) throws IOException {
     CodedOutputStream out =
         CodedOutputStream.newInstance(to, Math.min(size, CodedOutputStream.DEFAULT_BUFFER_SIZE));
-    out.writeRawBytes(log);
+
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
       if (i > 0) {
         out.writeTag(AppendStreamRequest.FURTHER_FIELD_NUMBER, LENGTH_DELIMITED);
         out.writeUInt32NoTag(part.size());
       }
+      out.writeRawBytes(part.log);
       out.writeTag(AppendStreamRequest.APPEND_FIELD_NUMBER, LENGTH_DELIMITED);
       out.writeUInt32NoTag(part.body.length + part.id.length);
       out.writeRawBytes(part.body);

@@ -22,6 +22,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +110,7 @@ public final class Appender implements AppendStream.Owner {
   private final LeaderWatch watch;
   private final List<CompletableFuture<Void>> connecting = new ArrayList<>();
   private final Backoff backoff;
+  private final CallSharing sharing;
   private State state = State.IDLE;
   private @Nullable AppendStream stream;
   private byte @Nullable [] encodedLog;
@@ -165,6 +167,7 @@ public final class Appender implements AppendStream.Owner {
     this.alarm = new Alarm(thread, clock, this::checkDeadlines);
     this.maxAttempts = settings.retry().maxAttempts();
     this.backoff = new Backoff(settings.retry(), network::random);
+    this.sharing = new CallSharing(log.name(), maxAttempts);
     this.watch = new LeaderWatch(log, network, this::move);
     for (Nodes cluster : route.clusters()) {
       cluster.onLeader(
@@ -206,6 +209,7 @@ public final class Appender implements AppendStream.Owner {
     used = false;
     if (idle && state == State.OPEN && stream != null && !draining && pause == null) {
       stream.abandon("idle");
+      sharing.reset();
       stream = null;
       channel.release();
       state = State.IDLE;
@@ -306,6 +310,13 @@ public final class Appender implements AppendStream.Owner {
       return;
     }
     long now = clock.nanoTime();
+    if (to.isShared() && !sharing.allows(line, now)) {
+      // Reopen with a call of its own.
+      moveTo = to.address();
+      draining = true;
+      afterDrain();
+      return;
+    }
     byte[] logOfAll = encodedLog();
     AppendOp op;
     while ((op = line.next()) != null) {
@@ -329,7 +340,7 @@ public final class Appender implements AppendStream.Owner {
       line.sent(op);
       to.send(logOfAll, op, millis);
     }
-    to.flush();
+    to.call().flush();
     watch.askIfDue(to, now);
   }
 
@@ -348,15 +359,7 @@ public final class Appender implements AppendStream.Owner {
 
   @Override
   public void answered(AppendStreamResponse response) {
-    AppendOp op = line.pollSent();
-    if (op == null) {
-      AppendStream from = stream;
-      if (from != null) {
-        from.abandon("an answer without a request");
-        streamEnded(Failure.local("the node answered what was not asked"));
-      }
-      return;
-    }
+    AppendOp op = Objects.requireNonNull(line.pollSent());
     lastAnswerNanos = clock.nanoTime();
     try {
       settle(op, response);
@@ -524,8 +527,9 @@ public final class Appender implements AppendStream.Owner {
     }
     moveTo = null;
     state = State.OPENING;
-    AppendStream opened =
-        new AppendStream(address, leads, channel.to(nodes, address), thread, nodes, this);
+    boolean shared = leads && sharing.allows(line, clock.nanoTime());
+    AppendCall call = channel.to(nodes, address).call(shared, nodes, network);
+    AppendStream opened = new AppendStream(call, leads, shared, this);
     stream = opened;
     opened.start();
     cancel(openTimer);
@@ -547,7 +551,7 @@ public final class Appender implements AppendStream.Owner {
       cancel(openTimer);
       state = State.OPEN;
       connectFailure = null;
-      watch.opened();
+
       draining = false;
       connected();
       send();
@@ -575,7 +579,7 @@ public final class Appender implements AppendStream.Owner {
       nodes.failed(ended.address());
     }
     boolean turnedDown =
-        !ended.answeredAny()
+        !ended.call().answeredAny()
             && !failure.retriable()
             && !(failure.exception() instanceof InternalException);
     AppendOp op;

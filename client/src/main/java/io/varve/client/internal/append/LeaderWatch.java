@@ -5,19 +5,14 @@ import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.LeaderSearch;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Network;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** Detects when the node receiving the appends is no longer the leader. Append thread only. */
 final class LeaderWatch {
 
-  /** How often the node is asked for the leader while appends are being sent. */
-  private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   private final LogState log;
   private final Network network;
   private final BiConsumer<AppendStream, Address> whenAnotherLeads;
-  private long askedNanos;
   private boolean searching;
 
   /**
@@ -32,11 +27,6 @@ final class LeaderWatch {
     this.whenAnotherLeads = whenAnotherLeads;
   }
 
-  /** Restarts the interval for a new stream. */
-  void opened() {
-    askedNanos = network.clock().nanoTime();
-  }
-
   /** Starts a search if a response has named a different leader. */
   void leaderNamed(AppendStream on) {
     if (on.nodes().leader().filter(named -> !named.equals(on.address())).isPresent()) {
@@ -49,10 +39,10 @@ final class LeaderWatch {
    * silently, because a stream's headers are sent only once.
    */
   void askIfDue(AppendStream on, long now) {
-    if (now - askedNanos < ASK_NANOS) {
+    if (!on.call().takeLeaderCheck(now)) {
       return;
     }
-    askedNanos = now;
+
     LeaderSearch.askOne(
         on.nodes(),
         log,

@@ -28,6 +28,9 @@ final class AppendSchedule {
   private static final List<String> NODES = List.of("n1:1", "n2:1", "n3:1");
   private static final List<String> CLIENTS = List.of("c1", "c2");
 
+  /** The log of each writer. The named ones are quiet, and share a call of the second client. */
+  private static final List<String> LOGS = List.of("", "", "a", "b", "c");
+
   /** How much later than its deadline an append may be answered. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -69,7 +72,7 @@ final class AppendSchedule {
             .toList();
     clients =
         CLIENTS.stream().map(name -> new SimulatedClient(name, NODES, time, network)).toList();
-    clients.forEach(client -> handed.add(new ArrayList<>()));
+    LOGS.forEach(log -> handed.add(new ArrayList<>()));
   }
 
   /** Everything that happened, one line each. */
@@ -80,8 +83,8 @@ final class AppendSchedule {
   /** Plays it to the end; returns what was wrong, empty = nothing. */
   List<String> play() {
     nodes.forEach(SimulatedNode::start);
-    for (int client = 0; client < clients.size(); client++) {
-      appendNow(client);
+    for (int writer = 0; writer < LOGS.size(); writer++) {
+      appendNow(writer);
     }
     breakSomething();
     time.pass(Duration.ofSeconds(4));
@@ -90,8 +93,8 @@ final class AppendSchedule {
     nodes.stream().filter(node -> !node.isRunning()).forEach(SimulatedNode::start);
     time.pass(Duration.ofSeconds(3));
     List<Handed> last = new ArrayList<>();
-    for (int client = 0; client < clients.size(); client++) {
-      last.add(hand(client, Duration.ofSeconds(20), AppendRequest.Automatic.INSTANCE));
+    for (int writer = 0; writer < LOGS.size(); writer++) {
+      last.add(hand(writer, Duration.ofSeconds(20), AppendRequest.Automatic.INSTANCE));
     }
     boolean over =
         time.runUntil(
@@ -112,24 +115,31 @@ final class AppendSchedule {
 
   // ---- what happens ----
 
-  private void appendNow(int client) {
+  private void appendNow(int writer) {
     if (calm) {
+      return;
+    }
+    if (!LOGS.get(writer).isEmpty() && time.random().nextInt(50) > 0) {
+      hand(writer, Duration.ofSeconds(10), AppendRequest.Automatic.INSTANCE);
+      // At common instants, so that logs meet in a frame.
+      long step = TimeUnit.MILLISECONDS.toNanos(100);
+      time.in(step * time.random().nextInt(3), () -> appendNow(writer));
       return;
     }
     boolean named = time.random().nextInt(10) > 0;
     hand(
-        client,
+        writer,
         Duration.ofMillis(50 + time.random().nextInt(time.random().nextBoolean() ? 500 : 10_000)),
         named ? AppendRequest.Automatic.INSTANCE : AppendRequest.None.INSTANCE);
     // In bursts, with pauses.
     long pause = time.random().nextInt(4) > 0 ? 0 : time.random().nextInt(40_000_000);
-    time.in(pause, () -> appendNow(client));
+    time.in(pause, () -> appendNow(writer));
   }
 
-  private Handed hand(int client, Duration deadline, AppendRequest.Identity identity) {
-    List<Handed> appends = handed.get(client);
-    String name = CLIENTS.get(client) + "-" + appends.size();
-    NewEvent event = NewEvent.builder("s/" + client, "T").data(name).build();
+  private Handed hand(int writer, Duration deadline, AppendRequest.Identity identity) {
+    List<Handed> appends = handed.get(writer);
+    String name = "w" + writer + "-" + appends.size();
+    NewEvent event = NewEvent.builder("s/" + writer, "T").data(name).build();
     AppendOp op =
         new AppendOp(
             identity,
@@ -143,7 +153,7 @@ final class AppendSchedule {
               append.answeredNanos = time.nanoTime();
               trace.add(name + " " + (failure == null ? result : failure.toString()));
             });
-    clients.get(client).append(op);
+    clients.get(Math.min(writer, 1)).append(LOGS.get(writer), op);
     return append;
   }
 

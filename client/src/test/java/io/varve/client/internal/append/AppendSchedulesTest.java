@@ -7,12 +7,13 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.StartsFirst;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,8 +48,11 @@ class AppendSchedulesTest {
 
   @Test
   void aNodeThatCallsUnknownOutcomesNotAppendedIsConvicted() {
-    assertThat(findingsWith(raft -> new Replaced(raft, UnaryOperator.identity(), true)))
-        .anyMatch(finding -> finding.startsWith("denied: "));
+    assertThat(
+            findingsWith(raft -> new Replaced(raft, UnaryOperator.identity(), true))
+                .filter(finding -> finding.startsWith("denied: "))
+                .findFirst())
+        .isPresent();
   }
 
   @Test
@@ -62,16 +66,17 @@ class AppendSchedulesTest {
               .forEach(Append.Builder::clearAppendId);
           return changed.build();
         };
-    assertThat(findingsWith(raft -> new Replaced(raft, withoutIds, false)))
-        .anyMatch(finding -> finding.startsWith("twice: "));
+    assertThat(
+            findingsWith(raft -> new Replaced(raft, withoutIds, false))
+                .filter(finding -> finding.startsWith("twice: "))
+                .findFirst())
+        .isPresent();
   }
 
-  private static List<String> findingsWith(UnaryOperator<Replicator> bug) {
-    List<String> findings = new ArrayList<>();
-    for (int seed = 1; findings.isEmpty() && seed <= 100; seed++) {
-      findings.addAll(new AppendSchedule(seed, bug).play());
-    }
-    return findings;
+  private static Stream<String> findingsWith(UnaryOperator<Replicator> bug) {
+    return IntStream.rangeClosed(1, 100)
+        .boxed()
+        .flatMap(seed -> new AppendSchedule(seed, bug).play().stream());
   }
 
   /** A way to Raft with a mistake in it. */

@@ -14,7 +14,9 @@ import io.varve.client.internal.transport.TaskThread;
 import io.varve.node.simulation.SimulatedNetwork;
 import io.varve.node.simulation.VirtualTime;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -25,13 +27,16 @@ final class SimulatedClient implements Network, TaskThread {
   private final String name;
   private final VirtualTime time;
   private final SimulatedNetwork network;
-  private final Appender appender;
+  private final Map<String, Appender> appenders = new HashMap<>();
+  private final AppendConnections connections = new AppendConnections();
+  private final ClientSettings settings;
+  private final Nodes nodes;
 
   SimulatedClient(String name, List<String> targets, VirtualTime time, SimulatedNetwork network) {
     this.name = name;
     this.time = time;
     this.network = network;
-    ClientSettings settings =
+    this.settings =
         new ClientSettings(
             targets,
             "",
@@ -47,19 +52,21 @@ final class SimulatedClient implements Network, TaskThread {
             true,
             Duration.ofSeconds(10),
             Tracing.none());
-    Nodes nodes = new Nodes(targets.stream().map(Address::parse).toList(), this, true);
-    this.appender =
-        new Appender(
-            nodes,
-            new LogState("", Optional.empty()),
-            this,
-            new AppendConnections(),
-            new Completions(Optional.empty()),
-            settings);
+    this.nodes = new Nodes(targets.stream().map(Address::parse).toList(), this, true);
   }
 
-  void append(AppendOp op) {
-    var unused = appender.append(op);
+  void append(String log, AppendOp op) {
+    var unused = appenders.computeIfAbsent(log, this::appender).append(op);
+  }
+
+  private Appender appender(String log) {
+    return new Appender(
+        nodes,
+        new LogState(log, Optional.empty()),
+        this,
+        connections,
+        new Completions(Optional.empty()),
+        settings);
   }
 
   @Override
