@@ -1,4 +1,4 @@
-"""What this machine's disk and network take, without any database."""
+"""What this machine's disk and network take without any database, and what Linux counts."""
 import os
 import socket
 import statistics
@@ -20,6 +20,22 @@ def sync_us(directory):
             os.fdatasync(file)
 
         return median_us(extend)
+
+
+def cpu_seconds(processes):
+    """The user and system time of all their threads since they started."""
+    stats = [Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split() for process in processes]
+    return sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK")
+
+
+def cpu_seconds_at_rest(processes, timeout):
+    """The same, once they use less than a quarter of a core or the timeout has passed."""
+    interval, deadline = 0.25, time.monotonic() + timeout
+    while True:
+        before = cpu_seconds(processes)
+        time.sleep(interval)
+        if (now := cpu_seconds(processes)) - before < interval / 4 or time.monotonic() > deadline:
+            return now
 
 
 def has_disk(directory):

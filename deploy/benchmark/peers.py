@@ -10,8 +10,7 @@ import time
 import uuid
 from pathlib import Path
 
-import machine
-from load import Load, listens
+from load import Driver, listens
 
 CLIENT = Path(__file__).resolve().parent / "peers"
 ROOT = CLIENT.parents[2]
@@ -29,36 +28,35 @@ KAFKA_JVM_FLAGS += ["-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInv
 
 
 class Peers:
-    def __init__(self, work, seconds):
+    def __init__(self, work, names):
         """Exits with a message if a program is missing. The servers keep their data below `work` while they run."""
-        self.work, self.seconds = Path(work).resolve(), seconds
-        require("etcd", "etcd-server")
-        java = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
-        self.java = [require(java, "default-jdk-headless"), *JVM_FLAGS]
-        self.client_classes = build(CLIENT, ROOT / "pom.xml", *CLIENT.glob("src/**/*.java"))
-        self.kafka_classes = build(CLIENT / "kafka-server")
+        self.work = Path(work).resolve()
+        if "etcd" in names:
+            require("etcd", "etcd-server")
+        self.client_classes = build(CLIENT, ROOT / "pom.xml", *CLIENT.glob("src/**/*.java")) if names else None
+        self.kafka_classes = build(CLIENT / "kafka-server") if "kafka" in names else None
 
     @contextlib.contextmanager
-    def etcd(self, mode, in_flight, warmup):
-        """`mode` is "write" or "read". A turn of len(in_flight) runs has one result for each number, in order."""
-        with self.cluster("etcd", ETCD_PORTS, etcd_command) as addresses:
-            with self.load(f"etcd-{mode}", addresses, in_flight, warmup) as load:
-                yield load
+    def etcd(self, mode):
+        """`mode` is "write" or "read"."""
+        with (
+            self.cluster("etcd", ETCD_PORTS, etcd_command) as (addresses, servers),
+            client("-cp", self.client_classes, "io.varve.peers.Main", f"etcd-{mode}", addresses) as process,
+        ):
+            yield Driver("etcd", process, servers)
 
     @contextlib.contextmanager
-    def kafka(self, in_flight, warmup):
+    def kafka(self):
         cluster_id = base64.urlsafe_b64encode(uuid.uuid4().bytes).decode().rstrip("=")
-        with self.cluster("kafka", KAFKA_PORTS, lambda n, home: self.format_kafka(n, home, cluster_id)) as addresses:
-            with self.load("kafka", addresses, [in_flight], warmup) as load:
-                yield load
-
-    def sync_and_round_trip_us(self):
-        """The median of a sync that extends a file, plus that of a round trip on loopback."""
-        return machine.sync_us(self.work) + machine.round_trip_us()
+        with (
+            self.cluster("kafka", KAFKA_PORTS, lambda n, home: self.format_kafka(n, home, cluster_id)) as (addresses, servers),
+            client("-cp", self.client_classes, "io.varve.peers.Main", "kafka", addresses) as process,
+        ):
+            yield Driver("Kafka", process, servers)
 
     @contextlib.contextmanager
     def cluster(self, name, ports, command_of):
-        """Starts the nodes with empty directories, and yields their addresses for clients."""
+        """Starts the nodes with empty directories, and yields their addresses for clients and their processes."""
         if taken := [port for pair in ports.values() for port in pair if listens(port)]:
             raise RuntimeError(f"{name} needs ports that are in use: {taken}")
         with contextlib.ExitStack() as stack:
@@ -74,26 +72,40 @@ class Peers:
                 if time.monotonic() > deadline:
                     raise RuntimeError(f"{name} has not started within {START_LIMIT_SECONDS} s")
                 time.sleep(0.1)
-            yield ",".join(f"127.0.0.1:{port}" for port, _ in ports.values())
+            yield ",".join(f"127.0.0.1:{port}" for port, _ in ports.values()), nodes.values()
             # Two nodes would have answered without an error, but with other figures.
             check_alive(name, nodes)
-
-    @contextlib.contextmanager
-    def load(self, workload, addresses, in_flight, warmup):
-        # Each turn begins with the run that was suspended, whose result is dropped.
-        runs = [in_flight[0], *in_flight]
-        command = [*self.java, "-Xms512m", "-Xmx1g", "-cp", self.client_classes, "io.varve.peers.Main"]
-        command += [workload, addresses, *map(str, [warmup, self.seconds, *runs])]
-        with running(command, stdout=subprocess.PIPE, text=True) as process:
-            yield Load(process)
 
     def format_kafka(self, n, home, cluster_id):
         """Prepares a node's directory, and returns the command that starts the node."""
         file = home / f"n{n}.properties"
         file.write_text("".join(f"{key}={value}\n" for key, value in kafka_settings(n, home).items()))
-        java = [*self.java, "-cp", self.kafka_classes]
+        java = [jdk("java"), *JVM_FLAGS, "-cp", self.kafka_classes]
         run([*java, "kafka.tools.StorageTool", "format", f"--cluster-id={cluster_id}", "--config", file])
         return [*java, *KAFKA_JVM_FLAGS, "kafka.Kafka", file]
+
+
+@contextlib.contextmanager
+def varve_driver(cluster):
+    """The peers' load client, compiled against the Java client of the cluster's build."""
+    home = cluster.launcher.parent
+    lib = home / "lib" if (home / "lib").is_dir() else home / "deploy/target/varve/lib"
+    classes = cluster.work / "driver"
+    sources = ["-sourcepath", CLIENT / "src/main/java", CLIENT / "varve/VarveWrites.java"]
+    run([jdk("javac"), "-proc:none", "-cp", f"{lib}/*", "-d", classes, *sources])
+    # As in the launcher.
+    flags = [f"-Djava.library.path={lib}/native", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4"]
+    with client(*flags, "-cp", f"{classes}:{lib}/*", "io.varve.peers.VarveWrites", cluster.targets) as process:
+        yield Driver(cluster.work.name, process, cluster.processes.values())
+
+
+def client(*arguments):
+    return running([jdk("java"), *JVM_FLAGS, "-Xms512m", "-Xmx1g", *arguments], stdout=subprocess.PIPE, text=True)
+
+
+def jdk(program):
+    home = os.environ.get("JAVA_HOME")
+    return require(os.path.join(home, "bin", program) if home else program, "default-jdk-headless")
 
 
 def etcd_command(n, home):
@@ -151,11 +163,11 @@ def run(command):
 
 @contextlib.contextmanager
 def running(command, **streams):
-    process = subprocess.Popen(command, stdin=subprocess.DEVNULL, **streams)
+    process = subprocess.Popen(command, stdin=subprocess.PIPE, **streams)
     try:
         yield process
     finally:
-        # Only SIGKILL ends a suspended client, and no server's data is used again.
+        # No server's data is used again.
         process.kill()
         process.communicate()
 

@@ -7,7 +7,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from load import Load, listens
+from load import SCALE, Load, listens
 
 # A gRPC message with an AppendRequest: one event of the source "s" and the type "T".
 APPEND = bytes.fromhex("000000000a 1a08 0a06 0a0173 120154")
@@ -58,7 +58,7 @@ class Cluster:
 
     @contextlib.contextmanager
     def load(self, scenario, warmup):
-        command = f"bench {scenario} --warmup {warmup} --seconds {self.seconds} --runs 1000 --deadline 600 --json"
+        command = f"bench {scenario} --warmup {warmup * SCALE} --seconds {self.seconds} --runs 1000 --deadline 600 --json"
         with subprocess.Popen(
             [self.launcher, *command.split()], env=self.environment, stdout=subprocess.PIPE, text=True
         ) as process:
@@ -68,7 +68,7 @@ class Cluster:
                 process.kill()
 
     def warm_up(self, scenario, seconds):
-        self.varve(f"bench {scenario} --warmup 0 --seconds {seconds}")
+        self.varve(f"bench {scenario} --warmup 0 --seconds {seconds * SCALE}")
 
     def head(self):
         return json.loads(self.varve("head --json"))["head"]
@@ -115,7 +115,7 @@ class Cluster:
     def settle(self):
         """Lets nodes that have just started finish compiling."""
         if self.processes:
-            time.sleep(3)
+            time.sleep(3 * SCALE)
 
     def spawn(self, command, name):
         flags = f"{os.environ.get('VARVE_JAVA_OPTS', '')} -Xlog:safepoint:file={name}-%p.safepoints"

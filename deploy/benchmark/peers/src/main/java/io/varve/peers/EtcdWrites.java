@@ -7,25 +7,31 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
-import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a value if its key has the expected version. Each slot has its own keys. */
+/** Puts a value if its key has the expected version. */
 final class EtcdWrites implements Workload {
-  private static final int KEYS_PER_SLOT = 32;
+  private static final int MAX_PUTS_PER_TRANSACTION = 128;
 
   private final EtcdMembers members;
   private final ByteString value;
-  private final Keys[] keysOfSlot;
+  private final Keys keys;
   private KVGrpc.KVStub leader;
 
-  EtcdWrites(EtcdMembers members, byte[] value, int slots) throws InterruptedException {
+  EtcdWrites(EtcdMembers members, byte[] value, Shape shape) throws InterruptedException {
     this.members = members;
     this.value = ByteString.copyFrom(value);
-    this.keysOfSlot = Stream.generate(Keys::new).limit(slots).toArray(Keys[]::new);
+    this.keys = new Keys(shape);
     this.leader = KVGrpc.newStub(members.leader());
+    TxnRequest.Builder puts = TxnRequest.newBuilder();
+    for (int key = 0; key < shape.keys(); key++) {
+      puts.addSuccess(put(ByteString.copyFromUtf8(keys.name(key))));
+      if (puts.getSuccessCount() == MAX_PUTS_PER_TRANSACTION || key == shape.keys() - 1) {
+        var unused = KVGrpc.newBlockingStub(leader.getChannel()).txn(puts.build());
+        puts.clear();
+      }
+    }
   }
 
   @Override
@@ -35,39 +41,23 @@ final class EtcdWrites implements Workload {
 
   @Override
   public void start(int slot, Consumer<@Nullable Throwable> done) {
+    Keys.Key next = keys.next(slot);
+    ByteString key = ByteString.copyFromUtf8(next.name());
     leader.txn(
-        keysOfSlot[slot].nextPut(value),
-        new EtcdAnswer<>(
-            TxnResponse::getSucceeded,
-            failure -> {
-              if (failure != null) {
-                // The key's version is unknown now, so every later comparison might fail.
-                keysOfSlot[slot] = new Keys();
-              }
-              done.accept(failure);
-            }));
+        TxnRequest.newBuilder()
+            .addCompare(
+                Compare.newBuilder()
+                    .setKey(key)
+                    .setTarget(Compare.CompareTarget.VERSION)
+                    .setResult(Compare.CompareResult.EQUAL)
+                    .setVersion(next.version()))
+            .addSuccess(put(key))
+            .build(),
+        new EtcdAnswer<>(TxnResponse::getSucceeded, done));
   }
 
-  /** Keys that are written in turn, so the number of puts gives the version of each. */
-  private static final class Keys {
-    private final String prefix = Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
-    private long puts;
-
-    TxnRequest nextPut(ByteString value) {
-      ByteString key = ByteString.copyFromUtf8(prefix + "/" + puts % KEYS_PER_SLOT);
-      long version = puts / KEYS_PER_SLOT;
-      puts++;
-      return TxnRequest.newBuilder()
-          .addCompare(
-              Compare.newBuilder()
-                  .setKey(key)
-                  .setTarget(Compare.CompareTarget.VERSION)
-                  .setResult(Compare.CompareResult.EQUAL)
-                  .setVersion(version))
-          .addSuccess(
-              RequestOp.newBuilder()
-                  .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value)))
-          .build();
-    }
+  private RequestOp.Builder put(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value));
   }
 }

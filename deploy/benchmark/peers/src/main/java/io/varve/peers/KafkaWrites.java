@@ -33,9 +33,8 @@ final class KafkaWrites implements Workload {
             Map.entry("bootstrap.servers", addresses),
             Map.entry("acks", "all"),
             Map.entry("linger.ms", 5),
-            // A write that was in flight when the process was suspended must not expire.
-            Map.entry("delivery.timeout.ms", Integer.MAX_VALUE),
-            // Nor may the producer forget the partition meanwhile. A slot sends on the producer's
+            // The producer must not forget the partition between runs. A slot sends on the
+            // producer's
             // own thread, which would then wait for metadata that only it can fetch.
             Map.entry("metadata.max.idle.ms", Duration.ofDays(1).toMillis()),
             Map.entry("metadata.recovery.strategy", "none"));

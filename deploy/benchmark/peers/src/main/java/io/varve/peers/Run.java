@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One measurement in a closed loop: a slot starts its next operation when its last is answered. */
 final class Run {
   /** The time for the load to build up, which is not measured. */
-  private static final Duration RAMP = Duration.ofSeconds(1);
+  private static final Duration RAMP = Duration.ofMillis(300);
 
   private static final int DRAIN_LIMIT_SECONDS = 60;
 
@@ -23,6 +24,7 @@ final class Run {
   private final CountDownLatch activeSlots;
   private final Recorder micros = new Recorder(3);
   private final AtomicInteger errors = new AtomicInteger();
+  private final LongAdder operations = new LongAdder();
   private volatile boolean over;
 
   Run(Workload workload, int inFlight) {
@@ -31,7 +33,10 @@ final class Run {
     this.activeSlots = new CountDownLatch(inFlight);
   }
 
-  /** Returns a line of JSON, with the field names of {@code varve bench --json}. */
+  /**
+   * Returns a line of JSON, with the field names of {@code varve bench --json}. Its {@code
+   * operations} include the ramp and the drain.
+   */
   String measure(Duration duration) throws InterruptedException {
     workload.prepare();
     for (int slot = 0; slot < inFlight; slot++) {
@@ -46,16 +51,19 @@ final class Run {
     drain();
     return String.format(
         Locale.ROOT,
-        "{\"in_flight\":%d,\"ops_per_s\":%.1f,\"p50_us\":%d,\"p99_us\":%d,\"errors\":%d}",
+        "{\"in_flight\":%d,\"ops_per_s\":%.1f,\"p50_us\":%d,\"p99_us\":%d,\"errors\":%d,"
+            + "\"operations\":%d}",
         inFlight,
         measured.getTotalCount() / seconds,
         measured.getValueAtPercentile(50),
         measured.getValueAtPercentile(99),
-        errors.get());
+        errors.get(),
+        operations.sum());
   }
 
   private void start(int slot) {
     long began = System.nanoTime();
+    operations.increment();
     try {
       workload.start(slot, failure -> answered(slot, began, failure));
     } catch (RuntimeException failure) {
@@ -84,13 +92,12 @@ final class Run {
 
   private void drain() throws InterruptedException {
     over = true;
-    // Many short waits, because a suspension of the process would use up a single long one.
-    for (int waits = 0; waits < DRAIN_LIMIT_SECONDS; waits++) {
-      if (activeSlots.await(1, SECONDS)) {
-        return;
-      }
+    if (!activeSlots.await(DRAIN_LIMIT_SECONDS, SECONDS)) {
+      throw new IllegalStateException(
+          activeSlots.getCount()
+              + " operations got no answer within "
+              + DRAIN_LIMIT_SECONDS
+              + " s");
     }
-    throw new IllegalStateException(
-        activeSlots.getCount() + " operations got no answer within " + DRAIN_LIMIT_SECONDS + " s");
   }
 }

@@ -3,7 +3,7 @@ package io.varve.peers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One kind of operation on etcd or Kafka. */
+/** One kind of operation on etcd, Kafka or Varve. */
 interface Workload {
 
   /** Called before each run, while no operation is in flight. */

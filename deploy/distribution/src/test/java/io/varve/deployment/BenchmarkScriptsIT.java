@@ -1,0 +1,102 @@
+package io.varve.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.Checkout;
+import io.varve.testing.Programs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs the scripts of deploy/benchmark at a tiny size. Leaves out the peers, and the part "disk",
+ * which needs an idle machine.
+ */
+@Tag("system")
+@Timeout(value = 11, unit = TimeUnit.MINUTES)
+class BenchmarkScriptsIT {
+  private static final String LAUNCHER = Checkout.file("deploy/target/varve/varve").toString();
+
+  @Test
+  void compareWithBaseline() {
+    assertFigures(
+        run(
+            "compare --peers --rounds 1 --seconds 1 --parts appends wide logs sources new_sources --baseline",
+            LAUNCHER),
+        "256 in flight, servers' CPU µs each ÷ baseline",
+        "1,024 in flight, per s",
+        "10 logs, per s",
+        "10,000 existing sources, per s",
+        "new sources, per s");
+  }
+
+  @Test
+  void compareOtherParts() {
+    assertFigures(
+        run(
+            "compare --peers --rounds 1 --seconds 1 --parts starts batches reads catch_up latency gateway subscribers"),
+        "three nodes restarted, s",
+        "100 events an append, events per s",
+        "reads of a version, per s",
+        "catch-up, events per s",
+        "acknowledged to delivered, p50 ms",
+        "pushes, per s",
+        "subscribers 100");
+  }
+
+  @Test
+  void verifyWithBaseline() {
+    assertFigures(
+        run("recovery verify --events 1000 --rounds 1 --baseline", LAUNCHER),
+        "events a second ÷ baseline:");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          recovery failover --kills 1                      | kill to append, s:
+          recovery size --events 1000                      | --data restored:
+          letting-go size --events 100 --kept 1000         | events that stay:
+          letting-go appends --rounds 1 --seconds 2        | with ÷ without:
+          letting-go steady --seconds 1 --watch 3          | at 100 %:
+          move --events 1000 --rounds 1 --nodes 1          | pause ÷ import:
+          groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
+          schemas --rounds 1 --seconds 2                   | enforce ÷ off:
+          lists --rounds 1                                 | after a reload, offline: list
+          typescript --rounds 1 --seconds 2 --warmup 0     | ratio:
+          """)
+  void printsItsLastFigure(String command, String figure) {
+    assertFigures(run(command), figure);
+  }
+
+  private static void assertFigures(String output, String... names) {
+    for (String name : names) {
+      assertThat(output).containsPattern(Pattern.quote(name) + "\\s\\d");
+    }
+  }
+
+  private static String run(String script, String... paths) {
+    List<String> words = List.of(script.split(" ", -1));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "VARVE_BENCH_SCALE=0.01",
+                "VARVE_SKIP_BUILD=1",
+                "VARVE_MEMORY=1GiB",
+                "VARVE_JAVA_OPTS=-XX:TieredStopAtLevel=1",
+                "PYTHONUTF8=1",
+                Checkout.file("deploy/benchmark/" + words.get(0)).toString()));
+    command.addAll(words.subList(1, words.size()));
+    command.addAll(List.of(paths));
+    return Programs.run(command);
+  }
+}
