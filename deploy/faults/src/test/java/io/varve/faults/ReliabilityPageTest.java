@@ -23,7 +23,7 @@ class ReliabilityPageTest {
   @Test
   void everyPromiseHasItsTest() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/reliability.md"));
-    String faults = page.substring(page.indexOf("## What happens when"), page.indexOf("## Full"));
+    String faults = page.substring(page.indexOf("## Failure modes"), page.indexOf("## Full"));
     Set<String> tests = tests();
 
     Set<String> named = new TreeSet<>();
