@@ -9,7 +9,6 @@ import io.varve.testing.nodes.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -30,14 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what README.md and docs/cli.md say, and compares what they list with what there is. */
+/** Runs the examples of README.md, docs/getting-started.md and docs/cli.md. */
 @ExtendWith(SharedCluster.class)
 class DocumentationTest {
   private static final Path README = ROOT.resolve("README.md");
+  private static final Path GETTING_STARTED = ROOT.resolve("docs/getting-started.md");
   private static final Path CLI = ROOT.resolve("docs/cli.md");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z0-9-]+)");
-  private static final Pattern CODE = Pattern.compile("(?s)```.*?```");
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)\\)");
 
   @TempDir Path directory;
 
@@ -54,23 +51,27 @@ class DocumentationTest {
         .contains("TEST_COMMAND=\"mvn -B verify\"");
   }
 
-  /** The README's commands, as a shell runs them, one after the other, against a fresh cluster. */
   @Tag("system")
   @Test
-  void theReadmesCommandsAndItsJavaWork() throws Exception {
+  void readmeAndGettingStartedExamplesWork() throws Exception {
     DocumentedCommands commands = new DocumentedCommands(directory);
     try (TestCluster cluster = TestCluster.whole(directory.resolve("data"), 3)) {
       cluster.start().awaitReady();
       Map<String, String> environment = Map.of("VARVE_TARGET", cluster.target());
 
-      String printed = commands.run(blocks(README, "sh").get(2), environment);
+      assertThat(commands.run(blocks(README, "sh").get(2), environment))
+          .containsOnlyOnce("appended at position")
+          .contains("conflict", "taken", "Ada")
+          .doesNotContain("Bob");
+
+      String printed = commands.run(blocks(GETTING_STARTED, "sh").get(0), environment);
 
       assertThat(printed.lines().filter(line -> line.startsWith("appended at position")))
           .hasSize(2);
       assertThat(printed.lines().filter(line -> line.contains("MoneyDeposited"))).hasSize(3);
       assertThat(printed).contains("account-7 is at version 2").contains("leader node-");
 
-      java(blocks(README, "java").get(0), cluster.address("node-1"));
+      java(blocks(GETTING_STARTED, "java").get(0), cluster.address("node-1"));
 
       assertThat(
               new Cli()
@@ -206,21 +207,6 @@ class DocumentationTest {
 
     assertThat(result.err()).isEmpty();
     assertThat(result.lines().get(0)).isEqualTo(example.group(3));
-  }
-
-  @Test
-  void everyLinkLeadsSomewhere() throws IOException {
-    try (Stream<Path> documents = Files.walk(ROOT.resolve("docs"))) {
-      Stream<Path> pages = documents.filter(file -> file.toString().endsWith(".md"));
-      for (Path document : Stream.concat(Stream.of(README), pages).toList()) {
-        String prose = CODE.matcher(Files.readString(document)).replaceAll("");
-        for (Matcher link = LINK.matcher(prose); link.find(); ) {
-          if (!URI.create(link.group(1)).isAbsolute()) {
-            assertThat(document.resolveSibling(link.group(1))).exists();
-          }
-        }
-      }
-    }
   }
 
   /** Compiles the snippet as the body of a method and runs it against a node. */

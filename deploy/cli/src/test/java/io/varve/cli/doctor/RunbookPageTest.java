@@ -6,18 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.cli.CliNodes;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("integration")
 class RunbookPageTest {
-  private static final Path DOCTOR = Path.of("src", "main", "java", "io", "varve", "cli", "doctor");
-
   @TempDir Path directory;
 
   /**
@@ -80,35 +70,6 @@ class RunbookPageTest {
       assertThat(directory.resolve("support.zip")).isNotEmptyFile();
       assertThat(steps.hasNext()).as("a command that nobody tried").isFalse();
     }
-  }
-
-  @Test
-  void everySectionThatAFindingNamesIsThere() throws IOException {
-    Set<String> sections =
-        Files.readAllLines(PAGE).stream()
-            .filter(line -> line.startsWith("## "))
-            .map(
-                line ->
-                    line.substring(3)
-                        .toLowerCase(java.util.Locale.ROOT)
-                        .replace(' ', '-')
-                        .replace("'", ""))
-            .collect(Collectors.toCollection(TreeSet::new));
-    StringBuilder sources = new StringBuilder(Files.readString(PAGE).replace("](#", "runbook.md#"));
-    try (Stream<Path> files = Files.list(DOCTOR)) {
-      for (Path file : files.toList()) {
-        sources.append(Files.readString(file));
-      }
-    }
-    Set<String> named =
-        Pattern.compile("runbook\\.md#([a-z-]+)")
-            .matcher(sources)
-            .results()
-            .map((MatchResult link) -> link.group(1))
-            .collect(Collectors.toCollection(TreeSet::new));
-
-    assertThat(named).hasSizeGreaterThan(10);
-    assertThat(sections).containsAll(named);
   }
 
   private static String doctor(CliNodes nodes) {

@@ -12,17 +12,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what the README says to a browser, in one. */
+/** Runs the browser example of docs/getting-started.md. */
 @Tag("system")
-class ReadmeBrowserTest {
-  private static final Path README = Path.of("..", "README.md");
+class GettingStartedBrowserTest {
+  private static final Path PAGE = Path.of("..", "docs", "getting-started.md");
 
   @TempDir Path directory;
 
   @Test
   void theSnippetSyncs() throws IOException {
     Browser.require();
-    Matcher block = Pattern.compile("(?ms)^```js\n(.*?)^```$").matcher(Files.readString(README));
+    Matcher block = Pattern.compile("(?ms)^```js\n(.*?)^```$").matcher(Files.readString(PAGE));
     assertThat(block.find()).isTrue();
     // A script of WebDriver's is no module: it imports in the other form.
     String snippet =
@@ -30,7 +30,7 @@ class ReadmeBrowserTest {
             .group(1)
             .replaceAll("import (\\{[^}]*}) from ('[^']*');", "const $1 = await import($2);")
             // The test's canvases are what its gateway lets clients write.
-            .replace("'board/main'", "'canvas/t-readme'");
+            .replace("'board/main'", "'canvas/t-start'");
     try (GatewaySite site = new GatewaySite(directory);
         Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {
       browser.driver().get(site.uri().resolve("/openapi.json").toString());
@@ -40,7 +40,7 @@ class ReadmeBrowserTest {
       browser.await(
           () -> "the title, which is " + browser.driver().getTitle(),
           () -> "1 cards, 0 not sent yet".equals(browser.driver().getTitle()));
-      assertThat(site.events("canvas/t-readme"))
+      assertThat(site.events("canvas/t-start"))
           .singleElement()
           .satisfies(event -> assertThat(event.key()).isEqualTo("card-7"));
     }
