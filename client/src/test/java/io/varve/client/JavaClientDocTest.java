@@ -65,12 +65,12 @@ class JavaClientDocTest extends ScriptedClusterTest {
     AppendResult result = client.append(deposited, ExpectedVersion.notExists("account-17"));
 
     if (result instanceof AppendResult.Appended appended) {
-      print("landed at " + appended.firstPosition());
+      print("committed at " + appended.firstPosition());
     } else if (result instanceof AppendResult.Conflict conflict) {
-      print("somebody else was first: " + conflict.failed());
+      print("conflict: " + conflict.failed());
     }
     // end
-    assertThat(printed).containsExactly("landed at 1");
+    assertThat(printed).containsExactly("committed at 1");
   }
 
   @Test
@@ -93,8 +93,8 @@ class JavaClientDocTest extends ScriptedClusterTest {
                       .tag("transfer:9001")
                       .data("{\"amount\": 5}")
                       .build())
-              .expectVersion("account-17", version) // at which there was enough
-              .scope(Filter.tags("transfer:9001"), 0) // and nobody has made this transfer yet
+              .expectVersion("account-17", version) // the balance is unchanged
+              .scope(Filter.tags("transfer:9001"), 0) // the transfer is new
               .build();
 
       CompletableFuture<AppendResult> future = client.appendAsync(transfer);
@@ -169,7 +169,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
             new SubscriptionListener() {
               @Override
               public void onEvent(Event event) {
-                print(event.position()); // may block: then the server waits
+                print(event.position()); // may block
               }
 
               @Override
@@ -193,7 +193,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
         if (item instanceof Event event) {
           print(event.position());
         } else if (item instanceof SubscriptionItem.CaughtUp) {
-          break; // what follows would be live
+          break; // live events follow
         }
       }
     }
@@ -266,15 +266,15 @@ class JavaClientDocTest extends ScriptedClusterTest {
     // snippet: origin
     long next = client.originProgress("device-7", "buffer-1").nextSequence();
 
-    AppendResult.Appended landed =
+    AppendResult.Appended run =
         client
             .append(
                 AppendRequest.builder()
-                    .origin(Origin.of("device-7", "buffer-1", next)) // the number of the first
+                    .origin(Origin.of("device-7", "buffer-1", next)) // first sequence number
                     .events(third, fourth)
                     .build())
             .orThrow();
-    print(landed.originPositions()); // where each number landed, now or earlier
+    print(run.originPositions()); // includes numbers committed earlier
     // end
     assertThat(printed).containsExactly("[3, 4]");
   }
@@ -312,7 +312,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
         read.thenAccept(
             page -> {
               page.events().forEach(event -> print(event.version()));
-              print("up to " + page.head()); // if page.next() is empty, else read that too
+              print("up to " + page.head()); // if page.next() is empty
             });
     // end
     get(shown);
@@ -357,13 +357,13 @@ class JavaClientDocTest extends ScriptedClusterTest {
     try {
       client.append(request);
     } catch (OutcomeUnknownException unknown) {
-      // May have landed. Append again with this id and the same events, and the log tells.
+      // May have committed: retry with this id.
       print("unknown: " + unknown.appendId());
     } catch (UnavailableException | DeadlineExceededException | OverloadedException later) {
       // Certainly not appended.
       print("try later: " + later.getMessage());
     } catch (VarveException refused) {
-      // This attempt appended nothing, and another will not fare better.
+      // This attempt appended nothing; retrying will not help.
       print(refused.code() + " " + refused.field());
     }
     // end

@@ -49,14 +49,14 @@ class CommandsDocTest extends DocTest {
         commands.execute(new ProcessPayment(EventSourceId.of("account-17"), amount));
 
     if (result instanceof CommandResult.Appended appended) {
-      print("landed at " + appended.firstPosition() + ", checked: " + appended.checks());
+      print("committed at " + appended.firstPosition() + ", checked: " + appended.checks());
     } else if (result instanceof CommandResult.ConcurrencyViolation violation) {
-      print("something changed meanwhile: " + violation.failed());
+      print("conflict: " + violation.failed());
     } else if (result instanceof CommandResult.Rejected rejected) {
-      print("decided against: " + rejected.rejection());
+      print("rejected: " + rejected.rejection());
     }
     // end
-    assertThat(printed.get(0)).startsWith("landed at").contains("streamType=Transactions");
+    assertThat(printed.get(0)).startsWith("committed at").contains("streamType=Transactions");
   }
 
   // snippet: sources
@@ -235,7 +235,7 @@ class CommandsDocTest extends DocTest {
     EventTypes types =
         EventTypes.builder()
             .readNewer(
-                MovedV1.class, // the newest that this program knows
+                MovedV1.class, // the newest known generation
                 event ->
                     Optional.of(
                         JsonEventSerializer.standard().deserialize(event.data(), MovedV1.class)))

@@ -29,11 +29,11 @@ class ConcurrencyScopesDocTest extends DocTest {
   record Booked(EventSourceId room, String day) {}
 
   // snippet: stream-id
-  /** The application's own table of bookings, which a projection fills. */
+  /** A table that a projection maintains. */
   interface Bookings {
     boolean taken(EventSourceId room, String day);
 
-    long position(); // up to where in the log the table has come
+    long position(); // the projection's checkpoint
   }
 
   @Command
@@ -156,8 +156,8 @@ class ConcurrencyScopesDocTest extends DocTest {
     Table bookings = new Table();
     bookings.catchUp();
     // snippet: boundary
-    Commands fresh = Commands.of(client); // the head is asked for before handle()
-    Commands known = fresh.withBoundary(Boundary.known()); // the newest head any answer told of
+    Commands fresh = Commands.of(client); // fetches the head
+    Commands known = fresh.withBoundary(Boundary.known()); // the last head seen
     Commands behind = fresh.withBoundary(Boundary.of(bookings::position)); // reads a projection
     // end
     for (Commands commands : new Commands[] {fresh, known, behind}) {

@@ -169,7 +169,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
     Applied applied = runner.await(position, Duration.ofSeconds(60));
     if (applied.parked().contains(event.source())) {
-      print("this source is parked: what was just written does not show");
+      print("source parked: the write is not visible");
     }
 
     CompletableFuture<Applied> later = runner.await(position); // or without blocking
@@ -241,7 +241,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
             .build();
 
     ProjectionRunner<Connection> rebuilt = ProjectionRunner.start(client, second);
-    rebuilt.await(client.head().position(), Duration.ofHours(1)); // the old one goes on meanwhile
+    rebuilt.await(client.head().position(), Duration.ofHours(1)); // generation 1 keeps running
     rebuilt.switchOver(
         Duration.ofSeconds(60),
         connection -> {
