@@ -81,7 +81,7 @@ class TypeScriptPageTest {
               followed version 5
               sender is bank@example.org
               0 waiting
-              landed at \\d+
+              committed at \\d+
               Opened in tenant-a
               """);
     }
