@@ -95,7 +95,7 @@ class EventStreamClientsTest {
         (client, behindProxy) -> {
           for (String place : places.keySet()) {
             expected.put(
-                place + " " + client, place.equals(DIRECT) || behindProxy.startsWith("goes on"));
+                place + " " + client, place.equals(DIRECT) || behindProxy.startsWith("retries"));
           }
         });
     append();
