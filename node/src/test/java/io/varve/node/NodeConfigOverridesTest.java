@@ -156,6 +156,7 @@ class NodeConfigOverridesTest {
         "VARVE_LOG_FORMAT",
         "VARVE_LOG_LEVEL",
         "VARVE_SKIP_BUILD",
+        "VARVE_TO_TOKEN",
         "VARVE_TOKEN",
         "VARVE_HEALTHCHECK_PORT",
         "VARVE_SERVICE_HOST",

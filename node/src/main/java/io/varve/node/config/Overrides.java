@@ -28,6 +28,7 @@ public final class Overrides {
               "VARVE_LOG_LEVEL",
               "VARVE_MEMORY",
               "VARVE_SKIP_BUILD",
+              "VARVE_TO_TOKEN",
               "VARVE_TARGET",
               "VARVE_LOG",
               "VARVE_TLS_CA",
