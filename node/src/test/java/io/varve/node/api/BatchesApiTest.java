@@ -7,6 +7,7 @@ import static io.varve.node.Requests.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -15,12 +16,15 @@ import io.varve.node.LocalNode;
 import io.varve.node.Requests;
 import io.varve.node.Stream;
 import io.varve.proto.features.Feature;
+import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.SmallAnswer;
+import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -194,5 +198,32 @@ class BatchesApiTest {
     assertThatThrownBy(
             () -> node.stub().withDeadlineAfter(300, TimeUnit.MILLISECONDS).readBatch(mixed))
         .hasMessageMatching("(UNAVAILABLE|DEADLINE_EXCEEDED).*");
+  }
+
+  @Test
+  void eachAppendOfAFrameMayNameItsLogAndIdentity() throws Exception {
+    node.raft.activate();
+    Command.Builder create = Command.newBuilder().setFormat(FormatLevel.NEWEST);
+    create.getCreateLogsBuilder().addNames("a").addNames("b");
+    node.raft.replicate(create.build()).join();
+    ByteString ofA =
+        node.raft.logs().reader(node.raft.logs().find("a").orElseThrow()).logIdentity();
+    AppendStreamRequest.Builder frame =
+        frame(Collections.nCopies(5, append("s", "T"))).toBuilder().setLog("a").setLogIdentity(ofA);
+    frame.getFurtherBuilder(0).setLog("b");
+    frame.getFurtherBuilder(1).setLog("b").setLogIdentity(ofA);
+    frame.getFurtherBuilder(2).setLog("missing");
+
+    framed().onNext(frame.build());
+
+    List<AppendStreamResponse> all = answers(5);
+    assertThat(all)
+        .extracting(answer -> answer.getAppended().getFirstPosition())
+        .containsExactly(1L, 1L, 0L, 0L, 2L);
+    assertThat(all.get(1).getLogIdentity()).hasSize(16).isNotEqualTo(ofA);
+    assertThat(all.get(2).getError().getCode())
+        .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
+    assertThat(all.get(3).getError().getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_NOT_FOUND);
+    assertThat(all.get(4).getLogIdentity()).isEqualTo(ofA);
   }
 }
