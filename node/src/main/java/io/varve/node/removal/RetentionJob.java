@@ -20,13 +20,16 @@ import io.varve.statemachine.expiry.ExpiryPass;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +49,9 @@ public final class RetentionJob implements AutoCloseable {
 
   /** During concurrent appends, the job sleeps for this multiple of its working time. */
   private static final int REST_BESIDE_APPENDS = 4;
+
+  /** The job does not rest until it has expired this multiple of what was appended to the log. */
+  private static final double LEAD_OVER_APPENDS = 1.25;
 
   private static final long STINT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -70,6 +76,9 @@ public final class RetentionJob implements AutoCloseable {
   private long stintBegan;
   private long seenIndex;
   private long workedNanos;
+
+  /** By log, its head when its last pass began. */
+  private final Map<String, Long> heads = new HashMap<>();
 
   private RetentionJob(
       LeaderContext leader,
@@ -153,13 +162,13 @@ public final class RetentionJob implements AutoCloseable {
     long applyingNanos = 0;
     Map<String, List<Rule>> all = new LinkedHashMap<>(RuleRecords.all(leader.defaultLog()));
     all.put(LogNames.GROUPS, groupRules);
+    heads.keySet().retainAll(all.keySet());
     for (Map.Entry<String, List<Rule>> rules : all.entrySet()) {
       Optional<LogReader> log =
           LeaderContext.find(rules.getKey(), leader.defaultLog(), leader.logs());
       try {
         if (log.isPresent()) {
-          applyingNanos +=
-              follow(rules.getKey(), new ExpiryPass(log.get(), rules.getValue(), now, this::rest));
+          applyingNanos += follow(rules.getKey(), log.get(), rules.getValue(), now);
         }
       } catch (LogGoneException e) {
         // A dropped log has nothing to expire.
@@ -170,7 +179,14 @@ public final class RetentionJob implements AutoCloseable {
   }
 
   /** Returns how long the commands took. */
-  private long follow(String log, ExpiryPass pass) {
+  private long follow(String log, LogReader reader, List<Rule> rules, Instant now) {
+    long head = reader.head();
+    long headBefore = Objects.requireNonNullElse(heads.put(log, head), head);
+    long expiredBefore = expired.getCount();
+    BooleanSupplier ahead =
+        () ->
+            expired.getCount() - expiredBefore >= LEAD_OVER_APPENDS * (reader.head() - headBefore);
+    ExpiryPass pass = new ExpiryPass(reader, rules, now, () -> rest(ahead));
     long nanos = 0;
     for (List<Stretch> next = pass.next();
         !next.isEmpty() && leader.logs().find(log).filter(CatalogEntry::isMoving).isEmpty();
@@ -187,12 +203,12 @@ public final class RetentionJob implements AutoCloseable {
       seenIndex++;
       requireCurrent();
       expired.inc(ExpiryPass.size(next));
-      rest();
+      rest(ahead);
     }
     return nanos;
   }
 
-  private void rest() {
+  private void rest(BooleanSupplier aheadOfAppends) {
     long worked = job.nanoTime() - stintBegan;
     if (worked < STINT_NANOS) {
       return;
@@ -201,7 +217,8 @@ public final class RetentionJob implements AutoCloseable {
     requireCurrent();
     boolean othersAppend = leader.defaultLog().appliedIndex() > seenIndex;
     seenIndex = leader.defaultLog().appliedIndex();
-    job.sleep(Duration.ofNanos(othersAppend ? worked * REST_BESIDE_APPENDS : 0));
+    boolean yields = othersAppend && aheadOfAppends.getAsBoolean();
+    job.sleep(Duration.ofNanos(yields ? worked * REST_BESIDE_APPENDS : 0));
     stintBegan = job.nanoTime();
   }
 

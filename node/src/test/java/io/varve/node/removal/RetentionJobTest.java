@@ -8,9 +8,13 @@ import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.scheduling.ManualClock;
 import io.varve.node.scheduling.Scheduler;
+import io.varve.proto.replicated.v1.AppendBatch;
+import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Rule;
+import io.varve.statemachine.store.write.ExpireOperation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +30,25 @@ class RetentionJobTest {
   private final RetentionJob retention;
   private volatile boolean clocksAgree = true;
 
+  /** Makes expiring take a millisecond an event, during which somebody else appends. */
+  private final class BusyClock implements Scheduler.Clock {
+    private long expired;
+
+    @Override
+    public long nanoTime() {
+      if (raft.reader().gone().expired() > expired + 1_000) {
+        expired = raft.reader().gone().expired();
+        leader.append(Requests.event("other", "Seen"));
+      }
+      return clock.nanoTime() + expired * 1_000_000;
+    }
+
+    @Override
+    public void parkUntil(long deadline) {
+      clock.parkUntil(deadline - expired * 1_000_000);
+    }
+  }
+
   RetentionJobTest(@TempDir Path directory) {
     raft = new LocalReplicator(directory, 1_000);
     leader = new LeaderContext(raft, raft.reader(), raft.logs(), clock);
@@ -39,7 +62,7 @@ class RetentionJobTest {
             leader,
             List.of(),
             () -> Optional.of(clock.instant()).filter(time -> clocksAgree),
-            new Scheduler(clock),
+            new Scheduler(new BusyClock()),
             new Metrics());
   }
 
@@ -87,5 +110,29 @@ class RetentionJobTest {
     assertThat(expiredAfter(599)).isOne();
     leader.append(RuleRecords.remove("", "beat"));
     assertThat(expiredAfter(600)).isOne();
+  }
+
+  private void appendBeats() {
+    AppendBatch.Builder batch =
+        AppendBatch.newBuilder().setRecordedMicros(clock.instant().toEpochMilli() * 1_000);
+    batch
+        .addAppendsBuilder()
+        .addAllEvents(Collections.nCopies(10_000, Requests.event("beat", "Seen")));
+    leader.replicate(Command.newBuilder().setAppendBatch(batch));
+  }
+
+  @Test
+  void anOldBacklogYieldsToAppends() {
+    appendBeats();
+    assertThat(expiredAfter(602)).isEqualTo(ExpireOperation.MAX_POSITIONS);
+    assertThat(expiredAfter(60)).isEqualTo(10_001);
+  }
+
+  @Test
+  void expiryDoesNotYieldWhileTheLogGrowsFaster() {
+    appendBeats();
+    assertThat(expiredAfter(599)).isZero();
+    appendBeats();
+    assertThat(expiredAfter(3)).isEqualTo(10_001);
   }
 }

@@ -5,90 +5,76 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.write.ExpireOperation;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.function.LongPredicate;
 
-/** Iterates over a source's positions that a rule expires, ascending. Not thread-safe. */
+/** Finds the events that one rule expires at a given time. */
 final class DueEvents {
-  /**
-   * A rule's position limits at one time: nothing after {@code ripe} expires; subject to that,
-   * everything up to {@code old} does.
-   */
-  record Limits(Rule rule, long ripe, long old) {}
+  /** Most sources have few due events, so batches start small. */
+  private static final int FIRST_BATCH = 16;
 
   private final LogReader log;
-  private final String source;
-  private final Limits limits;
-  private final long surplus;
-  private final long lastVersion;
-  private long nextVersion = 1;
-  private boolean ended;
-  private long[] found = {};
-  private int taken;
+  private final Rule rule;
+  private final Runnable rest;
 
-  DueEvents(LogReader log, ListedSource source, Limits limits) {
-    this.log = log;
-    this.source = source.source();
-    this.limits = limits;
-    this.lastVersion = ExpiryPass.mayExpireUpTo(log, this.source);
-    long maxCount = limits.rule().getMaxCount();
-    this.surplus = maxCount == 0 ? 0 : source.version() - maxCount;
-    this.ended = surplus <= 0 && limits.old() == 0 && !limits.rule().getNewestPerKey();
-  }
+  /** Nothing after this position expires. */
+  private final long ripe;
+
+  /** Subject to {@link #ripe}, everything up to this position expires. */
+  private final long old;
 
   /**
-   * Whether another position is due.
-   *
-   * @param atATime the initial number of events to scan per batch
    * @param rest runs after each batch; may throw to abort
    */
-  boolean hasNext(int atATime, Runnable rest) {
-    for (int max = atATime;
-        taken == found.length && !ended;
-        max = Math.min(ExpireOperation.MAX_POSITIONS, 2 * max)) {
-      look(max);
+  DueEvents(LogReader log, Rule rule, Instant now, Runnable rest) {
+    this.log = log;
+    this.rule = rule;
+    this.rest = rest;
+    this.ripe = positionAt(log, now.minus(ExpiryPass.MIN_AGE));
+    this.old =
+        rule.hasMaxAge()
+            ? positionAt(
+                log,
+                now.minusSeconds(rule.getMaxAge().getSeconds())
+                    .minusNanos(rule.getMaxAge().getNanos()))
+            : 0;
+  }
+
+  private static long positionAt(LogReader log, Instant time) {
+    return log.positionAt(ChronoUnit.MICROS.between(Instant.EPOCH, time));
+  }
+
+  /** Visits a source's due positions in ascending order, until the visitor returns false. */
+  void forEach(ListedSource source, LongPredicate visitor) {
+    long lastVersion = ExpiryPass.mayExpireUpTo(log, source.source());
+    long surplus = rule.getMaxCount() == 0 ? 0 : source.version() - rule.getMaxCount();
+    long nextVersion = 1;
+    boolean more = surplus > 0 || old > 0 || rule.getNewestPerKey();
+    for (int max = FIRST_BATCH; more; max = Math.min(ExpireOperation.MAX_POSITIONS, 4 * max)) {
+      List<ListedSource> kept = log.kept(source.source(), nextVersion, max);
       rest.run();
-    }
-    return taken < found.length;
-  }
-
-  String source() {
-    return source;
-  }
-
-  long peek() {
-    return found[taken];
-  }
-
-  long next() {
-    return found[taken++];
-  }
-
-  private void look(int max) {
-    List<ListedSource> kept = log.kept(source, nextVersion, max);
-    ended = kept.size() < max;
-    LongStream.Builder due = LongStream.builder();
-    for (ListedSource event : kept) {
-      long position = event.lastPosition();
-      boolean surely = event.version() <= surplus || position <= limits.old();
-      if (position > limits.ripe()
-          || event.version() > lastVersion
-          || (!surely && !limits.rule().getNewestPerKey())) {
-        ended = true;
-        break;
+      for (ListedSource event : kept) {
+        long position = event.lastPosition();
+        boolean surely = event.version() <= surplus || position <= old;
+        if (position > ripe
+            || event.version() > lastVersion
+            || (!surely && !rule.getNewestPerKey())) {
+          return;
+        }
+        if ((surely || isSuperseded(position)) && !visitor.test(position)) {
+          return;
+        }
+        nextVersion = event.version() + 1;
       }
-      if (surely || isSuperseded(position)) {
-        due.add(position);
-      }
-      nextVersion = event.version() + 1;
+      more = kept.size() == max;
     }
-    found = due.build().toArray();
-    taken = 0;
   }
 
   private boolean isSuperseded(long position) {
     return log.event(position) instanceof StoredEvent event
         && !event.key().isEmpty()
-        && log.newestOfKey(source, event.key()) > position;
+        && log.newestOfKey(event.source(), event.key()) > position;
   }
 }

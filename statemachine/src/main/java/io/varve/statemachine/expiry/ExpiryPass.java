@@ -10,20 +10,16 @@ import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.store.write.ExpireOperation;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over the events that a log's rules expire at a given time. Not thread-safe.
  *
  * <p>The pass scans source by source, so its cost depends on what the rules cover, not on the log's
- * size. It returns positions in log order across many sources, so that adjacent ones share a hole
+ * size. It returns positions in log order across all sources, so that adjacent ones share a hole
  * and its chain hashes are computed once.
  */
 public final class ExpiryPass {
@@ -33,19 +29,21 @@ public final class ExpiryPass {
   /** The approximate limit of the bytes that each node reads for one command. */
   public static final long MAX_BYTES = 16 << 20;
 
-  private static final int SOURCES_AT_A_TIME = 65_536;
+  /** 5 MB, for up to 33 million positions. More take another scan. */
+  private static final int MAX_BITMAP_PAGES = 8_192;
+
   private static final int PAGE = 1_000;
-  private static final int MIN_POLL_INTERVAL = 16;
 
   private final LogReader log;
   private final List<Rule> rules;
   private final Instant now;
   private final Runnable rest;
-  private final Deque<Rule> rulesToGo;
-  private final Queue<DueEvents> sources =
-      new PriorityQueue<>(Comparator.comparingLong(DueEvents::peek));
-  private final List<Long> positions = new ArrayList<>();
-  private String afterSource = "";
+  private final int maxPages;
+
+  /** The result of the last scan. */
+  private @Nullable DuePositions due;
+
+  private long nextPosition;
 
   /**
    * Starts a pass.
@@ -53,11 +51,15 @@ public final class ExpiryPass {
    * @param rest runs between small steps; may block to throttle the pass, or throw to abort it
    */
   public ExpiryPass(LogReader log, List<Rule> rules, Instant now, Runnable rest) {
+    this(log, rules, now, rest, MAX_BITMAP_PAGES);
+  }
+
+  ExpiryPass(LogReader log, List<Rule> rules, Instant now, Runnable rest, int maxPages) {
     this.log = log;
     this.rules = rules;
     this.now = now;
     this.rest = rest;
-    this.rulesToGo = new ArrayDeque<>(rules);
+    this.maxPages = maxPages;
   }
 
   /** The total number of positions in the ranges. */
@@ -74,74 +76,62 @@ public final class ExpiryPass {
 
   /** The ranges for the next command to remove; empty at the end. */
   public List<Stretch> next() {
-    while (true) {
-      if (positions.isEmpty() && sources.isEmpty() && !findSources()) {
-        return List.of();
+    while (nextPosition < Long.MAX_VALUE) {
+      if (due == null) {
+        DuePositions found = new DuePositions(maxPages);
+        scan("", position -> position < nextPosition || found.add(position));
+        due = found;
       }
-      while (positions.size() < ExpireOperation.MAX_POSITIONS && !sources.isEmpty()) {
-        DueEvents source = sources.remove();
-        positions.add(source.next());
-        queue(source);
+      List<Long> positions = due.from(nextPosition, ExpireOperation.MAX_POSITIONS);
+      if (positions.isEmpty()) {
+        nextPosition = due.bound();
+        due = null;
+        continue;
       }
       List<Stretch> stretches = log.stretches(positions, MAX_BYTES);
-      long last =
-          stretches.isEmpty() ? Long.MAX_VALUE : stretches.get(stretches.size() - 1).getLast();
-      positions.removeIf(position -> position <= last);
       if (!stretches.isEmpty()) {
+        nextPosition = stretches.get(stretches.size() - 1).getLast() + 1;
         return stretches;
       }
+      nextPosition = positions.get(positions.size() - 1) + 1;
     }
+    return List.of();
   }
 
-  /** Counts the due events of sources with a name prefix. Use instead of {@link #next}. */
+  /** Counts the due events of sources with a name prefix. */
   public long count(String prefix) {
-    long count = 0;
-    rulesToGo.removeIf(
-        rule -> !rule.getPrefix().startsWith(prefix) && !prefix.startsWith(rule.getPrefix()));
-    while (findSources()) {
-      for (DueEvents source = sources.poll(); source != null; source = sources.poll()) {
-        while (source.source().startsWith(prefix)
-            && source.hasNext(ExpireOperation.MAX_POSITIONS, rest)) {
-          long unused = source.next();
-          count++;
-        }
-      }
-    }
-    return count;
+    AtomicLong count = new AtomicLong();
+    scan(prefix, position -> count.incrementAndGet() > 0);
+    return count.get();
   }
 
-  private boolean findSources() {
-    long ripe = positionBefore(MIN_AGE);
-    while (!rulesToGo.isEmpty() && sources.size() < SOURCES_AT_A_TIME) {
-      Rule rule = rulesToGo.element();
-      long old =
-          rule.hasMaxAge()
-              ? positionBefore(
-                  Duration.ofSeconds(rule.getMaxAge().getSeconds(), rule.getMaxAge().getNanos()))
-              : 0;
-      DueEvents.Limits limits = new DueEvents.Limits(rule, ripe, old);
-      SourcePage page = log.sources(rule.getPrefix(), afterSource, PAGE);
-      for (ListedSource source : page.sources()) {
-        afterSource = source.source();
-        if (SystemSource.mayExpire(afterSource) && isLongest(rule, afterSource)) {
-          queue(new DueEvents(log, source, limits));
-        }
+  /**
+   * Visits the due positions of sources with a name prefix; false from the visitor ends a source.
+   */
+  private void scan(String prefix, LongPredicate visitor) {
+    for (Rule rule : rules) {
+      if (rule.getPrefix().startsWith(prefix)) {
+        scan(rule, rule.getPrefix(), visitor);
+      } else if (prefix.startsWith(rule.getPrefix())) {
+        scan(rule, prefix, visitor);
       }
-      if (!page.more()) {
-        rulesToGo.remove();
-        afterSource = "";
+    }
+  }
+
+  private void scan(Rule rule, String prefix, LongPredicate visitor) {
+    DueEvents events = new DueEvents(log, rule, now, rest);
+    String name = "";
+    SourcePage page;
+    do {
+      page = log.sources(prefix, name, PAGE);
+      for (ListedSource source : page.sources()) {
+        name = source.source();
+        if (SystemSource.mayExpire(name) && isLongest(rule, name)) {
+          events.forEach(source, visitor);
+        }
       }
       rest.run();
-    }
-    return !sources.isEmpty();
-  }
-
-  private void queue(DueEvents source) {
-    if (source.hasNext(
-        Math.max(MIN_POLL_INTERVAL, ExpireOperation.MAX_POSITIONS / (sources.size() + 1) / 8),
-        rest)) {
-      sources.add(source);
-    }
+    } while (page.more());
   }
 
   private boolean isLongest(Rule rule, String source) {
@@ -150,9 +140,5 @@ public final class ExpiryPass {
             other ->
                 other.getPrefix().length() > rule.getPrefix().length()
                     && source.startsWith(other.getPrefix()));
-  }
-
-  private long positionBefore(Duration age) {
-    return log.positionAt(ChronoUnit.MICROS.between(Instant.EPOCH, now.minus(age)));
   }
 }

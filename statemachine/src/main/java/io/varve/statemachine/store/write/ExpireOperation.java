@@ -16,10 +16,12 @@ import io.varve.statemachine.store.index.LongList;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
@@ -34,7 +36,12 @@ public final class ExpireOperation {
   /** The expiring events of one source. */
   private static final class Loss {
     final LongList versions = new LongList();
+    final SourceEntry source;
     long newestPosition;
+
+    Loss(SourceEntry source) {
+      this.source = source;
+    }
   }
 
   private final StagedLog staged;
@@ -104,11 +111,7 @@ public final class ExpireOperation {
     }
     closeHole();
     derived.remove();
-    bySource.forEach(
-        (source, loss) -> {
-          staged.sources().remove(source, loss.versions, batch);
-          log.gone().raiseMark(batch, RemovalsColumn.SOURCE, source, loss.newestPosition, reads);
-        });
+    removeFromSources();
     derived
         .labels()
         .forEach(
@@ -119,6 +122,18 @@ public final class ExpireOperation {
               }
             });
     log.gone().put(batch, log.totals().and(new RemovalTotals(count, newest, 0, 0, 0)));
+  }
+
+  /** Visits each column family in key order, in which RocksDB seeks and inserts fastest. */
+  private void removeFromSources() {
+    List<Loss> losses = new ArrayList<>(bySource.values());
+    losses.sort(Comparator.comparingLong(loss -> loss.source.number()));
+    losses.forEach(loss -> staged.sources().remove(loss.source, loss.versions, batch));
+    new TreeMap<>(bySource)
+        .forEach(
+            (source, loss) ->
+                log.gone()
+                    .raiseMark(batch, RemovalsColumn.SOURCE, source, loss.newestPosition, reads));
   }
 
   private void remove(Stretch stretch, RowIterator events, RemovalsColumn.Holes holes) {
@@ -184,7 +199,8 @@ public final class ExpireOperation {
 
   private void take(StoredEvent event) {
     derived.add(event);
-    Loss loss = bySource.computeIfAbsent(event.source(), any -> new Loss());
+    Loss loss =
+        bySource.computeIfAbsent(event.source(), name -> new Loss(staged.sources().find(name)));
     loss.versions.add(event.version());
     loss.newestPosition = event.position();
     long origin = event.isErased() ? Stub.of(event).origin() : derived.origin(event);

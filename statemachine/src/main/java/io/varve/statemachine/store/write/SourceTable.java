@@ -66,8 +66,7 @@ final class SourceTable {
   }
 
   /** Replaces ascending versions in a source's rows with gaps. */
-  void remove(String name, LongList versions, Batch batch) {
-    SourceEntry source = find(name);
+  void remove(SourceEntry source, LongList versions, Batch batch) {
     if (versions.last() == source.version()) {
       source.expireNewest();
     }
