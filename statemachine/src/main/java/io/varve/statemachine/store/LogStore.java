@@ -303,8 +303,8 @@ public final class LogStore implements AutoCloseable {
   private static Map<String, ColumnFamilyOptions> columns(ColumnOptions options) {
     Map<String, ColumnFamilyOptions> columns = new LinkedHashMap<>();
     columns.put(UNUSED_DEFAULT, options.scanned());
-    columns.put(EventsColumn.NAME, options.scanned());
-    columns.put(AppendsColumn.NAME, options.scanned());
+    columns.put(EventsColumn.NAME, options.byPosition());
+    columns.put(AppendsColumn.NAME, options.byPosition());
     columns.put(SourcesColumn.NAME, options.lookedUp());
     columns.put(BySourceColumn.NAME, options.manyLists());
     columns.put(NamesColumn.NAME, options.lookedUp());
@@ -312,7 +312,7 @@ public final class LogStore implements AutoCloseable {
     columns.put(LatestColumn.NAME, options.listed());
     columns.put(OriginsColumn.NAME, options.lookedUp());
     columns.put(ByOriginColumn.NAME, options.appendedLists());
-    columns.put(MetaColumn.NAME, options.scanned());
+    columns.put(MetaColumn.NAME, options.byPosition());
     return columns;
   }
 

@@ -68,6 +68,14 @@ public final class ColumnOptions {
     return options(table());
   }
 
+  /**
+   * Like {@link #scanned}, with an insert hint for each non-default log. The default log's keys are
+   * too short for one, and use the memtable's own.
+   */
+  public ColumnFamilyOptions byPosition() {
+    return options(withHints(Long.BYTES + 1), table());
+  }
+
   /** For point lookups that often miss. */
   public ColumnFamilyOptions lookedUp() {
     return options(table().setFilterPolicy(bloom()).setWholeKeyFiltering(true))
@@ -85,19 +93,19 @@ public final class ColumnOptions {
    * fifth of the cost of an append to busy lists.
    */
   public ColumnFamilyOptions appendedLists() {
-    return listedWithHints(Long.BYTES);
+    return listed(withHints(Long.BYTES));
   }
 
   /** For lists too numerous for a hint each. They are written in key order and share a hint. */
   public ColumnFamilyOptions manyLists() {
-    return listedWithHints(1);
+    return listed(withHints(1));
   }
 
   /** The memtable keeps one insert hint per key prefix of this length. */
-  private ColumnFamilyOptions listedWithHints(int prefixBytes) {
+  private static ColumnFamilyOptions withHints(int prefixBytes) {
     Properties hint = new Properties();
     hint.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + prefixBytes);
-    return listed(named(hint));
+    return named(hint);
   }
 
   private ColumnFamilyOptions listed(ColumnFamilyOptions options) {

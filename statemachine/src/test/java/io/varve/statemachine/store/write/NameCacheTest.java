@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NameCacheTest {
   @ParameterizedTest
-  @ValueSource(longs = {1, 2_000, 1 << 20})
+  @ValueSource(longs = {1, 2_000, 1 << 20, 16 << 20})
   void returnsTheLastValueOrUnknownAndLosesNothingBeforeATrim(long bytes) {
     NameCache cache = new NameCache(bytes);
     SplittableRandom random = new SplittableRandom(bytes);
