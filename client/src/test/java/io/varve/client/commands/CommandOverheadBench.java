@@ -16,6 +16,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +62,7 @@ class CommandOverheadBench {
     }
   }
 
+  private final AtomicInteger failures = new AtomicInteger();
   private final VarveClient client = NODE.client();
   private final Commands fresh = Commands.of(client);
   private final Commands known = fresh.withBoundary(Boundary.known());
@@ -100,6 +103,10 @@ class CommandOverheadBench {
         name, slot -> commands.execute(command.apply(slot)) instanceof CommandResult.Appended);
   }
 
+  Set<String> variants() {
+    return async.keySet();
+  }
+
   private AppendRequest raw(int slot) {
     return AppendRequest.of(List.of(event(slot, "")), List.of());
   }
@@ -124,12 +131,12 @@ class CommandOverheadBench {
 
   @Test
   void measuresWithoutWaiting() {
-    measure("executeAsync and appendAsync", name -> roundAsync(async.get(name)));
+    measure("executeAsync and appendAsync", name -> roundAsync(name, APPENDS_A_ROUND));
   }
 
   @Test
   void measuresWaiting() {
-    measure("execute and append on 64 threads", name -> roundBlocking(blocking.get(name)));
+    measure("execute and append on 64 threads", name -> roundBlocking(name, APPENDS_A_ROUND));
   }
 
   private interface Round {
@@ -140,7 +147,7 @@ class CommandOverheadBench {
     Map<String, List<long[]>> measured = new LinkedHashMap<>();
     try {
       for (int number = 0; number < WARMUP_ROUNDS + ROUNDS; number++) {
-        for (String name : async.keySet()) {
+        for (String name : variants()) {
           long[] nanos = round.run(name);
           if (number >= WARMUP_ROUNDS) {
             measured.computeIfAbsent(name, missing -> new ArrayList<>()).add(nanos);
@@ -176,18 +183,19 @@ class CommandOverheadBench {
     return all[all.length / 2] / 1_000.0;
   }
 
-  private static long[] roundAsync(IntFunction<CompletableFuture<Boolean>> work) throws Exception {
-    long[] nanos = new long[APPENDS_A_ROUND];
+  long[] roundAsync(String name, int appends) throws Exception {
+    long[] nanos = new long[appends];
     AtomicInteger next = new AtomicInteger();
-    CountDownLatch done = new CountDownLatch(APPENDS_A_ROUND);
+    CountDownLatch done = new CountDownLatch(appends);
     for (int slot = 0; slot < IN_FLIGHT; slot++) {
-      issue(work, slot, next, nanos, done);
+      issue(Objects.requireNonNull(async.get(name)), slot, next, nanos, done);
     }
     done.await();
+    assertThat(failures).as("failed appends of %s", name).hasValue(0);
     return nanos;
   }
 
-  private static void issue(
+  private void issue(
       IntFunction<CompletableFuture<Boolean>> work,
       int slot,
       AtomicInteger next,
@@ -204,6 +212,7 @@ class CommandOverheadBench {
                 (appended, failure) -> {
                   if (failure != null || !appended) {
                     System.err.println("not appended: " + failure);
+                    failures.incrementAndGet();
                   }
                   nanos[number] = System.nanoTime() - started;
                   done.countDown();
@@ -211,8 +220,9 @@ class CommandOverheadBench {
                 });
   }
 
-  private static long[] roundBlocking(IntFunction<Boolean> work) throws Exception {
-    long[] nanos = new long[APPENDS_A_ROUND];
+  long[] roundBlocking(String name, int appends) throws Exception {
+    IntFunction<Boolean> work = Objects.requireNonNull(blocking.get(name));
+    long[] nanos = new long[appends];
     AtomicInteger next = new AtomicInteger();
     List<Thread> threads = new ArrayList<>();
     for (int slot = 0; slot < IN_FLIGHT; slot++) {
@@ -223,7 +233,7 @@ class CommandOverheadBench {
                 for (int n = next.getAndIncrement(); n < nanos.length; n = next.getAndIncrement()) {
                   long started = System.nanoTime();
                   if (!work.apply(own)) {
-                    System.err.println("not appended");
+                    failures.incrementAndGet();
                   }
                   nanos[n] = System.nanoTime() - started;
                 }
@@ -234,6 +244,7 @@ class CommandOverheadBench {
     for (Thread thread : threads) {
       thread.join();
     }
+    assertThat(failures).as("failed appends of %s", name).hasValue(0);
     return nanos;
   }
 }

@@ -24,16 +24,22 @@ class RestartBench {
 
   @Test
   void aMillionEventsOpenSoonWithTheirAppendIdsRemembered() {
-    try (StoredLog log = new StoredLog(EVENTS)) {
+    List<Double> seconds = secondsToOpen(EVENTS);
+    System.out.println("opening, in seconds: " + seconds);
+    assertThat(seconds).allSatisfy(opening -> assertThat(opening).isLessThan(MAX_SECONDS));
+  }
+
+  static List<Double> secondsToOpen(int events) {
+    try (StoredLog log = new StoredLog(events)) {
       List<Double> seconds = new ArrayList<>();
       for (int round = 0; round < ROUNDS; round++) {
         seconds.add(log.reopen() / 1e9);
-        for (long position : new long[] {1, 2, EVENTS / 2, EVENTS - 1, EVENTS}) {
+        for (long position : new long[] {1, 2, events / 2, events - 1, events}) {
           assertReplayed(log, position);
+          assertThat(log.head()).isEqualTo(events);
         }
       }
-      System.out.println("opening, in seconds: " + seconds);
-      assertThat(seconds).allSatisfy(opening -> assertThat(opening).isLessThan(MAX_SECONDS));
+      return seconds;
     }
   }
 
@@ -48,6 +54,5 @@ class RestartBench {
               assertThat(appended.replayed()).isTrue();
               assertThat(appended.firstPosition()).isEqualTo(position);
             });
-    assertThat(log.head()).isEqualTo(EVENTS);
   }
 }

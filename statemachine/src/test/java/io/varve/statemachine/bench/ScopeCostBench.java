@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /** Measures {@link ScopeCost} and holds it against its bars. Ratios, since machines differ. */
@@ -16,19 +17,8 @@ class ScopeCostBench {
 
   @Test
   void scopesCostWhatTheyMay() throws RunnerException {
-    Map<String, Double> micros = new HashMap<>();
-    for (RunResult run :
-        new Runner(
-                new OptionsBuilder()
-                    .include(ScopeCost.class.getName())
-                    // Not the flags of the tests' JVM, which has a larger heap and one compiler.
-                    .jvmArgs("-Xmx1g")
-                    .shouldFailOnError(true)
-                    .build())
-            .run()) {
-      String key = run.getParams().getParam("asks") + run.getParams().getParam("stored");
-      micros.put(key, run.getPrimaryResult().getScore());
-    }
+    // Not the flags of the tests' JVM, which has a larger heap and one compiler.
+    Map<String, Double> micros = measure(new OptionsBuilder().jvmArgs("-Xmx1g"));
     double version = micros.get(Asks.EXPECTED_VERSION + "1000000");
     double near = micros.get(Asks.NEAR_THE_HEAD + "1000000");
     double rare = micros.get(Asks.RARE_SINCE_100_000 + "1000000");
@@ -47,5 +37,17 @@ class ScopeCostBench {
     assertThat(near / nearOfFewer).as("growth with the log: near the head").isLessThan(1.5);
     assertThat(rare / rareOfFewer).as("growth with the log: rare label").isLessThan(1.5);
     assertThat(busy).as("two busy labels, in microseconds").isLessThan(500_000);
+  }
+
+  /** Returns microseconds by the concatenated parameters. */
+  static Map<String, Double> measure(ChainedOptionsBuilder options) throws RunnerException {
+    Map<String, Double> micros = new HashMap<>();
+    for (RunResult run :
+        new Runner(options.include(ScopeCost.class.getName()).shouldFailOnError(true).build())
+            .run()) {
+      String key = run.getParams().getParam("asks") + run.getParams().getParam("stored");
+      micros.put(key, run.getPrimaryResult().getScore());
+    }
+    return micros;
   }
 }

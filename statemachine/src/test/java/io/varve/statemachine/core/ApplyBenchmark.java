@@ -77,7 +77,18 @@ public final class ApplyBenchmark implements AutoCloseable {
     curve("payload", x -> new Shape(level, 0, SOURCES, 3, x), 16, 128, 1_024, 4_096);
   }
 
+  /** Measures one small point, and returns its line. */
+  public static String sample() throws IOException {
+    return measure(
+        "sources", x -> new Shape(FormatLevel.NEWEST, 0, x, 3, 128), APPENDS_PER_ENTRY, 100);
+  }
+
   private static void curve(String name, IntFunction<Shape> shapes, int... points)
+      throws IOException {
+    System.out.print(measure(name, shapes, MEASURED, points));
+  }
+
+  private static String measure(String name, IntFunction<Shape> shapes, int appends, int... points)
       throws IOException {
     ApplyBenchmark[] logs = new ApplyBenchmark[points.length];
     double[][] micros = new double[points.length][ROUNDS];
@@ -86,27 +97,30 @@ public final class ApplyBenchmark implements AutoCloseable {
     }
     for (int round = 0; round < ROUNDS; round++) {
       for (int i = 0; i < points.length; i++) {
-        micros[i][round] = logs[i].apply(MEASURED);
-        if (name.equals("events") && points[i] < ROUNDS * MEASURED) {
+        micros[i][round] = logs[i].apply(appends);
+        if (name.equals("events") && points[i] < ROUNDS * appends) {
           // Measuring has made it another size.
           logs[i].close();
           logs[i] = new ApplyBenchmark(shapes.apply(points[i]));
         }
       }
     }
+    StringBuilder lines = new StringBuilder();
     for (int i = 0; i < points.length; i++) {
       Arrays.sort(micros[i]);
-      System.out.printf(
-          Locale.ROOT,
-          "%s %d %.2f %.2f %.2f # %d bytes an event%n",
-          name,
-          points[i],
-          micros[i][ROUNDS / 2],
-          micros[i][0],
-          micros[i][ROUNDS - 1],
-          logs[i].bytesPerEvent());
+      lines.append(
+          String.format(
+              Locale.ROOT,
+              "%s %d %.2f %.2f %.2f # %d bytes an event%n",
+              name,
+              points[i],
+              micros[i][ROUNDS / 2],
+              micros[i][0],
+              micros[i][ROUNDS - 1],
+              logs[i].bytesPerEvent()));
       logs[i].close();
     }
+    return lines.toString();
   }
 
   /** Returns the microseconds of processor time that each took. */
