@@ -9,11 +9,8 @@ import java.security.NoSuchAlgorithmException;
 /** The chain hash, computed as {@code docs/storage-format.md} specifies. */
 final class Chain {
 
-  private static final ByteString ERASABLE =
-      ByteString.copyFrom(new byte[] {StoredEvent.ERASABLE_FORMAT});
-
   private final MessageDigest sha256;
-  private ByteString hash = ByteString.copyFrom(new byte[32]);
+  private byte[] hash = new byte[32];
 
   Chain() {
     try {
@@ -24,29 +21,32 @@ final class Chain {
   }
 
   void append(StoredEvent event) {
+    byte[] content = contentDigest(event);
+    sha256.update(hash);
     if (event.hasFirstFormat()) {
-      append(event.header(), digest(event.salt().concat(event.data())));
+      sha256.update(event.header().toByteArray());
     } else {
-      append(
-          ERASABLE.concat(event.kept()),
-          event.isErased() ? Stub.of(event).proof() : digest(event.erasable()));
+      sha256.update((byte) StoredEvent.ERASABLE_FORMAT);
+      sha256.update(event.kept().toByteArray());
     }
+    hash = sha256.digest(content);
   }
 
-  private void append(ByteString kept, ByteString content) {
-    hash = digest(hash.concat(kept).concat(content));
-  }
-
-  private ByteString digest(ByteString bytes) {
-    return ByteString.copyFrom(sha256.digest(bytes.toByteArray()));
+  private byte[] contentDigest(StoredEvent event) {
+    if (event.isErased()) {
+      return Stub.of(event).proof().toByteArray();
+    }
+    ByteString content =
+        event.hasFirstFormat() ? event.salt().concat(event.data()) : event.erasable();
+    return sha256.digest(content.toByteArray());
   }
 
   /** Resumes from a stored hash, after events whose hash cannot be recomputed. */
   void jumpTo(ByteString noted) {
-    hash = noted;
+    hash = noted.toByteArray();
   }
 
   ByteString hash() {
-    return hash;
+    return ByteString.copyFrom(hash);
   }
 }

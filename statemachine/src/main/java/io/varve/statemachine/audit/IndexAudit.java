@@ -3,47 +3,42 @@ package io.varve.statemachine.audit;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
-import io.varve.statemachine.store.StoreContents.LatestRow;
 import io.varve.statemachine.store.StoreContents.PostingRow;
 import io.varve.statemachine.store.StoreContents.SequenceRow;
 import io.varve.statemachine.store.StoreContents.VersionRow;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.AppendRow;
-import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.Gap;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.function.Predicate;
 
-/** Walks the indexes, one column family at a time, and checks each key against the records. */
+/** Scans each index, checks its structure, and passes its entries to the {@link CrossCheck}. */
 final class IndexAudit {
 
   private final StoreContents contents;
-  private final Numbering numbering;
+  private final CrossCheck crossCheck;
   private final AuditProblems problems;
   private final long head;
   private final RemovalTotals gone;
 
   IndexAudit(
       StoreContents contents,
-      Numbering numbering,
+      CrossCheck crossCheck,
       AuditProblems problems,
       long head,
       RemovalTotals gone) {
     this.gone = gone;
     this.contents = contents;
-    this.numbering = numbering;
+    this.crossCheck = crossCheck;
     this.problems = problems;
     this.head = head;
   }
 
-  /** Checks that each key points to an event with its source and version, and none is missing. */
+  /** Checks that no version of a source is missing. */
   Lists versions() {
     Lists lists = new Lists("by_source", false);
     contents.forEachVersion(row -> audit(row, lists), (source, gap) -> audit(source, gap, lists));
@@ -63,24 +58,24 @@ final class IndexAudit {
 
   private void audit(VersionRow row, Lists lists) {
     long expected = lists.next(row.source(), row.position());
-    String at = "by_source " + row.source() + ", ";
+
     if (row.version() != expected) {
-      problems.add(at + expected + ": missing, the next version is " + row.version());
+      problems.add(
+          "by_source "
+              + row.source()
+              + ", "
+              + expected
+              + ": missing, the next version is "
+              + row.version());
       lists.skipTo(row.version());
     }
-    if (!holds(
-        row.position(),
-        event ->
-            event.version() == row.version() && numbering.of(event.source()) == row.source())) {
-      problems.add(
-          at + row.version() + ": no event at " + row.position() + " has this source and version");
-    }
+    crossCheck.subtract(row);
   }
 
-  /** Checks that each key points to an event with its label. */
+  /** Checks the order of the labels' lists. */
   Lists postings() {
     // A restore by 0.3 could cut off all removed events, and leave their label numbers unused.
-    boolean restored = numbering.of(SystemSource.RESTORES.source()) != 0;
+    boolean restored = contents.sourceNumber(SystemSource.RESTORES.source()) != 0;
     Lists lists = new Lists("labels", gone.newest() > 0 || restored);
     contents.forEachPosting(row -> audit(row, lists));
     return lists;
@@ -88,12 +83,7 @@ final class IndexAudit {
 
   private void audit(PostingRow row, Lists lists) {
     lists.next(row.label(), row.position());
-    if (!holds(
-        row.position(),
-        event ->
-            Label.allOf(event).stream().anyMatch(label -> numbering.of(label) == row.label()))) {
-      problems.add("labels " + row.label() + ", " + row.position() + ": no event has this label");
-    }
+    crossCheck.subtract(row);
   }
 
   /** Checks that exactly the sources with events have numbers, and that these are unique. */
@@ -115,28 +105,11 @@ final class IndexAudit {
     }
   }
 
-  /** Checks that each key points to an event with it. {@link RecordAudit} checks for newer ones. */
   void latest() {
-    contents.forEachLatest(this::audit);
+    contents.forEachLatest(crossCheck::subtract);
   }
 
-  private void audit(LatestRow row) {
-    if (!holds(
-        row.position(),
-        event -> event.key().equals(row.key()) && numbering.of(event.source()) == row.source())) {
-      problems.add(
-          String.format(
-              Locale.ROOT,
-              "latest %d, \"%s\": no event at %d has this source and key",
-              row.source(),
-              row.key(),
-              row.position()));
-    }
-  }
-
-  /**
-   * Checks that each sequence number is a void or points to its event, with gaps only by expiry.
-   */
+  /** Checks that sequence numbers have gaps only by expiry. */
   long sequences() {
     long[] origin = {0};
     long[] last = {0};
@@ -156,22 +129,16 @@ final class IndexAudit {
   }
 
   private void audit(SequenceRow row, long expected) {
-    String at = "by_origin " + row.origin() + ", ";
     if (row.sequence() != expected && gone.expired() == 0) {
-      problems.add(at + expected + ": missing, the next number is " + row.sequence());
-    }
-    if (row.position() != 0
-        && !holds(
-            row.position(),
-            event ->
-                event.isErased()
-                    ? Stub.of(event).sequence() == row.sequence()
-                        && Stub.of(event).origin() == row.origin()
-                    : event.clientSequence() == row.sequence()
-                        && numbering.originOf(event) == row.origin())) {
       problems.add(
-          at + row.sequence() + ": no event at " + row.position() + " has this origin and number");
+          "by_origin "
+              + row.origin()
+              + ", "
+              + expected
+              + ": missing, the next number is "
+              + row.sequence());
     }
+    crossCheck.subtract(row);
   }
 
   /**
@@ -223,7 +190,7 @@ final class IndexAudit {
   private void audit(AppendRow row, String at, EncodedEvents encoded) {
     List<StoredEvent> events = new ArrayList<>();
     for (long position = row.firstPosition(); position <= row.lastPosition(); position++) {
-      contents.event(position).map(EventRow::event).ifPresent(events::add);
+      contents.nextEvent(position).map(EventRow::event).ifPresent(events::add);
     }
     if (row.isUncompared()
         && (events.size() < row.count() || events.stream().anyMatch(StoredEvent::isErased))) {
@@ -233,18 +200,14 @@ final class IndexAudit {
       problems.add(at + "of its " + row.count() + " events " + events.size() + " are there");
       return;
     }
-    if (events.stream().mapToLong(StoredEvent::recordedMicros).distinct().count() != 1) {
+    if (events.stream()
+        .anyMatch(event -> event.recordedMicros() != events.get(0).recordedMicros())) {
       problems.add(at + "its events have several recorded times");
     }
     encoded.encodeStored(events);
     if (encoded.digestHigh() != row.digestHigh() || encoded.digestLow() != row.digestLow()) {
       problems.add(at + "the digest is not that of its events");
     }
-  }
-
-  private boolean holds(long position, Predicate<StoredEvent> wanted) {
-    Optional<EventRow> row = contents.event(position);
-    return row.map(EventRow::event).filter(wanted).isPresent();
   }
 
   /**

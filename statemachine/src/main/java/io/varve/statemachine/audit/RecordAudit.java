@@ -8,17 +8,17 @@ import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import io.varve.statemachine.store.column.Hole;
-import io.varve.statemachine.store.column.Label;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/** Scans the event records, recomputes the chain hash, and looks up each record's index rows. */
+/**
+ * Scans the event records, recomputes the chain hash, and passes each to the {@link CrossCheck}.
+ */
 final class RecordAudit {
 
   private final StoreContents contents;
-  private final Numbering numbering;
+  private final CrossCheck crossCheck;
   private final AuditProblems problems;
   private final long chainPosition;
   private final Chain chain = new Chain();
@@ -30,25 +30,22 @@ final class RecordAudit {
   private Optional<Hole> nextHole = Optional.empty();
   private RemovalTotals found = RemovalTotals.NOTHING;
 
-  /** Whether a key may lack its row, because its newest event is gone. */
-  private boolean keysMayBeGone;
-
   // The position of the last notice read; {@link #noticed} has the positions it lists.
   private long notice;
   private Set<Long> noticed = Set.of();
 
   /** Creates an audit that reports the hash at {@code chainPosition}, or at the head if lower. */
   RecordAudit(
-      StoreContents contents, Numbering numbering, AuditProblems problems, long chainPosition) {
+      StoreContents contents, CrossCheck crossCheck, AuditProblems problems, long chainPosition) {
     this.contents = contents;
-    this.numbering = numbering;
+    this.crossCheck = crossCheck;
     this.problems = problems;
     this.chainPosition = chainPosition;
   }
 
   void run(LongConsumer onPosition) {
     RemovalTotals noted = contents.gone();
-    keysMayBeGone = noted.newest() > 0;
+
     nextHole = contents.holeAfter(0);
     contents.forEachEvent(
         row -> {
@@ -174,104 +171,20 @@ final class RecordAudit {
   }
 
   private void audit(long position, StoredEvent event) {
-    String at = "events " + position + ": ";
     if (event.position() != position) {
-      problems.add(at + "says that it is at " + event.position());
+      problems.add("events " + position + ": says that it is at " + event.position());
     }
     if (event.recordedMicros() < recordedMicros) {
       problems.add(
-          at + "recorded at " + event.recordedMicros() + ", the one before at " + recordedMicros);
+          "events "
+              + position
+              + ": recorded at "
+              + event.recordedMicros()
+              + ", the one before at "
+              + recordedMicros);
     }
     recordedMicros = event.recordedMicros();
-    long source = numbering.of(event.source());
-    if (source == 0) {
-      problems.add("sources \"" + event.source() + "\": missing, used by the event at " + position);
-    } else {
-      audit(position, event, source);
-    }
-    for (Label label : Label.allOf(event)) {
-      audit(position, label);
-    }
-    if (event.clientSequence() != 0) {
-      auditOrigin(position, event);
-    }
-  }
 
-  private void auditOrigin(long position, StoredEvent event) {
-    long origin = numbering.originOf(event);
-    if (origin == 0) {
-      problems.add(
-          String.format(
-              Locale.ROOT,
-              "origins \"%s\", \"%s\": missing, used by the event at %d",
-              event.clientId(),
-              event.bufferId(),
-              position));
-      return;
-    }
-    Optional<Long> kept = contents.sequence(origin, event.clientSequence());
-    if (!kept.equals(Optional.of(position))) {
-      problems.add(
-          String.format(
-              Locale.ROOT,
-              "by_origin %d, %d: %s, the event is at %d",
-              origin,
-              event.clientSequence(),
-              kept.map(at -> "names position " + at).orElse("missing"),
-              position));
-    }
-  }
-
-  private void audit(long position, StoredEvent event, long source) {
-    long listed = contents.position(source, event.version());
-    if (listed != position) {
-      problems.add(
-          String.format(
-              Locale.ROOT,
-              "by_source %d, %d: %s, the event is at %d",
-              source,
-              event.version(),
-              found(listed),
-              position));
-    }
-    if (!event.key().isEmpty()) {
-      long latest = contents.latest(source, event.key());
-      if (latest < position && !(latest == 0 && keysMayBeGone)) {
-        problems.add(
-            String.format(
-                Locale.ROOT,
-                "latest %d, \"%s\": %s, an event with that key is at %d",
-                source,
-                event.key(),
-                found(latest),
-                position));
-      }
-    }
-  }
-
-  private void audit(long position, Label label) {
-    long number = numbering.of(label);
-    if (number == 0) {
-      problems.add(
-          String.format(
-              Locale.ROOT,
-              "names %s \"%s\": missing, used by the event at %d",
-              label.kind(),
-              label.value(),
-              position));
-    } else if (!contents.isListed(number, position)) {
-      problems.add(
-          String.format(
-              Locale.ROOT,
-              "labels %d, %d: missing, the event there has %s \"%s\"",
-              number,
-              position,
-              label.kind(),
-              label.value()));
-    }
-  }
-
-  private static String found(long position) {
-    return position == 0 ? "missing" : "names position " + position;
+    crossCheck.add(position, event);
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.RemovalTotals;
-import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.StoreState;
@@ -15,15 +14,15 @@ import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Implements {@link StoreAudit}. One pass over the event records recomputes the chain hash and
- * finds missing index keys; one pass over each index then finds extra keys. Corruption is reported
- * as a problem and does not end the audit.
+ * Implements {@link StoreAudit}. It scans the event records and each index in key order, and
+ * compares them by a {@link CrossCheck}. Corruption is reported as a problem and does not end the
+ * audit.
  *
- * <p>Memory is bounded by one bit per source, label and origin, and by the events of one append.
+ * <p>Memory is bounded by one bit per source, label and origin, two pages of {@link NameHashes},
+ * and the events of one append.
  */
 final class StoreAuditor {
 
@@ -44,14 +43,14 @@ final class StoreAuditor {
     try (StoreContents contents = StoreContents.open(directory, problems::add)) {
       StoreAuditor auditor = new StoreAuditor(contents, problems);
       List<CatalogEntry> others =
-          auditor.reading("meta", List.<CatalogEntry>of(), contents::otherLogs);
+          problems.reading("meta", List.<CatalogEntry>of(), contents::otherLogs);
       Optional<CatalogEntry> last =
           others.stream().filter(log -> log.name().equals(reported)).findAny();
       if (last.isEmpty() && !LogNames.isDefault(reported)) {
         throw new NoSuchElementException("the store has no log named " + reported);
       }
       long logs = 1 + others.stream().filter(log -> !LogNames.isSystem(log.name())).count();
-      auditor.reading("meta", contents::findStrayRows);
+      problems.reading("meta", contents::findStrayRows);
       // The reported log comes last, so that its report has the problems of all.
       Stream.concat(others.stream().map(Optional::of), Stream.of(Optional.<CatalogEntry>empty()))
           .filter(log -> !log.equals(last))
@@ -73,36 +72,35 @@ final class StoreAuditor {
   }
 
   private StoreAudit.Report run(long chainPosition, StoreAudit.Listener listener, long logs) {
-    Numbering numbering = new Numbering(contents);
-    StoreState state = reading("meta", StoreState.empty(), contents::state);
-    Optional<LogSettings> settings = reading("meta", Optional.empty(), contents::settings);
-    RecordAudit records = new RecordAudit(contents, numbering, problems, chainPosition);
-    reading("events", () -> records.run(position -> listener.checked(position, state.head())));
-    IndexAudit indexes =
-        new IndexAudit(
-            contents,
-            numbering,
-            problems,
-            records.head(),
-            reading("meta", RemovalTotals.NOTHING, contents::gone));
-    reading("by_source", () -> indexes.sources(indexes.versions(), state.nextSource()));
-    reading("labels", () -> indexes.labels(indexes.postings(), state.nextLabel()));
-    reading("latest", indexes::latest);
-    reading("by_origin", () -> indexes.origins(indexes.sequences()));
-    reading("appends", indexes::appends);
-    reading("meta", () -> contents.forEachStray(records.head(), problems::add));
-    audit(state, settings, records);
-    return new StoreAudit.Report(
-        records.head(),
-        records.hashedPosition(),
-        HexFormat.of().formatHex(records.hashAtPosition().toByteArray()),
-        state.appliedTerm(),
-        state.appliedIndex(),
-        settings.map(LogSettings::logIdentity).orElse(ByteString.EMPTY),
-        problems.listed(),
-        problems.count(),
-        records.gone(),
-        logs);
+    StoreState state = problems.reading("meta", StoreState.empty(), contents::state);
+    Optional<LogSettings> settings = problems.reading("meta", Optional.empty(), contents::settings);
+    RemovalTotals gone = problems.reading("meta", RemovalTotals.NOTHING, contents::gone);
+    try (StoreContents quiet = contents.quiet()) {
+      CrossCheck crossCheck = new CrossCheck(quiet, problems, state.head(), gone);
+      RecordAudit records = new RecordAudit(contents, crossCheck, problems, chainPosition);
+      problems.reading(
+          "events", () -> records.run(position -> listener.checked(position, state.head())));
+      IndexAudit indexes = new IndexAudit(contents, crossCheck, problems, records.head(), gone);
+      problems.reading("by_source", () -> indexes.sources(indexes.versions(), state.nextSource()));
+      problems.reading("labels", () -> indexes.labels(indexes.postings(), state.nextLabel()));
+      problems.reading("latest", indexes::latest);
+      problems.reading("by_origin", () -> indexes.origins(indexes.sequences()));
+      crossCheck.report();
+      problems.reading("appends", indexes::appends);
+      problems.reading("meta", () -> contents.forEachStray(records.head(), problems::add));
+      audit(state, settings, records);
+      return new StoreAudit.Report(
+          records.head(),
+          records.hashedPosition(),
+          HexFormat.of().formatHex(records.hashAtPosition().toByteArray()),
+          state.appliedTerm(),
+          state.appliedIndex(),
+          settings.map(LogSettings::logIdentity).orElse(ByteString.EMPTY),
+          problems.listed(),
+          problems.count(),
+          records.gone(),
+          logs);
+    }
   }
 
   private void audit(StoreState state, Optional<LogSettings> settings, RecordAudit records) {
@@ -127,25 +125,5 @@ final class StoreAuditor {
 
   private static boolean isSound(LogSettings settings) {
     return settings.logIdentity().size() == LOG_IDENTITY_BYTES;
-  }
-
-  private void reading(String column, Runnable audit) {
-    reading(
-        column,
-        true,
-        () -> {
-          audit.run();
-          return true;
-        });
-  }
-
-  /** Reports a failed read as a problem and returns {@code otherwise}, so the audit continues. */
-  private <T> T reading(String column, T otherwise, Supplier<T> read) {
-    try {
-      return read.get();
-    } catch (StoreException e) {
-      problems.add(column + ": " + e.getMessage());
-      return otherwise;
-    }
   }
 }

@@ -29,15 +29,18 @@ import io.varve.statemachine.store.index.ListColumn;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -59,15 +62,28 @@ public final class StoreContents implements AutoCloseable {
   private final LogColumns log;
   private final Consumer<String> malformed;
 
-  /** Whether the index tails, which all logs of the store share, have been recovered. */
-  private final AtomicBoolean recovered;
+  private final boolean ownsStore;
+
+  /** The index tails of all logs by list number, shared by all views. Empty until recovered. */
+  private final Map<ListColumn, NavigableMap<Long, ListBlock>> allTails;
+
+  private @Nullable RowIterator events;
+
+  // The iterator is on the first event at or after the position last asked for.
+  private long asked = Long.MAX_VALUE;
+  private long reached;
 
   private @Nullable Lists lists;
 
   private record Lists(VersionReads versions, LabelReads labels) {}
 
-  private StoreContents(LogColumns log, Consumer<String> malformed, AtomicBoolean recovered) {
-    this.recovered = recovered;
+  private StoreContents(
+      LogColumns log,
+      Consumer<String> malformed,
+      boolean ownsStore,
+      Map<ListColumn, NavigableMap<Long, ListBlock>> allTails) {
+    this.ownsStore = ownsStore;
+    this.allTails = allTails;
     this.log = log;
     this.malformed = malformed;
   }
@@ -80,7 +96,7 @@ public final class StoreContents implements AutoCloseable {
    */
   public static StoreContents open(Path directory, Consumer<String> malformed) {
     return new StoreContents(
-        LogStore.openReadOnly(directory).defaultLog(), malformed, new AtomicBoolean());
+        LogStore.openReadOnly(directory).defaultLog(), malformed, true, new HashMap<>());
   }
 
   /** The non-default logs. */
@@ -98,7 +114,12 @@ public final class StoreContents implements AutoCloseable {
 
   /** Opens the contents of a non-default log. Close them before this object. */
   public StoreContents of(CatalogEntry other) {
-    return new StoreContents(log.store().log(other.number()), malformed, recovered);
+    return new StoreContents(log.store().log(other.number()), malformed, false, allTails);
+  }
+
+  /** Opens a view that skips malformed rows without reporting them. Close it before this object. */
+  public StoreContents quiet() {
+    return new StoreContents(log, row -> {}, false, allTails);
   }
 
   /**
@@ -261,7 +282,38 @@ public final class StoreContents implements AutoCloseable {
 
   /** The event record at a position, if there is one that can be decoded. */
   public Optional<EventRow> event(long position) {
-    byte[] record = log.events().find(position);
+    return decode(position, log.events().find(position));
+  }
+
+  /** Like {@link #event}, but by a scan: for ascending positions. */
+  public Optional<EventRow> nextEvent(long position) {
+    if (events == null) {
+      events = log.events().rows(log.store().scanReads());
+    }
+    if (position < asked) {
+      events.seek(EventsColumn.key(Math.max(0, position)));
+      reached = positionOf(events);
+    }
+    asked = position;
+    // A seek for each expired position would pass the same tombstones again and again.
+    while (reached < position) {
+      events.next();
+      reached = positionOf(events);
+    }
+    return reached == position && reached != Long.MAX_VALUE
+        ? decode(position, events.value())
+        : Optional.empty();
+  }
+
+  private static long positionOf(RowIterator events) {
+    if (!events.isValid()) {
+      return Long.MAX_VALUE;
+    }
+    byte[] key = events.key();
+    return key.length == Long.BYTES ? EventsColumn.position(key) : 0;
+  }
+
+  private static Optional<EventRow> decode(long position, byte @Nullable [] record) {
     try {
       return record == null ? Optional.empty() : Optional.of(EventRow.of(position, record));
     } catch (StoreException e) {
@@ -334,7 +386,10 @@ public final class StoreContents implements AutoCloseable {
       lists.versions().close();
       lists.labels().close();
     }
-    if (log.number() == 0) {
+    if (events != null) {
+      events.close();
+    }
+    if (ownsStore) {
       log.store().close();
     }
   }
@@ -358,26 +413,31 @@ public final class StoreContents implements AutoCloseable {
 
   private Lists lists() {
     if (lists == null) {
-      if (!recovered.getAndSet(true)) {
-        ListTails.recover(log.store());
-      }
+      recoverTails();
       lists = new Lists(new VersionReads(log), new LabelReads(log));
     }
     return lists;
   }
 
+  private void recoverTails() {
+    if (allTails.isEmpty()) {
+      allTails.put(log.store().bySource(), new TreeMap<>());
+      allTails.put(log.store().labels(), new TreeMap<>());
+      try {
+        ListTails.recover(log.store());
+      } finally {
+        allTails.forEach((column, tails) -> column.tails().forEach(tails::put));
+      }
+    }
+  }
+
   /** Visits the blocks of all lists in order: of each list its rows, then its tail. */
   private void forEachBlock(String name, ListColumn column, BiConsumer<Long, ListBlock> action) {
-    lists();
+    recoverTails();
     SortedMap<Long, ListBlock> tails = new TreeMap<>();
-    column
-        .tails()
-        .forEach(
-            (list, tail) -> {
-              if (list / KeyRange.LISTS_PER_LOG == log.number()) {
-                tails.put(list - log.list(0), tail);
-              }
-            });
+    Objects.requireNonNull(allTails.get(column))
+        .subMap(log.list(0), true, log.list(KeyRange.LISTS_PER_LOG - 1), true)
+        .forEach((list, tail) -> tails.put(list - log.list(0), tail));
     forEach(
         name,
         column,

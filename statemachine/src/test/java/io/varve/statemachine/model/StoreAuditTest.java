@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -54,6 +56,18 @@ class StoreAuditTest {
 
   private static final int EVENTS_PER_APPEND = 4;
 
+  private static final List<String> COLUMNS =
+      List.of(
+          "events",
+          "by_source",
+          "sources",
+          "labels",
+          "names",
+          "latest",
+          "origins",
+          "by_origin",
+          "appends",
+          "meta");
   private static final Scratch SCRATCH = new Scratch();
   private static Path sound = Path.of("");
 
@@ -463,20 +477,9 @@ class StoreAuditTest {
     Random random = new Random(20261121);
     // It has every kind of row but a kept chain hash, and is audited much sooner.
     Path small = soundStore(160);
-    List<String> columns =
-        List.of(
-            "events",
-            "by_source",
-            "sources",
-            "labels",
-            "names",
-            "latest",
-            "origins",
-            "by_origin",
-            "appends",
-            "meta");
+
     for (int i = 0; i < 80; i++) {
-      String column = columns.get(i % columns.size());
+      String column = COLUMNS.get(i % COLUMNS.size());
       String[] done = {""};
       Consumer<RawStore> damage =
           raw -> {
@@ -498,6 +501,96 @@ class StoreAuditTest {
           };
       assertThat(isFound(column.equals("meta") ? sound : small, damage)).as("%s", done[0]).isTrue();
     }
+  }
+
+  /** At the newest format level, where a row holds many entries. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "other"})
+  void randomAlteredDeletedOrAddedRowIsNamed(String log) {
+    Path store = SCRATCH.fresh("newest");
+    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
+      List<Command.Builder> commands = new ArrayList<>(List.of(founding().toBuilder()));
+      commands.add(
+          Command.newBuilder()
+              .setCreateLogs(
+                  CreateLogs.newBuilder().setIdentitySeed(Planner.id(2)).addNames("other")));
+      for (int n = 0; n < EVENTS; n += EVENTS_PER_APPEND) {
+        commands.add(
+            Command.newBuilder()
+                .setAppendBatch(appends(n).getAppendBatch().toBuilder().addLogs(log)));
+      }
+      for (Command.Builder command : commands) {
+        core.apply(
+            1,
+            core.appliedIndex() + 1,
+            command.setFormat(FormatLevel.NEWEST).build().toByteString());
+      }
+    }
+    assertThat(StoreAudit.run(store).problems()).isEmpty();
+    Random random = new Random(20261228 + log.length());
+    for (String column : COLUMNS) {
+      for (Change change : Change.values()) {
+        if (column.equals("appends") && change == Change.DELETE) {
+          continue; // Looks like an append without an id.
+        }
+        assertThat(audit(store, raw -> changeRandomRow(raw, column, change, random)).problems())
+            .as("%s in %s", change, column)
+            .anyMatch(problem -> problem.contains(column) || problem.contains("chain hash"))
+            .noneMatch(problem -> problem.contains("although lookups do"));
+      }
+    }
+  }
+
+  private enum Change {
+    ALTER,
+    DELETE,
+    ADD
+  }
+
+  private static void changeRandomRow(RawStore raw, String column, Change change, Random random) {
+    List<Row> all = raw.rows(column);
+    // Of meta only chain hashes, and of names no append ids: see StoreAudit for what it cannot
+    // check.
+    List<Row> rows =
+        all.stream()
+            .filter(
+                row ->
+                    !column.equals("meta")
+                        || (row.value().length == 32 && row.key().length > Long.BYTES))
+            .filter(row -> !column.equals("names") || row.key().length < 20)
+            .filter(row -> (change == Change.ALTER ? row.value() : row.key()).length > 0)
+            .toList();
+    Row row = rows.get(random.nextInt(rows.size()));
+    switch (change) {
+      case ALTER -> {
+        int bit = bit(random, column, row);
+        alterValue(raw, column, row.key(), value -> value[bit / 8] ^= (byte) (1 << (bit % 8)));
+      }
+      case DELETE -> raw.delete(column, row.key());
+      case ADD -> {
+        byte[] key = row.key().clone();
+        while (all.stream().anyMatch(other -> Arrays.equals(other.key(), key))) {
+          key[key.length - 1 - random.nextInt(2)] = (byte) random.nextInt(128);
+        }
+        raw.put(column, key, row.value());
+      }
+    }
+  }
+
+  /** Counts and sums of positions stay the same. */
+  @ParameterizedTest
+  @ValueSource(strings = {"sources", "names", "by_source", "latest", "by_origin"})
+  void swappedValuesAreFound(String column) {
+    Report report =
+        audit(
+            raw -> {
+              List<Row> rows = raw.rows(column);
+              raw.put(column, rows.get(0).key(), rows.get(1).value());
+              raw.put(column, rows.get(1).key(), rows.get(0).value());
+            });
+    assertThat(report.problems())
+        .anyMatch(
+            problem -> problem.contains(" is at ") || problem.contains("the event there has"));
   }
 
   private static boolean isFound(Path store, Consumer<RawStore> damage) {

@@ -9,13 +9,21 @@ import java.util.Set;
 public record Label(LabelKind kind, String value) {
   /** The distinct labels of an event. An erased event has none. */
   public static Set<Label> allOf(StoredEvent event) {
+    if (event.isErased()) {
+      return Set.of();
+    }
     Set<Label> labels = new LinkedHashSet<>();
-    labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));
-    labels.add(new Label(LabelKind.STREAM_TYPE, event.streamType()));
-    labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
-    labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
-    event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
-    labels.removeIf(label -> label.value().isEmpty() || event.isErased());
+    addIfSet(labels, LabelKind.SOURCE_TYPE, event.sourceType());
+    addIfSet(labels, LabelKind.STREAM_TYPE, event.streamType());
+    addIfSet(labels, LabelKind.STREAM_ID, event.streamId());
+    addIfSet(labels, LabelKind.EVENT_TYPE, event.type());
+    event.tags().forEach(tag -> addIfSet(labels, LabelKind.TAG, tag));
     return labels;
+  }
+
+  private static void addIfSet(Set<Label> labels, LabelKind kind, String value) {
+    if (!value.isEmpty()) {
+      labels.add(new Label(kind, value));
+    }
   }
 }
