@@ -142,15 +142,13 @@ public final class RemovalsColumn extends Column {
   }
 
   /** The newest expired position of a source, a source type or an event type; 0 = none. */
-  long mark(int kind, String name, ReadOptions options) {
+  public long mark(int kind, String name, ReadOptions options) {
     byte[] value = get(options, markKey(kind, name));
     return value == null ? 0 : Keys.first(value);
   }
 
-  public void raiseMark(Batch batch, int kind, String name, long position, ReadOptions options) {
-    if (position > mark(kind, name, options)) {
-      putLong(batch, markKey(kind, name), position);
-    }
+  public void putMark(Batch batch, int kind, String name, long position) {
+    putLong(batch, markKey(kind, name), position);
   }
 
   /** Caps all marks at a position. A mark above the head would report new events as missing. */

@@ -72,6 +72,26 @@ public class ListReads implements AutoCloseable {
     return block != null && holds(block, place) ? block : null;
   }
 
+  /**
+   * The block that starts exactly at a place. A point lookup, which stops at the newest table with
+   * the key, whereas a seek visits all.
+   */
+  public final @Nullable ListBlock startingAt(long list, long place) {
+    ListBlock tail = tails.get(list);
+    if (tail != null && tail.start() == place) {
+      return tail;
+    }
+    byte[] rowKey = Keys.of(list, place);
+    byte[] row = column.get(options, rowKey);
+    return row == null ? null : column.decode(rowKey, row);
+  }
+
+  /** Like {@link #holding}, for a place that is probably the first of its block. */
+  public final @Nullable ListBlock holdingOldest(long list, long place) {
+    ListBlock block = startingAt(list, place);
+    return block == null ? holding(list, place) : block;
+  }
+
   private @Nullable ListBlock storedAtOrAfter(long list, long place) {
     ListBlock block = currentList == list ? current : null;
     if (block != null && holds(block, place)) {

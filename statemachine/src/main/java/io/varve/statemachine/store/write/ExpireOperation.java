@@ -2,6 +2,7 @@ package io.varve.statemachine.store.write;
 
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
@@ -49,6 +50,7 @@ public final class ExpireOperation {
   private final Batch batch;
   private final ReadOptions reads;
   private final DerivedRows derived;
+  private final RemovalTotals before;
   private final Map<String, Loss> bySource = new HashMap<>();
   private long count;
   private long bytes;
@@ -63,6 +65,7 @@ public final class ExpireOperation {
     this.batch = staged.batch();
     this.reads = log.store().listReads();
     this.derived = new DerivedRows(staged);
+    this.before = log.totals();
   }
 
   /**
@@ -117,11 +120,10 @@ public final class ExpireOperation {
         .forEach(
             (label, positions) -> {
               if (label.kind() == LabelKind.EVENT_TYPE || label.kind() == LabelKind.SOURCE_TYPE) {
-                log.gone()
-                    .raiseMark(batch, label.kind().code(), label.value(), positions.last(), reads);
+                raiseMark(label.kind().code(), label.value(), positions.last());
               }
             });
-    log.gone().put(batch, log.totals().and(new RemovalTotals(count, newest, 0, 0, 0)));
+    log.gone().put(batch, before.and(new RemovalTotals(count, newest, 0, 0, 0)));
   }
 
   /** Visits each column family in key order, in which RocksDB seeks and inserts fastest. */
@@ -130,10 +132,17 @@ public final class ExpireOperation {
     losses.sort(Comparator.comparingLong(loss -> loss.source.number()));
     losses.forEach(loss -> staged.sources().remove(loss.source, loss.versions, batch));
     new TreeMap<>(bySource)
-        .forEach(
-            (source, loss) ->
-                log.gone()
-                    .raiseMark(batch, RemovalsColumn.SOURCE, source, loss.newestPosition, reads));
+        .forEach((source, loss) -> raiseMark(RemovalsColumn.SOURCE, source, loss.newestPosition));
+  }
+
+  private void raiseMark(int kind, String name, long position) {
+    // Marks are at most the newest expired position, except after a restore by a release of level
+    // 4.
+    boolean surely =
+        FormatLevel.MOVES.isIn(staged.formatLevel()) && position > before.newestExpired();
+    if (surely || position > log.gone().mark(kind, name, reads)) {
+      log.gone().putMark(batch, kind, name, position);
+    }
   }
 
   private void remove(Stretch stretch, RowIterator events, RemovalsColumn.Holes holes) {

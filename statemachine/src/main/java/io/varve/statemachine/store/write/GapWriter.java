@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class GapWriter {
   private final BySourceColumn column;
   private final long source;
+  private final long newestVersion;
   private final long list;
   private final VersionReads reads;
   private final Batch batch;
@@ -21,10 +22,11 @@ final class GapWriter {
   /** The gap being built, which the next version may extend. */
   private @Nullable Gap open;
 
-  GapWriter(LogColumns log, long source, VersionReads reads, Batch batch) {
+  GapWriter(LogColumns log, SourceEntry source, VersionReads reads, Batch batch) {
     this.column = log.store().bySource();
-    this.source = source;
-    this.list = log.list(source);
+    this.source = source.number();
+    this.newestVersion = source.version();
+    this.list = log.list(source.number());
     this.reads = reads;
     this.batch = batch;
   }
@@ -32,7 +34,7 @@ final class GapWriter {
   /** Removes ascending versions, none of which has expired before. */
   void remove(LongList versions) {
     for (int next = 0; next < versions.size(); ) {
-      ListBlock block = reads.holding(list, versions.get(next));
+      ListBlock block = reads.holdingOldest(list, versions.get(next));
       if (block == null) {
         throw new StoreException(
             "source number " + source + " has no version " + versions.get(next));
@@ -51,15 +53,18 @@ final class GapWriter {
       if (versions.hasAny(version, version)) {
         keep(block, keptFrom, i);
         keptFrom = i + 1;
-        if (i == 0 && !touches(version)) {
-          absorb(version - 1);
+        if (i == 0 && version > 1 && !touches(version)) {
+          // A gap's key is its last version.
+          absorb(reads.startingAt(list, version - 1));
         }
         add(new Gap(version, version, block.get(i), block.get(i)));
       }
     }
     keep(block, keptFrom, block.size());
-    if (keptFrom == block.size()) {
-      absorb(block.start() + block.size());
+    long following = block.start() + block.size();
+    if (keptFrom == block.size() && following <= newestVersion) {
+      ListBlock row = reads.startingAt(list, following);
+      absorb(row == null ? ListBlock.of(reads.requireGap(source, following)) : row);
     }
   }
 
@@ -69,15 +74,12 @@ final class GapWriter {
     }
   }
 
-  /** Merges in the stored gap that contains a version, if any. */
-  private void absorb(long version) {
-    reads
-        .gap(source, version)
-        .ifPresent(
-            stored -> {
-              column.delete(batch, list, ListBlock.of(stored));
-              add(stored);
-            });
+  /** Merges in an adjacent row if it is a gap. */
+  private void absorb(@Nullable ListBlock row) {
+    if (row != null && row.gap() != null) {
+      column.delete(batch, list, row);
+      add(row.gap());
+    }
   }
 
   private boolean touches(long version) {

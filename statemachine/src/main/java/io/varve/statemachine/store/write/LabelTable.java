@@ -75,12 +75,12 @@ final class LabelTable {
     if (number == 0) {
       return;
     }
-    entry.set(NEWEST, NameCache.UNKNOWN);
+
     long list = log.list(number);
     LabelReads rows = reads(number);
     Set<Long> emptied = new HashSet<>();
     for (int next = 0; next < positions.size(); ) {
-      ListBlock block = rows.holding(list, positions.get(next++));
+      ListBlock block = rows.holdingOldest(list, positions.get(next++));
       if (block != null) {
         long[] staying =
             IntStream.range(0, block.size())
@@ -101,6 +101,10 @@ final class LabelTable {
         next = positions.countBelow(block.get(block.size() - 1) + 1);
       }
     }
+    if (entry.get(NEWEST) > positions.last()) {
+      return;
+    }
+    entry.set(NEWEST, NameCache.UNKNOWN);
     ListBlock newest = rows.atOrBefore(list, Long.MAX_VALUE);
     while (newest != null && emptied.contains(newest.start())) {
       newest = rows.atOrBefore(list, newest.start() - 1);

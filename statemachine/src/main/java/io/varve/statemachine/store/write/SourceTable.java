@@ -70,7 +70,7 @@ final class SourceTable {
     if (versions.last() == source.version()) {
       source.expireNewest();
     }
-    new GapWriter(log, source.number(), reads(), batch).remove(versions);
+    new GapWriter(log, source, reads(), batch).remove(versions);
   }
 
   /** Walks a source's events backward. Valid while this entry is applied. */
