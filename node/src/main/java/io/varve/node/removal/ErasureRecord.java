@@ -90,8 +90,8 @@ public record ErasureRecord(
    * The record of erased events for the cluster that gets their log; empty for any other event. Its
    * key tells whether that cluster has it already.
    *
-   * @param as the log's name there. No older backup has a new name, so only devices' numbers matter
-   *     then
+   * @param as the log's name there. No older backup has a new name, so the record then only keeps
+   *     devices' numbers, and makes the leader check retries for erased data
    */
   public static Optional<NewEvent> forImage(StoredEvent event, String log, String as) {
     // Saves parsing the records of other logs while this one is sealed.
@@ -100,7 +100,6 @@ public record ErasureRecord(
       return Optional.empty();
     }
     return ALL.decode(event)
-        .filter(record -> log.equals(as) || !record.origins.isEmpty())
         .map(
             record ->
                 log.equals(as)

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cases that random histories do not reach: exact reports, large sizes and interruptions. */
 @Tag("integration")
@@ -131,6 +133,32 @@ class RemovalAndRestoreTest {
     assertThat(live("tenant")).map(Event::source).containsExactly("b", "b", "c");
     assertThat(ByteSearch.filesWith(nodes.dataDirectories().get(0), "mail-secret-7f3a9c21e5"))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retryIntoAnExactCopyBringsNoErasedDataToAFreshCluster(boolean expiredFirst)
+      throws IOException {
+    String secret = "mail-secret-7f3a9c21e5";
+    AppendRequest request =
+        AppendRequest.builder()
+            .appendId(tenant().newAppendId())
+            .events(NewEvent.builder("a", "T").tags(secret).build(), event("b", ""))
+            .build();
+    tenant().append(request).orThrow();
+    if (expiredFirst) {
+      tenant().rules().trim("a", 1);
+    }
+    erase("--source=a");
+    backUp();
+
+    try (InProcessNodes fresh = new InProcessNodes(directory.resolve("fresh"), 1);
+        World other = world.another(fresh)) {
+      other.run("log", "restore", target, "--from=tenant", "--as=copy", "--exact").done();
+
+      assertThat(other.client.log("copy").append(request).orThrow().lastPosition()).isEqualTo(2);
+      assertThat(ByteSearch.filesWith(fresh.dataDirectories().get(0), secret)).isEmpty();
+    }
   }
 
   @Test
