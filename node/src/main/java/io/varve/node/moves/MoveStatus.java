@@ -10,7 +10,6 @@ import io.varve.node.records.MoveRecord;
 import io.varve.node.schemas.SchemaChanges;
 import io.varve.proto.v1.DescribeMoveRequest;
 import io.varve.proto.v1.DescribeMoveResponse;
-import io.varve.proto.v1.FormerCluster;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.ListMovesResponse;
 import io.varve.proto.v1.LogMove;
@@ -41,10 +40,12 @@ public final class MoveStatus {
   private final LeaderContext leader;
   private final SchemaChanges schemas;
   private final Supplier<List<MoveRecord>> unfinished;
+  private final FormerClusters formerClusters;
 
   public MoveStatus(LeaderContext leader, SchemaChanges schemas) {
     this.leader = leader;
     this.schemas = schemas;
+    this.formerClusters = new FormerClusters(leader.defaultLog());
     this.unfinished =
         MoveRecord.ALL.follow(
             leader.defaultLog(),
@@ -151,41 +152,6 @@ public final class MoveStatus {
   /** Adds the clusters that had the caller's logs before, which this cluster cannot purge. */
   public GetErasureStatusResponse withFormerClusters(
       GetErasureStatusResponse status, Predicate<String> visible) {
-    List<FormerCluster> clusters =
-        MoveRecord.ALL
-            .all(leader.defaultLog(), "")
-            .filter(record -> visible.test(record.log()) && record.move().getMovedTo().isEmpty())
-            .flatMap(MoveStatus::formerClusters)
-            .sorted(Comparator.comparing(former -> !former.getHasCopy()))
-            .limit(MAX_LISTED)
-            .toList();
-    GetErasureStatusResponse.Builder result = status.toBuilder().addAllFormerClusters(clusters);
-    // Clients of every release take an empty pending list to mean that the data is gone.
-    clusters.stream()
-        .filter(former -> former.getHasCopy() && status.hasNewest())
-        .forEach(
-            former ->
-                result
-                    .addPendingBuilder()
-                    .setId(former.getClusterId())
-                    .setState(
-                        "this former cluster keeps a copy of "
-                            + former.getLog()
-                            + " until 'varve log move --finish'"));
-    return result.build();
-  }
-
-  private static Stream<FormerCluster> formerClusters(MoveRecord record) {
-    List<String> clusters = record.move().getFormerClustersList();
-    return clusters.stream()
-        .map(
-            id ->
-                FormerCluster.newBuilder()
-                    .setLog(record.log())
-                    .setClusterId(id)
-                    .setHasCopy(
-                        record.move().getFormerCopy()
-                            && id.equals(clusters.get(clusters.size() - 1)))
-                    .build());
+    return formerClusters.addTo(status, visible);
   }
 }

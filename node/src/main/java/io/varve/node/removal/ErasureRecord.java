@@ -74,6 +74,16 @@ public record ErasureRecord(
   public static final SystemRecords<ErasureRecord> ALL =
       new SystemRecords<>(SystemSource.ERASURES.source(), OnMalformed.SKIP, ErasureRecord::decode);
 
+  /** Omits deleted copies, and the records that {@linkplain #forImage arrived} with a log. */
+  public static final SystemRecords<ErasureRecord> REQUESTED_HERE =
+      new SystemRecords<>(
+          SystemSource.ERASURES.source(),
+          OnMalformed.SKIP,
+          event ->
+              event.key().isEmpty() && !event.type().equals(COPY_DELETED)
+                  ? decode(event)
+                  : Optional.empty());
+
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {
     return new ErasureRecord(

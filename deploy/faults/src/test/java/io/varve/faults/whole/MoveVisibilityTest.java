@@ -9,6 +9,7 @@ import io.varve.cli.moves.LogMover;
 import io.varve.client.Erasures;
 import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
 import io.varve.proto.v1.MoveStep;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class MoveVisibilityTest {
         World target = source.another(b)) {
       source.client.logs().create(List.of(LOG, "tenant-b"));
       source.client.log(LOG).append(NewEvent.builder("person", "Named").build()).orThrow();
+      appendAndErase(source.client.log(LOG));
       source.client.log(LOG).groups().create("mailer", GroupSettings.defaults());
       assertThat(source.run("log", "describe", LOG).done().has("move")).isFalse();
 
@@ -44,7 +46,9 @@ class MoveVisibilityTest {
       assertState(source, "released", target);
       assertSkipped(source);
       Erasures erasures = target.client.log(LOG).erasures();
-      assertThat(erasures.status().gone()).as("nothing is erased yet").isTrue();
+      appendAndErase(target.client);
+      Eventually.holds(
+          "a purge that needs nothing of the former cluster", () -> erasures.purge().gone());
       erasures.erase(new Erasures.Selection.Source("person"), "asked");
       Eventually.holds(() -> erasures.purge().pending().size() == 1);
       assertThat(erasures.status().formerClusters())
@@ -62,6 +66,11 @@ class MoveVisibilityTest {
           .startsWith("gone")
           .contains("the backups of cluster " + id(source));
     }
+  }
+
+  private static void appendAndErase(VarveClient log) {
+    log.append(NewEvent.builder("guest", "Named").build()).orThrow();
+    log.erasures().erase(new Erasures.Selection.Source("guest"), "asked");
   }
 
   private static void stopBeforeRelease(World source, World target) {
