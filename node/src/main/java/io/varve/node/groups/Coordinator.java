@@ -63,9 +63,7 @@ final class Coordinator {
     }
     try {
       if (request.hasJoin()) {
-        requireHere(worker);
-        group(worker.reach.key())
-            .join(worker, request.getJoin().getClaimsList(), nanoTime.getAsLong());
+        groupToJoin(worker).join(worker, request.getJoin().getClaimsList(), nanoTime.getAsLong());
       }
       groupOf(worker).ifPresent(group -> group.hear(worker, request, nanoTime.getAsLong()));
     } catch (ErrorException refused) {
@@ -74,15 +72,16 @@ final class Coordinator {
     }
   }
 
-  /** Checks before the group is looked up, since a moved log's groups are deleted with its copy. */
+  private RunningGroup groupToJoin(ConsumerSession worker) {
+    GroupKey key = worker.reach.key();
+    Optional<Group> definition = running.containsKey(key) ? Optional.empty() : find(key);
+    // A moved log's groups are deleted with its copy, and must not be reported as missing.
+    requireHere(worker);
+    return ifRunning(key).orElseGet(() -> load(key, definition.orElseThrow(key::notFound)));
+  }
+
   private void requireHere(ConsumerSession worker) {
-    Optional<String> log = worker.reach.only();
-    if (log.isPresent() && !LogNames.isDefault(log.get())) {
-      if (!running.containsKey(worker.reach.key())) {
-        leader.requireLead();
-      }
-      leader.requireHere(log.get());
-    }
+    worker.reach.only().filter(log -> !LogNames.isDefault(log)).ifPresent(leader::requireHere);
   }
 
   /** Sends the consumers of single logs after those that have moved. */
@@ -128,12 +127,13 @@ final class Coordinator {
 
   /** Returns a group, loading it if needed; fails with GROUP_NOT_FOUND if there is none. */
   RunningGroup group(GroupKey key) {
-    RunningGroup group = running.get(key);
-    if (group == null) {
-      Group definition = find(key).orElseThrow(key::notFound);
-      group = new RunningGroup(definition, journal(), counters, leader::now, nanoTime.getAsLong());
-      running.put(key, group);
-    }
+    return ifRunning(key).orElseGet(() -> load(key, find(key).orElseThrow(key::notFound)));
+  }
+
+  private RunningGroup load(GroupKey key, Group definition) {
+    RunningGroup group =
+        new RunningGroup(definition, journal(), counters, leader::now, nanoTime.getAsLong());
+    running.put(key, group);
     return group;
   }
 

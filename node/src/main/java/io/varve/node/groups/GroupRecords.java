@@ -152,6 +152,10 @@ public final class GroupRecords {
     return LogNames.isDefault(log) ? Optional.of(CatalogEntry.DEFAULT) : logs.find(log);
   }
 
+  long moveEpoch() {
+    return logs.moveEpoch();
+  }
+
   boolean isSealed(String log) {
     return entry(log).filter(CatalogEntry::isSealed).isPresent();
   }

@@ -58,6 +58,11 @@ final class Lanes {
    */
   private final Set<String> sealed = new HashSet<>();
 
+  /** Logs found unsealed in {@link #moveEpoch}, which saves a catalog read for each change. */
+  private final Set<String> unsealed = new HashSet<>();
+
+  private long moveEpoch;
+
   private record Retry(long parkedMicros, String log) {}
 
   /** One entry for each log in {@link #retrying}, so that its lane need not stay loaded. */
@@ -112,14 +117,27 @@ final class Lanes {
               : Iterators.getNext(Iterators.consumingIterator(moved.iterator()), "");
       boolean known = lanes.containsKey(log);
       budget.spend(known ? 1 : LOADING);
-      if (records.isSealed(log)) {
-        sealed.add(log);
-        due.remove(lanes.get(log));
-        suspect.remove(lanes.get(log));
-      } else {
-        sealed.remove(log);
-      }
+      checkSeal(log);
       unlessDropped(log, () -> lane(log).ifPresent(lane -> looked(lane, known)));
+    }
+  }
+
+  private void checkSeal(String log) {
+    long epoch = records.moveEpoch();
+    if (epoch != moveEpoch) {
+      moveEpoch = epoch;
+      unsealed.clear();
+    }
+    if (unsealed.contains(log)) {
+      return;
+    }
+    if (records.isSealed(log)) {
+      sealed.add(log);
+      due.remove(lanes.get(log));
+      suspect.remove(lanes.get(log));
+    } else {
+      sealed.remove(log);
+      unsealed.add(log);
     }
   }
 
@@ -272,6 +290,7 @@ final class Lanes {
     if (nowNanos - sweptNanos > KEPT_IDLE_NANOS) {
       sweptNanos = nowNanos;
       lanes.values().removeIf(Lane::isIdle);
+      unsealed.clear();
     }
   }
 }
