@@ -39,10 +39,10 @@ public final class LogGates {
   private record Known(LogGate gate, CatalogEntry entry, long epoch) {}
 
   private final ActiveLevel level;
-  private final Optional<Known> defaultLog;
+  private final Known defaultLog;
   private final LogCatalog logs;
   private final AppendValidator validator;
-  private final LogGate defaultGate;
+
   private final Cache<String, Known> others =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_KEPT)
@@ -54,23 +54,23 @@ public final class LogGates {
     this.level = new ActiveLevel(defaultLog, caughtUp);
     this.logs = logs;
     this.validator = validator;
-    this.defaultGate = new LogGate("", defaultLog, validator, level);
-    this.defaultLog = Optional.of(new Known(defaultGate, CatalogEntry.DEFAULT, 0));
+    this.defaultLog =
+        new Known(new LogGate("", defaultLog, validator, level), CatalogEntry.DEFAULT, 0);
   }
 
   /** The default log's identity; empty while this node does not know it. */
   public ByteString logIdentity() {
-    return defaultGate.logIdentity();
+    return defaultGate().logIdentity();
   }
 
   LogGate defaultGate() {
-    return defaultGate;
+    return defaultLog.gate();
   }
 
   /** Returns a known log's gate. If the log has been dropped since, reading it reports that. */
   private Optional<Known> find(String name) {
     if (LogNames.isDefault(name)) {
-      return defaultLog;
+      return Optional.of(defaultLog);
     }
     long epoch = logs.moveEpoch();
     Optional<Known> kept =
@@ -150,7 +150,7 @@ public final class LogGates {
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "this node cannot compare the identity of a log that it does not know")));
       }
-      return new Admitted(unknown, defaultGate.checkContent(name, append, fromGateway));
+      return new Admitted(unknown, defaultGate().checkContent(name, append, fromGateway));
     } catch (RuntimeException e) {
       return new Admitted(unknown, Optional.of(Errors.of(e)));
     }

@@ -4,7 +4,6 @@ import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
-import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
@@ -48,6 +47,7 @@ public final class ErasureReplay {
   public record ToRepeat(String log, String reason) {}
 
   private final StoreCore core;
+  private final OfflineCommands commands;
   private final Set<ToRepeat> toRepeat = new LinkedHashSet<>();
   private final List<String> dropped = new ArrayList<>();
 
@@ -64,9 +64,10 @@ public final class ErasureReplay {
 
   private long erased;
 
-  /** Requires a store that Raft is not writing to: each command uses the next index of its term. */
+  /** Requires a store that Raft is not writing to. */
   public ErasureReplay(StoreCore core) {
     this.core = core;
+    this.commands = new OfflineCommands(core);
   }
 
   /** How many events were erased. */
@@ -119,7 +120,7 @@ public final class ErasureReplay {
     if (parsed.isEmpty()) {
       return;
     }
-    activate(FormatLevel.LOGS);
+    commands.activate(FormatLevel.LOGS);
     ErasureRecord record = parsed.get();
     Optional<LogReader> log = find(record.log());
     if (!record.dropped()) {
@@ -134,8 +135,8 @@ public final class ErasureReplay {
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
     } else {
       // Create the log if the backup lacks it, so that its name stays reserved.
-      apply(CommandFactory.create(List.of(record.log()), Instant.now()));
-      apply(CommandFactory.drop(record.log(), event, Instant.now()));
+      commands.apply(CommandFactory.create(List.of(record.log()), Instant.now()));
+      commands.apply(CommandFactory.drop(record.log(), event, Instant.now()));
       log.ifPresent(any -> dropped.add(record.log()));
     }
   }
@@ -243,7 +244,7 @@ public final class ErasureReplay {
   private void voidErasedNumbers(ErasureRecord record) {
     for (Origin origin : record.origins()) {
       if (find(record.log()).isPresent() && core.restored(record.log()).voidErasedNumbers(origin)) {
-        activate(FormatLevel.MOVES);
+        commands.activate(FormatLevel.MOVES);
       }
     }
   }
@@ -298,33 +299,14 @@ public final class ErasureReplay {
     return LeaderContext.find(name, core.reader(), core.logs());
   }
 
-  /** Raises the store's format level, if it is lower. */
-  public void activate(FormatLevel level) {
-    if (!level.isIn(core.reader().formatLevel())) {
-      apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), level);
-    }
-  }
-
   private void append(NewEvent event) {
-    apply(CommandFactory.append(Append.newBuilder().addEvents(event), Instant.now()));
+    commands.apply(CommandFactory.append(Append.newBuilder().addEvents(event), Instant.now()));
   }
 
   private void apply(String log, Erase.Builder erase) {
-    apply(
+    commands.apply(
         Command.newBuilder()
             .setErase(
                 erase.setLog(log).setReason(REASON).setStamped(CommandFactory.at(Instant.now()))));
-  }
-
-  /** Applies a command of format level 4. */
-  public void apply(Command.Builder command) {
-    apply(command, FormatLevel.LOGS);
-  }
-
-  public void apply(Command.Builder command, FormatLevel level) {
-    core.apply(
-        core.appliedTerm(),
-        core.appliedIndex() + 1,
-        command.setFormat(level.number()).build().toByteString());
   }
 }

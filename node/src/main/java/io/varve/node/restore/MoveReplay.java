@@ -1,7 +1,7 @@
 package io.varve.node.restore;
 
 import io.varve.node.records.MoveRecord;
-import io.varve.node.removal.ErasureReplay;
+import io.varve.node.removal.OfflineCommands;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.v1.LogMove;
@@ -12,7 +12,6 @@ import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestoredStore;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -71,31 +70,35 @@ public final class MoveReplay {
   }
 
   /** Writes the resulting states. Returns the logs that the store has but does not serve. */
-  List<String> finish(ErasureReplay store) {
-    List<String> released = new ArrayList<>();
-    newest.forEach(
-        (name, recorded) -> {
-          Optional<CatalogEntry> entry = core.logs().find(name);
-          LogMove current = entry.map(CatalogEntry::move).orElse(LogMove.getDefaultInstance());
-          LogMove.Builder next = recorded.toBuilder().setMovedTo(movedTo(name).orElse(""));
-          if (entry.filter(CatalogEntry::dropped).isPresent()) {
-            next.setState(current.getState());
-          } else if (entry.filter(CatalogEntry::isComplete).isEmpty()) {
-            next.clearState().setMovedTo(movedTo(name).orElse(current.getMovedTo()));
-            // A copy in another cluster is the only one now, and must not be finished.
-            if (recorded.getMovedTo().isEmpty()) {
-              next.clearArrival().clearFormerCopy();
-            }
-          } else if (movedTo(name).isPresent()) {
-            next.setState(MoveState.MOVE_STATE_RELEASED);
-            released.add(name);
-          } else {
-            next.setState(MoveState.MOVE_STATE_OPEN);
-          }
-          MoveLog.Builder step = MoveRecord.step(name, current, next, Instant.now());
-          store.activate(FormatLevel.MOVES);
-          store.apply(Command.newBuilder().setMoveLog(step), FormatLevel.MOVES);
-        });
+  List<String> finish() {
+    List<String> released = newest.keySet().stream().filter(this::isReleased).toList();
+    newest.forEach(this::write);
     return released;
+  }
+
+  private boolean isReleased(String name) {
+    return movedTo(name).isPresent()
+        && core.logs().find(name).filter(log -> !log.dropped() && log.isComplete()).isPresent();
+  }
+
+  private void write(String name, LogMove recorded) {
+    Optional<CatalogEntry> entry = core.logs().find(name);
+    LogMove current = entry.map(CatalogEntry::move).orElse(LogMove.getDefaultInstance());
+    LogMove.Builder next = recorded.toBuilder().setMovedTo(movedTo(name).orElse(""));
+    if (entry.filter(CatalogEntry::dropped).isPresent()) {
+      next.setState(current.getState());
+    } else if (entry.filter(CatalogEntry::isComplete).isPresent()) {
+      next.setState(isReleased(name) ? MoveState.MOVE_STATE_RELEASED : MoveState.MOVE_STATE_OPEN);
+    } else {
+      next.clearState().setMovedTo(movedTo(name).orElse(current.getMovedTo()));
+      // A copy in another cluster is the only one now, and must not be finished.
+      if (recorded.getMovedTo().isEmpty()) {
+        next.clearArrival().clearFormerCopy();
+      }
+    }
+    MoveLog.Builder step = MoveRecord.step(name, current, next, Instant.now());
+    OfflineCommands commands = new OfflineCommands(core);
+    commands.activate(FormatLevel.MOVES);
+    commands.apply(Command.newBuilder().setMoveLog(step), FormatLevel.MOVES);
   }
 }

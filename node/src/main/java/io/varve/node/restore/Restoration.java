@@ -14,6 +14,7 @@ import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
+import io.varve.node.removal.OfflineCommands;
 import io.varve.node.restore.RestoreRecords.Restored;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
@@ -225,7 +226,7 @@ public final class Restoration {
       replay = replayErasures(core, logs, revocations);
       MoveReplay moves = new MoveReplay(core);
       laterMoves.forEach(moves::add);
-      moved = moves.finish(replay);
+      moved = moves.finish();
       purge(core);
       head = core.reader().head();
       beginRaftLog(core);
@@ -259,15 +260,16 @@ public final class Restoration {
       }
     }
     ErasureReplay replay = new ErasureReplay(core);
+    OfflineCommands commands = new OfflineCommands(core);
     RestoredGroups.cutBack(
-        core, Maps.transformValues(logs, RestoreResult::position), replay::apply);
+        core, Maps.transformValues(logs, RestoreResult::position), commands::apply);
     logs.forEach(
         (name, log) -> replay.replaceCutNotices(name, log.firstUnnoticed(), log.position()));
     records.read(
         logs.get(LogNames.DEFAULT).position(),
         record -> replay.repeat(repeated(record), spared::contains));
     replay.finish();
-    RestoredGroups.forgetDropped(core, replay::apply);
+    RestoredGroups.forgetDropped(core, commands::apply);
     return replay;
   }
 
@@ -312,12 +314,13 @@ public final class Restoration {
    */
   public static void noteInLog(
       StoreCore core, String name, RestoreResult log, ErasureReplay replay) {
-    replay.apply(
+    OfflineCommands commands = new OfflineCommands(core);
+    commands.apply(
         CommandFactory.append(
             name,
             Append.newBuilder().addEvents(RestoreRecords.event(restored(log))),
             Instant.now()));
-    RestoredGroups.cutBack(core, Map.of(name, log.position()), replay::apply);
+    RestoredGroups.cutBack(core, Map.of(name, log.position()), commands::apply);
     replay.replaceCutNotices(name, log.firstUnnoticed(), log.position());
   }
 

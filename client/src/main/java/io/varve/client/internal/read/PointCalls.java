@@ -23,6 +23,7 @@ import io.varve.client.internal.transport.Unary;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
+import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetAppendRequest;
 import io.varve.proto.v1.GetChainHashRequest;
 import io.varve.proto.v1.GetHeadRequest;
@@ -358,25 +359,22 @@ public final class PointCalls {
 
   /** The cluster as the node that answers sees it. */
   public CompletableFuture<ClusterDescription> describe(Nodes cluster) {
+    return describe(cluster, Convert::description);
+  }
+
+  private <T> CompletableFuture<T> describe(Nodes cluster, Function<DescribeResponse, T> convert) {
     return unary
         .on(cluster)
         .call(
             ClusterServiceGrpc.getDescribeMethod(),
             DescribeRequest::getDefaultInstance,
-            Convert::description,
+            convert,
             false,
             deadline);
   }
 
   /** Reads the responding node's own status. */
   public CompletableFuture<NodeReport> nodeReport(Nodes cluster) {
-    return unary
-        .on(cluster)
-        .call(
-            ClusterServiceGrpc.getDescribeMethod(),
-            DescribeRequest::getDefaultInstance,
-            Convert::nodeReport,
-            false,
-            deadline);
+    return describe(cluster, Convert::nodeReport);
   }
 }

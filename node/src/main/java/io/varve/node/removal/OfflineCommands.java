@@ -1,0 +1,37 @@
+package io.varve.node.removal;
+
+import io.varve.proto.replicated.v1.Activation;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.core.StoreCore;
+
+/**
+ * Applies commands to a store that Raft is not writing to, each at the next index of its term. Not
+ * thread-safe.
+ */
+public final class OfflineCommands {
+  private final StoreCore core;
+
+  public OfflineCommands(StoreCore core) {
+    this.core = core;
+  }
+
+  /** Raises the store's format level, if it is lower. */
+  public void activate(FormatLevel level) {
+    if (!level.isIn(core.reader().formatLevel())) {
+      apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), level);
+    }
+  }
+
+  /** Applies a command of format level 4. */
+  public void apply(Command.Builder command) {
+    apply(command, FormatLevel.LOGS);
+  }
+
+  public void apply(Command.Builder command, FormatLevel level) {
+    core.apply(
+        core.appliedTerm(),
+        core.appliedIndex() + 1,
+        command.setFormat(level.number()).build().toByteString());
+  }
+}
