@@ -4,7 +4,8 @@ package io.varve.client;
  * The cluster's current state does not allow the operation, such as removing a member that the
  * majority depends on. The message gives the reason; nothing was changed.
  */
-public sealed class FailedPreconditionException extends VarveException permits LogMovedException {
+public sealed class FailedPreconditionException extends VarveException
+    permits AmbiguousLogException, LogMovedException {
   private static final long serialVersionUID = 1L;
 
   /**

@@ -135,7 +135,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
         .allSatisfy(
             call ->
                 assertThatThrownBy(call::run)
-                    .isInstanceOf(FailedPreconditionException.class)
+                    .isInstanceOf(AmbiguousLogException.class)
                     .hasMessageContainingAll(first.address(), second.address()));
     assertThat(log.head()).isZero();
   }

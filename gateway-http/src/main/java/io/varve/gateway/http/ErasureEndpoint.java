@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.AmbiguousLogException;
 import io.varve.client.Erasures;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.LogMovedException;
@@ -102,7 +103,7 @@ final class ErasureEndpoint {
                         return HttpResponses.json(
                             identity,
                             HttpResponses.object(identity, work.apply(client.erasures())));
-                      } catch (LogMovedException e) {
+                      } catch (LogMovedException | AmbiguousLogException e) {
                         throw e;
                       } catch (PermissionDeniedException | FailedPreconditionException e) {
                         // An administrator can fix these, so do not mask them as gateway errors.

@@ -2,6 +2,7 @@ package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.AmbiguousLogException;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.LogMovedException;
 import io.varve.client.PermissionDeniedException;
@@ -42,7 +43,8 @@ final class LogCalls {
               // The operator can fix these, so do not mask them as gateway errors.
               throw cause instanceof PermissionDeniedException
                       || (cause instanceof FailedPreconditionException
-                          && !(cause instanceof LogMovedException))
+                          && !(cause instanceof LogMovedException
+                              || cause instanceof AmbiguousLogException))
                   ? Access.denied("the cluster refuses this gateway: " + cause.getMessage(), "")
                   : new CompletionException(cause);
             });

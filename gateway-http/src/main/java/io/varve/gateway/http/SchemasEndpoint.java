@@ -1,6 +1,7 @@
 package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.AmbiguousLogException;
 import io.varve.client.EventSchema;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.InvalidArgumentException;
@@ -148,7 +149,7 @@ final class SchemasEndpoint {
     } catch (InvalidArgumentException e) {
       throw ProblemException.invalid(
           e.field().equals("schema.type") ? "type" : Bodies.BODY, String.valueOf(e.getMessage()));
-    } catch (LogMovedException e) {
+    } catch (LogMovedException | AmbiguousLogException e) {
       throw e;
     } catch (FailedPreconditionException e) {
       throw new ProblemException(

@@ -1,7 +1,6 @@
 package io.varve.gateway.web;
 
 import io.varve.client.VarveException;
-import java.util.concurrent.CancellationException;
 
 /** Translates field names in errors from the gRPC API to the HTTP API. */
 public final class FieldNames {
@@ -24,10 +23,6 @@ public final class FieldNames {
 
   /** Converts a failure to a problem that uses the HTTP request's field name. */
   public static Problem problem(Throwable failure) {
-    if (Problems.unwrap(failure) instanceof CancellationException) {
-      // The client has gone, so this is not an error to log.
-      return Problem.of(ProblemCode.UNAVAILABLE, "the request was cancelled");
-    }
     Problem problem = Problems.of(failure);
     if (!(Problems.unwrap(failure) instanceof VarveException) || problem.field().isEmpty()) {
       return problem;

@@ -1,6 +1,8 @@
 package io.varve.gateway.web;
 
 import com.linecorp.armeria.common.ShuttingDownException;
+import com.linecorp.armeria.common.stream.ClosedStreamException;
+import io.varve.client.AmbiguousLogException;
 import io.varve.client.ConflictException;
 import io.varve.client.EventsGoneException;
 import io.varve.client.InvalidArgumentException;
@@ -12,6 +14,7 @@ import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveException;
 import io.varve.client.json.JsonSyntaxException;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -47,6 +50,17 @@ public final class Problems {
     if (cause instanceof LogMovedException moved) {
       return Problem.of(ProblemCode.LOG_MOVED, String.valueOf(moved.getMessage()))
           .retryAfter(RECONFIGURATION);
+    }
+    if (cause instanceof AmbiguousLogException) {
+      // The exception's message has node addresses. At 503, devices keep their events.
+      return Problem.of(
+              ProblemCode.UNAVAILABLE,
+              "a log of this name is open in two of the gateway's clusters; an operator must choose one")
+          .retryAfter(RECONFIGURATION);
+    }
+    if (cause instanceof CancellationException || cause instanceof ClosedStreamException) {
+      // The client has gone, so this is not an error to log.
+      return Problem.of(ProblemCode.UNAVAILABLE, "the request was cancelled");
     }
     if (cause instanceof VarveException varve) {
       return of(varve);

@@ -1,6 +1,6 @@
 package io.varve.client.internal.routing;
 
-import io.varve.client.FailedPreconditionException;
+import io.varve.client.AmbiguousLogException;
 import io.varve.client.LogDescription;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
@@ -101,7 +101,7 @@ public final class LogLocator {
   private static Listing choose(String log, List<Listing> listings) {
     List<Listing> open = listings.stream().filter(Listing::isOpen).toList();
     if (open.size() > 1) {
-      throw new FailedPreconditionException(
+      throw new AmbiguousLogException(
           "the log \"%s\" is open in both %s and %s"
               .formatted(log, open.get(0).cluster(), open.get(1).cluster()));
     }

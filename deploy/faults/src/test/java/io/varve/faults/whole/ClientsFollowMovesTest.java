@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -233,6 +234,20 @@ class ClientsFollowMovesTest {
     }
     first.nodes.stop();
     assertThat(get(gateway(otherClusters()), "head").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void gatewayReportsANameInTwoClustersWithoutAddresses() throws Exception {
+    second.client.logs().create(LOG);
+    URI gateway = gateway(otherClusters());
+
+    for (String path : List.of("head", "events", "stream", "schemas", "groups")) {
+      HttpResponse<Stream<String>> refused = get(gateway, path);
+      assertThat(refused.statusCode()).as(path).isEqualTo(503);
+      assertThat(refused.body().collect(Collectors.joining()))
+          .contains("open in two")
+          .doesNotContain(first.nodes.target(), second.nodes.target());
+    }
   }
 
   @Tag("system")
