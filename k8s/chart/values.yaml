@@ -50,6 +50,9 @@ gateways:
     limits: {memory: 1536Mi}
   # More settings of docs/gateway.md, such as {allowedOrigins: "https://app.example.com"}.
   config: {}
+  # More files, such as the tokenFile and certificates of config.otherClusters.
+  volumes: []
+  volumeMounts: []
   env: []
   podLabels: {}
   podAnnotations: {}

@@ -69,10 +69,16 @@ spec:
             - {name: config, mountPath: /etc/varve, readOnly: true}
             - {name: keys, mountPath: /etc/varve-keys, readOnly: true}
             {{- include "varve.mounts" . | nindent 12 }}
+            {{- range $gateways.volumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         - {name: config, configMap: {name: {{ $name }}}}
         - {name: keys, secret: {secretName: {{ $name }}-keys, defaultMode: 0440}}
         {{- include "varve.volumes" (list . (print $name "-tls")) | nindent 8 }}
+        {{- range $gateways.volumes }}
+        - {{ toJson . }}
+        {{- end }}
 ---
 apiVersion: v1
 kind: Service

@@ -166,6 +166,24 @@ class ChartTest {
     assertThat(all.only("Ingress").findValuesAsText("path")).contains("/v1").doesNotContain("/");
   }
 
+  @Test
+  void gatewaysMountTheCredentialsOfOtherClusters() throws Exception {
+    Manifest all =
+        chart(
+            "varve",
+            "gateways.config.otherClusters[0].targets=b:4520,"
+                + "gateways.volumes[0].name=b,gateways.volumes[0].secret.secretName=cluster-b,"
+                + "gateways.volumeMounts[0].name=b,gateways.volumeMounts[0].mountPath=/etc/b");
+    JsonNode pod = all.named("Deployment", "varve-gateway").at("/spec/template/spec");
+
+    assertThat(pod.path("volumes").findValuesAsText("secretName")).contains("cluster-b");
+    assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("mountPath"))
+        .contains("/etc/b");
+    assertThat(write(all, "ConfigMap", "varve-gateway", "gateway.yaml"))
+        .content()
+        .containsSubsequence("otherClusters:", "targets: b:4520");
+  }
+
   private Path write(Manifest manifest, String kind, String name, String key) throws IOException {
     JsonNode value = manifest.named(kind, name).path("data").required(key);
     return Files.write(

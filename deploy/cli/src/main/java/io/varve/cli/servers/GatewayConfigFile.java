@@ -20,7 +20,9 @@ import io.varve.node.config.ConfigSection;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.Overrides;
 import io.varve.node.memory.MemoryBudget;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -169,7 +171,23 @@ public final class GatewayConfigFile {
       Optional<TlsOptions> tls = clusterTls(section);
       ClusterOptions cluster =
           section.taken("targets", () -> new ClusterOptions(targets, tls, Optional.empty()));
-      return section.taken("token", () -> token(section).map(cluster::withToken).orElse(cluster));
+      Optional<String> token = token(section);
+      Optional<Path> tokenFile = file(section, "tokenFile");
+      if (tokenFile.isEmpty()) {
+        return section.taken("token", () -> token.map(cluster::withToken).orElse(cluster));
+      }
+      if (token.isPresent()) {
+        throw section.refused("tokenFile", "cannot be combined with token");
+      }
+      return section.taken("tokenFile", () -> cluster.withToken(readToken(tokenFile.get())));
+    }
+  }
+
+  private static String readToken(Path file) {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot read " + file + ": " + e, e);
     }
   }
 
