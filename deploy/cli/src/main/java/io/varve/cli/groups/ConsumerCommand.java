@@ -55,6 +55,9 @@ abstract class ConsumerCommand extends OneGroupCommand {
    */
   abstract Handler handler(Console console, Future<?> stopping);
 
+  /** The exit code of {@code --until-idle} if a stall leaves events undelivered. */
+  abstract ExitCode whenStalled();
+
   @Override
   protected void check() {
     if (concurrency < 1 || concurrency > 1_024) {
@@ -88,7 +91,11 @@ abstract class ConsumerCommand extends OneGroupCommand {
       }
     }
     if (untilIdle) {
-      reportParked(groups.describe(name()), output);
+      GroupStatus status = groups.describe(name());
+      reportParked(status, output);
+      if (!status.stalledLogs().isEmpty() && (status.waiting() > 0 || status.atLeast())) {
+        return whenStalled();
+      }
     }
     return ExitCode.DONE;
   }

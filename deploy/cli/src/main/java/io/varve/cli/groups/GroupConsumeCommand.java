@@ -1,6 +1,7 @@
 package io.varve.cli.groups;
 
 import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,5 +42,11 @@ public final class GroupConsumeCommand extends ConsumerCommand {
   @Override
   Handler handler(Console console, Future<?> stopping) {
     return new ProgramHandler(program, name(), console);
+  }
+
+  /** Scripts written for earlier releases rely on 0. */
+  @Override
+  ExitCode whenStalled() {
+    return ExitCode.DONE;
   }
 }

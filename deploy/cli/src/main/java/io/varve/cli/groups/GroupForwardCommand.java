@@ -1,6 +1,7 @@
 package io.varve.cli.groups;
 
 import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.UsageException;
 import java.net.URI;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Parameters;
       "A request times out after the group's time to answer. Redirects are not followed."
     },
     footer = {
+      "",
+      "With --until-idle, exits with 1 if the group is stalled and events are waiting.",
       "",
       "Examples:",
       "  varve group forward shipping https://example.com/hook --secret-file webhook.secret"
@@ -47,6 +50,11 @@ public final class GroupForwardCommand extends ConsumerCommand {
     WebhookRequests requests =
         new WebhookRequests(endpoint(), name(), WebhookSigner.read(secretFile));
     return new WebhookHandler(requests, console, stopping);
+  }
+
+  @Override
+  ExitCode whenStalled() {
+    return ExitCode.REFUSED;
   }
 
   /** Errors do not quote the URL, which may contain a credential. */

@@ -134,6 +134,22 @@ class GroupForwardTest {
   }
 
   @Test
+  void untilIdleFailsIfAStallLeavesEventsWaiting() throws Exception {
+    groupWithOneEvent("--attempts=1 --max-behind=1");
+    try (WebhookReceiver receiver = new WebhookReceiver(status(500, Map.of()))) {
+      run(forward(receiver.url()));
+      run("append --source=b --type=T");
+
+      Cli.Result stalled = cli.run((forward(receiver.url()) + " --deadline=60").split(" "));
+
+      assertThat(stalled.err()).contains("STALLED");
+      assertThat(stalled.exit()).isOne();
+      assertThat(cli.run("group consume g --until-idle --deadline=60 -- cat".split(" ")).exit())
+          .isZero();
+    }
+  }
+
+  @Test
   void retryAfterMayExceedTheAckTimeout() throws Exception {
     // A stalled machine can lose a delivery, so one full wait among the attempts is enough.
     groupWithOneEvent("--attempts=10 --backoff=1ms --time-to-answer=3s");
