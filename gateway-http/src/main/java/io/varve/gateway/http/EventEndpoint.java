@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
@@ -18,6 +19,7 @@ import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Query;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -130,6 +132,12 @@ final class EventEndpoint {
     return client
         .readAsync(
             ReadOptions.builder().fromPosition(position).limit(1).consistency(consistency).build())
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Problems.unwrap(failure) instanceof EventsGoneException
+                        ? expired(position)
+                        : failure))
         .thenApply(List::stream)
         .thenApply(events -> events.filter(event -> event.position() == position).findFirst());
   }
@@ -137,6 +145,12 @@ final class EventEndpoint {
   private static ProblemException missing(long position) {
     return new ProblemException(
         Problem.of(ProblemCode.NOT_FOUND, "there is no event at position " + position, "position"));
+  }
+
+  private static ProblemException expired(long position) {
+    return new ProblemException(
+        Problem.of(
+            ProblemCode.EVENTS_MISSING, "the event at position " + position + " has expired"));
   }
 
   private record Found(Event event, UUID identity) {}

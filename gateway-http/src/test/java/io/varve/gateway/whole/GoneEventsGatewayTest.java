@@ -124,7 +124,10 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
     paint(source, "k", "blue");
     log.rules().trim(source, 1);
     refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events?source=" + source));
-    refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events/" + first));
+    Http.Answer single =
+        refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events/" + first));
+    assertThat(single.json().path("detail").asText())
+        .isEqualTo("the event at position " + first + " has expired");
     assertThat(
             asAlice.get("/v1/events?missing=true&source=" + source).json().findValuesAsText("type"))
         .containsExactly("_varve/Missing", "Painted");
