@@ -119,8 +119,8 @@ class KubernetesPageIT {
         operator.step(administrator + "./varve " + command);
       }
       for (String command : List.of("verify", "doctor")) {
-        // On a busy machine, the TLS handshake can outlast the doctor's timeout.
-        operator.await(administrator + "(./varve " + command + " || true) |& grep 'kubectl exec'");
+        assertThat(operator.step(administrator + "./varve " + command + " || true"))
+            .contains("kubectl exec");
       }
     }
   }

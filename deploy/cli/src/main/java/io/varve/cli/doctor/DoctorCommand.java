@@ -21,7 +21,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -53,9 +52,6 @@ import picocli.CommandLine.Option;
       "  varve doctor --config /etc/varve/node.yaml --bundle support.zip"
     })
 public final class DoctorCommand implements Callable<Integer> {
-
-  /** A node that takes longer to respond is unhealthy. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Option(
       names = "--config",
@@ -108,12 +104,12 @@ public final class DoctorCommand implements Callable<Integer> {
             addresses,
             this::connect,
             globals.tls(console.environment()).map(GatewayHttp::context),
-            globals.deadline(TIMEOUT));
+            globals.deadline());
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));
       findings.addAll(MoveCheckup.of(survey, this::connect));
-      findings.addAll(GroupCheckup.of(survey, this::connect, globals.deadline(TIMEOUT)));
+      findings.addAll(GroupCheckup.of(survey, this::connect, globals.deadline()));
     }
     // Most severe first.
     findings.sort(Comparator.comparing(Finding::severity).reversed());
@@ -168,11 +164,7 @@ public final class DoctorCommand implements Callable<Integer> {
   /** Creates a client pinned to one node. */
   private VarveClient connect(String address) {
     try {
-      return globals
-          .client(console.environment(), address)
-          .learnAddresses(false)
-          .deadline(globals.deadline(TIMEOUT))
-          .build();
+      return globals.client(console.environment(), address).learnAddresses(false).build();
     } catch (IllegalArgumentException e) {
       throw new UsageException("--target: " + e.getMessage());
     }

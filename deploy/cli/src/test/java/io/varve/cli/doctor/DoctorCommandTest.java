@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,14 @@ class DoctorCommandTest {
 
     assertThat(result.exit()).isEqualTo(1);
     assertThat(seen(result, "cluster")).startsWith("problem: no node answers: " + nobody);
+  }
+
+  @Test
+  @Tag("integration")
+  void firstContactGetsTheUsualTimeout() {
+    Cli.Result result = new Cli().run("doctor", "--json", "--target", Ports.reserveAddress());
+
+    assertThat(seen(result, "cluster")).contains("no answer within 10000 ms");
   }
 
   @Test
