@@ -40,6 +40,7 @@ final class RandomHistory {
     add(3, "schema", true, writes::schema);
     add(3, "react", true, writes::react);
     add(3, "park", true, writes::park);
+    add(2, "retry parked", true, writes::retryParked);
     add(2, "erase a source", true, removals::eraseSource);
     add(1, "erase a prefix", true, removals::erasePrefix);
     add(3, "erase a tag", true, removals::eraseTag);

@@ -10,6 +10,8 @@ import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
+import io.varve.client.GroupUpdate;
+import io.varve.client.Groups;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
 import io.varve.client.ReadOptions;
@@ -175,6 +177,10 @@ final class WriteOperations {
   }
 
   void react(ExpectedLog log, boolean rewind) {
+    react(log, rewind, true);
+  }
+
+  private void react(ExpectedLog log, boolean rewind, boolean resume) {
     VarveClient client = world.client(log);
     client.groups().create("group", GROUP);
     if (rewind) {
@@ -204,7 +210,9 @@ final class WriteOperations {
       Eventually.holds(
           "the group to be idle",
           () -> {
-            long unused = client.groups().resumeAll("group");
+            if (resume) {
+              long unused = client.groups().resumeAll("group");
+            }
             GroupStatus status = client.groups().describe("group");
             return status.waiting() + status.parkedSources() == 0;
           });
@@ -231,6 +239,15 @@ final class WriteOperations {
                             && one.event().tags().contains("user:1"))
                 .map(Written::position)
                 .toList());
+  }
+
+  /** Updates the group, so that its parked sources get their reactions without being resumed. */
+  void retryParked(ExpectedLog log) {
+    park(log);
+    Groups groups = world.client(log).groups();
+    groups.update("group", GroupUpdate.none().withRetryParked(Duration.ofSeconds(1)));
+    react(log, false, false);
+    groups.update("group", GroupUpdate.none().withRetryParked(Duration.ZERO));
   }
 
   private void land(ExpectedLog log, AppendRequest request) {
