@@ -51,7 +51,7 @@ class FromKafkaDocTest {
                     .data("{\"total\": 120}")
                     .build())
             .orThrow();
-    print(appended.lastPosition()); // on the disks of a majority
+    print(appended.lastPosition()); // fsynced by a majority
     // end
     assertThat(printed).containsExactly("1");
   }
@@ -65,14 +65,14 @@ class FromKafkaDocTest {
     SubscribeOptions shipped =
         SubscribeOptions.builder()
             .filter(Filter.types("OrderShipped").under("order-"))
-            .afterPosition(committed) // the offset that you stored with what you made of it
+            .afterPosition(committed) // the offset stored with your results
             .build();
     try (SubscriptionStream items = client.follow(shipped)) {
       for (SubscriptionItem item : items) {
         if (item instanceof Event event) {
           print(event.position() + " " + event.source());
         } else if (item instanceof SubscriptionItem.CaughtUp) {
-          break; // what follows would be live
+          break; // live events would follow
         }
       }
     }
@@ -111,7 +111,7 @@ class FromKafkaDocTest {
       AppendRequest ship =
           AppendRequest.builder()
               .event(NewEvent.builder("order-42", "OrderShipped").build())
-              .condition(ExpectedVersion.exactly("order-42", version)) // decided on all there is
+              .condition(ExpectedVersion.exactly("order-42", version)) // unchanged since the read
               .build();
       print(client.append(ship) instanceof AppendResult.Appended);
     }

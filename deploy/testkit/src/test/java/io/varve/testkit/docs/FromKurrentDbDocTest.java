@@ -82,7 +82,7 @@ class FromKurrentDbDocTest {
         if (item instanceof Event event) {
           print(event.position() + " " + event.source());
         } else if (item instanceof SubscriptionItem.CaughtUp) {
-          break; // what follows would be live
+          break; // live events would follow
         }
       }
     }

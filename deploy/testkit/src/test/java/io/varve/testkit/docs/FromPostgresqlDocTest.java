@@ -72,7 +72,7 @@ class FromPostgresqlDocTest {
               .event(NewEvent.builder("booking-77", "SeatBooked").tag("flight:9").build())
               .scope(seats, position) // no seat of this flight was booked meanwhile
               .build();
-      print(client.append(booking) instanceof AppendResult.Appended); // else: once more
+      print(client.append(booking) instanceof AppendResult.Appended); // otherwise retry
     }
     // end
     assertThat(printed).containsExactly("true");
@@ -82,10 +82,10 @@ class FromPostgresqlDocTest {
   void repeatsARequest(VarveClient client) {
     NewEvent event = NewEvent.builder("account-17", "AccountOpened").build();
     // snippet: idempotency
-    AppendId id = client.newAppendId(); // what the column idempotency_key was for
+    AppendId id = client.newAppendId(); // replaces idempotency_key
     AppendRequest request = AppendRequest.builder().event(event).appendId(id).build();
     client.append(request).orThrow();
-    print(client.append(request).orThrow().replayed()); // the first answer once more
+    print(client.append(request).orThrow().replayed()); // the original response
     // end
     assertThat(printed).containsExactly("true");
     assertThat(client.version("account-17")).isEqualTo(1);
