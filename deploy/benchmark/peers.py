@@ -91,7 +91,7 @@ def varve_driver(cluster):
     home = cluster.launcher.parent
     lib = home / "lib" if (home / "lib").is_dir() else home / "deploy/target/varve/lib"
     classes = cluster.work / "driver"
-    sources = ["-sourcepath", CLIENT / "src/main/java", CLIENT / "varve/VarveWrites.java"]
+    sources = ["-sourcepath", CLIENT / "src/main/java", CLIENT / "src/main/java/io/varve/peers/VarveWrites.java"]
     run([jdk("javac"), "-proc:none", "-cp", f"{lib}/*", "-d", classes, *sources])
     # As in the launcher.
     flags = [f"-Djava.library.path={lib}/native", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4"]

@@ -18,6 +18,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- peers.py compiles it against the client of each build that it measures. -->
+    <peers.excluded>**/VarveWrites.java</peers.excluded>
   </properties>
 
   <dependencies>
@@ -61,4 +63,32 @@
       <scope>runtime</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>${peers.excluded}</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <peers.excluded>nothing</peers.excluded>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-client</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
