@@ -30,7 +30,8 @@ final class NameCache {
   /** In a header: the record was hit since it was added or last spared. */
   private static final long USED = Long.MIN_VALUE;
 
-  /** Small enough to resize or evict in milliseconds; more shards would cost CPU cache misses. */ private static final int SHARD_BYTES = 4 << 20;
+  /** Small enough to resize or evict in milliseconds; more shards would cost CPU cache misses. */
+  private static final int SHARD_BYTES = 4 << 20;
 
   /** A word of a record, and its share of the hash table. */
   private static final int BYTES_PER_WORD = 10;
