@@ -3,6 +3,7 @@ package io.varve.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
+import io.varve.testing.Markdown;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,9 @@ class SecurityPageIT {
     Path packages = Checkout.file("deploy/target/packages");
     String install = Workplace.blocks("installation.md", "sh").get(1);
     List<String> page =
-        Workplace.blocks("security.md", "sh").stream().map(block -> "cd /root\n" + block).toList();
+        Markdown.blocks(Checkout.file("docs/security.md"), "On Linux machines", "sh").stream()
+            .map(block -> "cd /root\n" + block)
+            .toList();
     assertThat(page).hasSize(4);
     try (Network network = Network.newNetwork();
         Machine first = new Machine(network, "node-1.example", packages);
