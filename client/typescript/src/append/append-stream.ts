@@ -16,6 +16,7 @@ export const MAX_SENT_BYTES = 16 << 20;
 const MAX_FRAME_APPENDS = 256;
 /** A single larger append is a frame by itself. */
 const MAX_FRAME_BYTES = 256 << 10;
+const NO_IDENTITY = Buffer.alloc(0);
 
 /** One stream of appends to one node. It packs appends into frames, and pairs them with their answers. */
 export class AppendStream {
@@ -65,7 +66,7 @@ export class AppendStream {
       const entry = { timeoutMillis: pending.attempt(knownHead, now), append: pending.append };
       frameBytes += pending.size;
       if (frame && this.takesFrames && frame.further.length + 1 < MAX_FRAME_APPENDS && frameBytes <= MAX_FRAME_BYTES) {
-        frame.further.push(entry);
+        frame.further.push({ log: '', logIdentity: NO_IDENTITY, ...entry });
       } else {
         if (frame) this.call.write(frame);
         frame = { ...this.log.named, ...entry, further: [] };

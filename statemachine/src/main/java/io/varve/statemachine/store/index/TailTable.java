@@ -123,7 +123,7 @@ public final class TailTable {
   /** The slot of a list, or the free slot where it would be inserted. */
   private int slot(AtomicIntegerArray index, long list) {
     int mask = index.length() - 1;
-    int slot = (int) (list * 0x9E3779B97F4A7C15L >>> Long.numberOfLeadingZeros((long) mask));
+    int slot = (int) ((list * 0x9E3779B97F4A7C15L) >>> Long.numberOfLeadingZeros((long) mask));
     for (int region = index.get(slot);
         region != 0 && words[region + LIST] != list;
         region = index.get(slot)) {
