@@ -27,10 +27,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,16 +43,13 @@ public final class RetentionJob implements AutoCloseable {
   private static final Duration MIN_PAUSE = Duration.ofSeconds(2);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
-  /** The pause after a round is this multiple of the time spent scanning retained events. */
+  /** The pause after a round is this multiple of the time by which scanning exceeded expiring. */
   private static final int SCAN_SHARE = 20;
-
-  /** The estimated time to find one expired event. */
-  private static final Duration FINDING = Duration.ofNanos(20_000);
 
   /** During concurrent appends, the job sleeps for this multiple of its working time. */
   private static final int REST_BESIDE_APPENDS = 4;
 
-  /** The job does not rest until it has expired this multiple of what was appended to the log. */
+  /** The job rests only while it expires this much faster than the logs with rules grow. */
   private static final double LEAD_OVER_APPENDS = 1.25;
 
   private static final long STINT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -76,8 +75,9 @@ public final class RetentionJob implements AutoCloseable {
   private long stintBegan;
   private long seenIndex;
   private long workedNanos;
+  private long roundBegan;
 
-  /** By log, its head when its last pass began. */
+  /** By log, its head when the last round began. */
   private final Map<String, Long> heads = new HashMap<>();
 
   private RetentionJob(
@@ -153,40 +153,61 @@ public final class RetentionJob implements AutoCloseable {
     return MIN_PAUSE;
   }
 
-  /** Returns the time spent scanning retained events. */
+  /** Returns the time spent scanning, less the time spent expiring. */
   private Duration round(Instant now) {
     stintBegan = job.nanoTime();
     seenIndex = leader.defaultLog().appliedIndex();
     workedNanos = 0;
-    long before = expired.getCount();
-    long applyingNanos = 0;
-    Map<String, List<Rule>> all = new LinkedHashMap<>(RuleRecords.all(leader.defaultLog()));
-    all.put(LogNames.GROUPS, groupRules);
-    heads.keySet().retainAll(all.keySet());
-    for (Map.Entry<String, List<Rule>> rules : all.entrySet()) {
-      Optional<LogReader> log =
-          LeaderContext.find(rules.getKey(), leader.defaultLog(), leader.logs());
+    Map<String, List<Rule>> rules = new LinkedHashMap<>(RuleRecords.all(leader.defaultLog()));
+    rules.put(LogNames.GROUPS, groupRules);
+    BooleanSupplier ahead = startPacing(rules.keySet());
+    long applyingNanos =
+        sumOver(
+            rules.keySet(),
+            (log, reader) ->
+                follow(
+                    log,
+                    new ExpiryPass(
+                        reader, Objects.requireNonNull(rules.get(log)), now, () -> rest(ahead)),
+                    ahead));
+    long scanningNanos = workedNanos - applyingNanos;
+    return Duration.ofNanos(scanningNanos - applyingNanos);
+  }
+
+  /** Returns a test of whether this round outpaces the logs' growth since the previous one. */
+  private BooleanSupplier startPacing(Set<String> logs) {
+    heads.keySet().retainAll(logs);
+    long growth =
+        sumOver(
+            logs,
+            (log, reader) -> {
+              long head = reader.head();
+              return Math.max(0, head - Objects.requireNonNullElse(heads.put(log, head), head));
+            });
+    long now = job.nanoTime();
+    double eventsPerNano = LEAD_OVER_APPENDS * growth / Math.max(1, now - roundBegan);
+    roundBegan = now;
+    long expiredBefore = expired.getCount();
+    return () -> expired.getCount() - expiredBefore >= eventsPerNano * (job.nanoTime() - now);
+  }
+
+  private long sumOver(Set<String> logs, ToLongBiFunction<String, LogReader> action) {
+    long sum = 0;
+    for (String log : logs) {
+      Optional<LogReader> reader = LeaderContext.find(log, leader.defaultLog(), leader.logs());
       try {
-        if (log.isPresent()) {
-          applyingNanos += follow(rules.getKey(), log.get(), rules.getValue(), now);
+        if (reader.isPresent()) {
+          sum += action.applyAsLong(log, reader.get());
         }
       } catch (LogGoneException e) {
         // A dropped log has nothing to expire.
       }
     }
-    return Duration.ofNanos(workedNanos - applyingNanos)
-        .minus(FINDING.multipliedBy(expired.getCount() - before));
+    return sum;
   }
 
   /** Returns how long the commands took. */
-  private long follow(String log, LogReader reader, List<Rule> rules, Instant now) {
-    long head = reader.head();
-    long headBefore = Objects.requireNonNullElse(heads.put(log, head), head);
-    long expiredBefore = expired.getCount();
-    BooleanSupplier ahead =
-        () ->
-            expired.getCount() - expiredBefore >= LEAD_OVER_APPENDS * (reader.head() - headBefore);
-    ExpiryPass pass = new ExpiryPass(reader, rules, now, () -> rest(ahead));
+  private long follow(String log, ExpiryPass pass, BooleanSupplier ahead) {
     long nanos = 0;
     for (List<Stretch> next = pass.next();
         !next.isEmpty() && leader.logs().find(log).filter(CatalogEntry::isMoving).isEmpty();

@@ -135,4 +135,15 @@ class RetentionJobTest {
     appendBeats();
     assertThat(expiredAfter(3)).isEqualTo(10_001);
   }
+
+  @Test
+  void slowGrowthDuringALongPauseCausesNoBurst() {
+    assertThat(expiredAfter(4)).isZero();
+    clocksAgree = false;
+    appendBeats();
+    assertThat(expiredAfter(700)).isZero();
+    clocksAgree = true;
+
+    assertThat(expiredAfter(3)).isEqualTo(ExpireOperation.MAX_POSITIONS);
+  }
 }
