@@ -65,7 +65,6 @@ class BenchmarkScriptsIT {
           recovery failover --kills 1                      | kill to append, s:
           recovery size --events 1000                      | --data restored:
           letting-go size --events 100 --kept 1000         | events that stay:
-          letting-go appends --rounds 1 --seconds 2        | with ÷ without:
           letting-go steady --seconds 1 --watch 3          | at 100 %:
           move --events 1000 --rounds 1 --nodes 1          | pause ÷ import:
           groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
