@@ -11,6 +11,7 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.store.compaction.StoreRewriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -61,6 +62,10 @@ public class ScopeCost {
   /** What the measured append asks. */
   @Param public Asks asks;
 
+  /** Whether the store is compacted to one sorted run first. */
+  @Param("false")
+  public boolean compacted;
+
   private StoredLog log;
 
   private ByteString entry = ByteString.EMPTY;
@@ -69,6 +74,13 @@ public class ScopeCost {
   @Setup(Level.Trial)
   public void fill() {
     log = new StoredLog(stored);
+    if (compacted) {
+      // Closing writes the index tails.
+      log.reopen();
+      try (StoreRewriter store = log.core().rewriting()) {
+        store.everything();
+      }
+    }
   }
 
   /** Makes the next append, from what is in the log. */

@@ -31,6 +31,7 @@ class StoreBenchmarksTest {
             ScopeCostBench.measure(
                 new OptionsBuilder()
                     .param("stored", "110000")
+                    .param("compacted", "true")
                     .forks(0)
                     .warmupIterations(0)
                     .measurementIterations(1)
