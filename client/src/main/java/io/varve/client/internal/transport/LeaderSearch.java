@@ -278,7 +278,8 @@ public final class LeaderSearch {
       }
       over = true;
       leader = named;
-      by = namedBy;
+      // If no node serves the log, a detour would only hide the error.
+      by = answering == null ? null : namedBy;
     }
     if (leader == null || by == null) {
       none();
