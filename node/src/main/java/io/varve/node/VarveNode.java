@@ -167,7 +167,7 @@ public final class VarveNode implements AutoCloseable {
     PipelineOptions given = config.pipeline();
     return AppendPipeline.start(
         cluster,
-        new SchemaGuard(schemas, metrics),
+        new SchemaGuard(schemas, metrics, System::nanoTime),
         given.withClocksAndSalts(cluster.clock(), given.nanoTime(), given.saltSeeds()),
         metrics);
   }

@@ -9,5 +9,5 @@ package io.varve.node.pipeline;
 public record AppendRejection(int event, PipelineAnswer answer) {
 
   /** No single event is at fault, so only an append that has landed completely is exempt. */
-  static final int WHOLE_APPEND = -1;
+  public static final int WHOLE_APPEND = -1;
 }

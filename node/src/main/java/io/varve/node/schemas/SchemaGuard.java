@@ -11,6 +11,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaViolation;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Validates appends against their log's schemas, according to the log's mode. Thread-safe. */
 public final class SchemaGuard implements AppendCheck {
@@ -25,13 +26,22 @@ public final class SchemaGuard implements AppendCheck {
               + MAX_STEPS
               + " steps to check against its schemas: send fewer events at a time");
 
+  private static final AppendRejection THROTTLED =
+      new AppendRejection(
+          AppendRejection.WHOLE_APPEND,
+          new PipelineAnswer.NotAppended(
+              PipelineAnswer.Reason.OVERLOADED,
+              "this log has used its share of the time for schema validation"));
+
   private final SchemaCatalog catalog;
+  private final ValidationThrottle throttle;
   private final Counter valid;
   private final Counter warned;
   private final Counter invalid;
 
-  public SchemaGuard(SchemaCatalog catalog, Metrics metrics) {
+  public SchemaGuard(SchemaCatalog catalog, Metrics metrics, LongSupplier nanoTime) {
     this.catalog = catalog;
+    this.throttle = new ValidationThrottle(nanoTime);
     this.valid = checks(metrics, "valid");
     this.warned = checks(metrics, "warned");
     this.invalid = checks(metrics, "invalid");
@@ -57,6 +67,10 @@ public final class SchemaGuard implements AppendCheck {
       return Optional.empty();
     }
     boolean refuses = mode != SchemaMode.SCHEMA_MODE_WARN;
+    // The second check of a partly committed retry must not fail for the cost of the first.
+    if (fromEvent == 0 && throttle.isExceeded(log)) {
+      return refuses ? Optional.of(THROTTLED) : Optional.empty();
+    }
     long steps = 0;
     for (int i = fromEvent; i < append.getEventsCount(); i++) {
       CheckedEvent event = CheckedEvent.of(append.getEvents(i));
@@ -68,7 +82,7 @@ public final class SchemaGuard implements AppendCheck {
         // Object to the first event: if it has already landed, the rest may fit the limit.
         return refuses ? rejection(fromEvent, TOO_COSTLY) : Optional.empty();
       }
-      SchemaCheckResult verdict = catalog.judge(log, event);
+      SchemaCheckResult verdict = throttle.charge(log, () -> catalog.judge(log, event));
       steps += verdict.steps();
       Optional<SchemaViolation> violation =
           mode == SchemaMode.SCHEMA_MODE_CLOSED && !verdict.hasSchema()
