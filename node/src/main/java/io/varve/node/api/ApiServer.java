@@ -7,6 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.varve.node.memory.ProcessMemory;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.operations.RpcHandlers;
 import io.varve.node.read.LogReads;
@@ -94,6 +95,8 @@ public final class ApiServer implements AutoCloseable {
         .intercept(new RpcMetrics(metrics)) // added last, called first: it counts refusals too
         .addTransportFilter(limit)
         .maxInboundMessageSize(options.maxMessageBytes())
+        .addStreamTracerFactory(
+            new InboundMemoryLimit(Math.max(options.maxMessageBytes(), ProcessMemory.direct() / 4)))
         .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())
         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTime(connections.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)

@@ -21,6 +21,9 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   /** Enough for a node's default limits; more would only lengthen GC pauses. */
   private static final long MAX_NODE_HEAP = 1_024 * MIB;
 
+  /** Holds the Raft log's write buffer, the largest request, and entries on their way to peers. */
+  private static final long SUFFICIENT_NODE_DIRECT = 72 * MIB;
+
   private static final long MAX_NODE_DIRECT = 512 * MIB;
   private static final long MAX_GATEWAY_HEAP = 512 * MIB;
   private static final long MAX_GATEWAY_DIRECT = 256 * MIB;
@@ -43,10 +46,10 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   /** The budget for a node whose JVM has yet to start. */
   public static MemoryBudget ofNode(long limit) {
     long bounded = bounded(limit);
-    return ofNode(
-        limit,
-        aligned(Math.min(MAX_NODE_HEAP, bounded * 2 / 3)),
-        aligned(clamp(bounded / 8, MIN_DIRECT, MAX_NODE_DIRECT)));
+    long share = clamp(bounded / 8, MIN_DIRECT, MAX_NODE_DIRECT);
+    long direct = Math.max(share, Math.min(bounded / 4, SUFFICIENT_NODE_DIRECT));
+    long heap = Math.min(MAX_NODE_HEAP, (bounded - (direct - share)) * 2 / 3);
+    return ofNode(limit, aligned(heap), aligned(direct));
   }
 
   /** The budget for a node whose JVM limits are fixed. RocksDB is sized from the remainder. */

@@ -66,7 +66,8 @@ public final class ProcessMemory {
     return option("MaxHeapSize");
   }
 
-  private static long direct() {
+  /** Returns this JVM's limit on direct buffers, in bytes. */
+  public static long direct() {
     long direct = option("MaxDirectMemorySize");
     // 0 means the same limit as the heap.
     return direct == 0 ? heap() : direct;
