@@ -96,7 +96,10 @@ public final class StoreAudit {
     return StoreAuditor.run(directory, log, chainPosition, listener);
   }
 
-  /** Called after each event record is checked. The indexes are checked after the last one. */
+  /**
+   * Called after each event record is checked, with sums over all logs. A log's indexes are checked
+   * after its last event.
+   */
   @FunctionalInterface
   public interface Listener {
     void checked(long position, long head);

@@ -8,12 +8,15 @@ import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.StoreState;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -52,16 +55,23 @@ final class StoreAuditor {
       long logs = 1 + others.stream().filter(log -> !LogNames.isSystem(log.name())).count();
       problems.reading("meta", contents::findStrayRows);
       // The reported log comes last, so that its report has the problems of all.
-      Stream.concat(others.stream().map(Optional::of), Stream.of(Optional.<CatalogEntry>empty()))
-          .filter(log -> !log.equals(last))
-          .forEach(log -> auditor.within(log, one -> one.run(0, (position, head) -> {}, logs)));
-      return auditor.within(last, one -> one.run(chainPosition, listener, logs));
+      List<Optional<CatalogEntry>> order =
+          Stream.concat(
+                  others.stream().map(Optional::of), Stream.of(Optional.<CatalogEntry>empty()))
+              .sorted(Comparator.comparing(last::equals))
+              .toList();
+      long total = order.stream().mapToLong(log -> auditor.within(log, StoreAuditor::head)).sum();
+      AtomicLong done = new AtomicLong();
+      LongConsumer progress = position -> listener.checked(done.get() + position, total);
+      for (Optional<CatalogEntry> log : order.subList(0, order.size() - 1)) {
+        done.addAndGet(auditor.within(log, one -> one.run(0, progress, logs)).head());
+      }
+      return auditor.within(last, one -> one.run(chainPosition, progress, logs));
     }
   }
 
   /** Audits a further log, or the default one if none is given. */
-  private StoreAudit.Report within(
-      Optional<CatalogEntry> log, Function<StoreAuditor, StoreAudit.Report> audit) {
+  private <T> T within(Optional<CatalogEntry> log, Function<StoreAuditor, T> audit) {
     problems.within(log.map(one -> "log " + one.name() + ": ").orElse(""));
     if (log.isEmpty()) {
       return audit.apply(this);
@@ -71,15 +81,21 @@ final class StoreAuditor {
     }
   }
 
-  private StoreAudit.Report run(long chainPosition, StoreAudit.Listener listener, long logs) {
+  /** Ignores damage, which the log's audit reports. */
+  private long head() {
+    try (StoreContents quiet = contents.quiet()) {
+      return new AuditProblems().reading("meta", StoreState.empty(), quiet::state).head();
+    }
+  }
+
+  private StoreAudit.Report run(long chainPosition, LongConsumer progress, long logs) {
     StoreState state = problems.reading("meta", StoreState.empty(), contents::state);
     Optional<LogSettings> settings = problems.reading("meta", Optional.empty(), contents::settings);
     RemovalTotals gone = problems.reading("meta", RemovalTotals.NOTHING, contents::gone);
     try (StoreContents quiet = contents.quiet()) {
       CrossCheck crossCheck = new CrossCheck(quiet, problems, state.head(), gone);
       RecordAudit records = new RecordAudit(contents, crossCheck, problems, chainPosition);
-      problems.reading(
-          "events", () -> records.run(position -> listener.checked(position, state.head())));
+      problems.reading("events", () -> records.run(progress));
       IndexAudit indexes = new IndexAudit(contents, crossCheck, problems, records.head(), gone);
       problems.reading("by_source", () -> indexes.sources(indexes.versions(), state.nextSource()));
       problems.reading("labels", () -> indexes.labels(indexes.postings(), state.nextLabel()));

@@ -33,6 +33,7 @@ import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -81,6 +82,11 @@ class MoveLogTest {
         StoreAudit.run(directory.resolve("target"), "copy", Long.MAX_VALUE, (position, head) -> {});
     assertThat(audit.problems()).isEmpty();
     assertThat(ByteString.fromHex(audit.chainHash())).isEqualTo(summary.getChainHash());
+
+    List<Long> remaining = new ArrayList<>();
+    StoreAudit.run(
+        directory.resolve("target"), "", 0, (done, total) -> remaining.add(total - done));
+    assertThat(remaining).as("progress covers all logs").contains(audit.head() - 1).endsWith(0L);
   }
 
   private static ImageProgress copyChunk(StoreCore from, StoreCore to, ImageProgress at) {
