@@ -95,8 +95,8 @@ public final class ApiServer implements AutoCloseable {
         .intercept(new RpcMetrics(metrics)) // added last, called first: it counts refusals too
         .addTransportFilter(limit)
         .maxInboundMessageSize(options.maxMessageBytes())
-        .addStreamTracerFactory(
-            new InboundMemoryLimit(Math.max(options.maxMessageBytes(), ProcessMemory.direct() / 4)))
+        // A partial message pins several times its size in receive buffers.
+        .addStreamTracerFactory(new InboundMemoryLimit(ProcessMemory.direct() / 12))
         .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())
         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTime(connections.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)

@@ -20,7 +20,9 @@ final class InboundMemoryLimit extends ServerStreamTracer.Factory {
   private final long maxBytes;
   private final AtomicLong total = new AtomicLong();
 
-  /** The limit must admit the largest message. */
+  /**
+   * A call fails only if the other calls hold more than {@code maxBytes}, so one always finishes.
+   */
   InboundMemoryLimit(long maxBytes) {
     this.maxBytes = maxBytes;
   }
@@ -41,7 +43,7 @@ final class InboundMemoryLimit extends ServerStreamTracer.Factory {
       }
       received += bytes;
       long counted = Math.min(bytes, received - FREE_BYTES);
-      if (counted > 0 && total.addAndGet(counted) > maxBytes) {
+      if (counted > 0 && total.addAndGet(counted) - received > maxBytes) {
         release();
         // gRPC's deframer ends the call with this status, and frees its buffers.
         throw Status.UNAVAILABLE

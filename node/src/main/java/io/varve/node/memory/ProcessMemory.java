@@ -14,6 +14,7 @@ public final class ProcessMemory {
   public static final String VARIABLE = "VARVE_MEMORY";
 
   private static final long MIN_BYTES = 256L << 20;
+  private static final long MAX_RAFT_RESERVE = 96L << 20;
 
   private ProcessMemory() {}
 
@@ -59,6 +60,16 @@ public final class ProcessMemory {
    */
   public static MemoryBudget ofGateway(Map<String, String> environment) {
     return MemoryBudget.ofGateway(limit(environment), heap(), direct());
+  }
+
+  /**
+   * Keeps client connections from taking the direct memory that replication needs. Ratis has its
+   * own copy of Netty, which this does not limit. Has no effect once gRPC's Netty is initialized.
+   */
+  public static void reserveDirectForRaft() {
+    long clients = direct() - Math.min(direct() / 2, MAX_RAFT_RESERVE);
+    System.getProperties()
+        .putIfAbsent("io.grpc.netty.shaded.io.netty.maxDirectMemory", Long.toString(clients));
   }
 
   private static long heap() {

@@ -39,6 +39,7 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    ProcessMemory.reserveDirectForRaft();
     NodeConfig loaded = config.load(console.environment());
     MemoryBudget memory = ProcessMemory.ofNode(console.environment());
     StoreOptions store = loaded.raft().store();
