@@ -1,7 +1,6 @@
 package io.varve.statemachine.audit;
 
 import java.util.Arrays;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * An order-independent digest for each range of positions: the sum of the hashes of its entries. It
@@ -12,8 +11,8 @@ final class RangeDigests {
   private static final int RANGE_BITS = 8;
   private static final int MAX_DIGESTS = 1 << 16;
 
-  /** Random, so that no damage cancels out in every audit. */
-  private final long seed = ThreadLocalRandom.current().nextLong();
+  /** Keeps zeros from hashing to zero. */
+  private static final long SEED = 0x9E3779B97F4A7C15L;
 
   private final long[] sums;
 
@@ -39,7 +38,7 @@ final class RangeDigests {
   }
 
   long hash(long first, long second) {
-    return mix(mix(seed ^ first) + second);
+    return mix(mix(SEED ^ first) + second);
   }
 
   long hash(long first, String second) {
