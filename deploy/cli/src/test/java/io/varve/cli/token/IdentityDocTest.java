@@ -57,10 +57,10 @@ class IdentityDocTest {
     // The page shows the record as it stands in the log, but for the time.
     assertThat(withoutTime(record)).isEqualTo(withoutTime(Cli.json(keys.get(1))));
 
-    assertThat(commands.run(scripts.get(4), environment))
+    assertThat(commands.run(scripts.get(5), environment))
         .contains("ClientRegistered", "GrantsChanged", "ClientRevoked", "TokenRevoked");
 
-    String token = commands.run(scripts.get(5), environment).strip();
+    String token = commands.run(scripts.get(4), environment).strip();
     assertThat(GatewayTokens.of(List.of(token)).include(token)).isTrue();
   }
 
