@@ -10,7 +10,7 @@ from typing import NamedTuple
 import machine
 
 # Multiplies the durations and sizes that have no flag. Tests make it tiny.
-SCALE = float(os.environ.get("VARVE_BENCH_SCALE", "1"))
+SCALE = float(os.environ.get("BENCHMARK_SCALE", "1"))
 MAX_WARM_UP_RUNS = 12
 
 

@@ -88,7 +88,7 @@ class BenchmarkScriptsIT {
         new ArrayList<>(
             List.of(
                 "env",
-                "VARVE_BENCH_SCALE=0.01",
+                "BENCHMARK_SCALE=0.01",
                 "VARVE_SKIP_BUILD=1",
                 "VARVE_MEMORY=1GiB",
                 "VARVE_JAVA_OPTS=-XX:TieredStopAtLevel=1",
