@@ -169,6 +169,8 @@ class ComposeIT {
         .matcher(Files.readString(monitoring.resolve("alerts.yaml")))
         .results()
         .map(MatchResult::group)
+        // Only a standby exports it; see StandbyPageTest.
+        .filter(metric -> !metric.equals("varve_standby_lag_seconds"))
         .forEach(queries::add);
     for (String query : queries) {
       URI uri =
