@@ -70,7 +70,7 @@ class BenchmarkScriptsIT {
           groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
           schemas --rounds 1 --seconds 2                   | enforce ÷ off:
           lists --rounds 1                                 | after a reload, offline: list
-          typescript --rounds 1 --seconds 2 --warmup 0     | ratio:
+          typescript --rounds 1 --seconds 2 --warmup 1     | ratio:
           """)
   void printsItsLastFigure(String command, String figure) {
     assertFigures(run(command), figure);
