@@ -102,6 +102,17 @@ class GoneEventsTest {
   }
 
   @Test
+  void theManualsErasureSelectsOneSource(VarveClient client) {
+    move(client, "customer-7", "here");
+    move(client, "customer-70", "there");
+    // snippet: erase
+    var selection = new Erasures.Selection.Source("customer-7");
+    Erasures.Report report = client.erasures().erase(selection, "request-2026-114");
+    // end
+    assertThat(report.examples()).containsExactly("customer-7");
+  }
+
+  @Test
   void theManualsProjectionDropsItsCopyAlsoAfterAPause(VarveClient client) throws Exception {
     // snippet: erased
     var projection =

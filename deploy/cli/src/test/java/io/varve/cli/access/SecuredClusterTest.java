@@ -40,6 +40,7 @@ import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
+import io.varve.testing.SnippetPage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -136,6 +137,25 @@ class SecuredClusterTest {
     assertThat(get(tls, "https://" + cluster.nodes.adminAddress(0) + "/metrics").body())
         .contains(words)
         .doesNotContain("# TYPE");
+  }
+
+  @Test
+  void theManualsClientConnects() throws Exception {
+    Path secrets = cluster.secrets;
+    String target = cluster.nodes.addresses();
+    String token = cluster.administrator;
+    // snippet: tls
+    TlsOptions tls =
+        TlsOptions.trusting(secrets.resolve("client/ca.crt"))
+            .withCertificate(secrets.resolve("client/tls.crt"), secrets.resolve("client/tls.key"));
+    try (VarveClient client = VarveClient.builder().target(target).tls(tls).token(token).build()) {
+      client.append(NewEvent.builder("invoices/18", "InvoiceSent").build()).orThrow();
+    }
+    // end
+    assertThat(administrator.version("invoices/18")).isOne();
+    SnippetPage.assertShows(
+        Checkout.file("docs/security.md"),
+        Checkout.file("deploy/cli/src/test/java/io/varve/cli/access/SecuredClusterTest.java"));
   }
 
   @Test
