@@ -124,6 +124,8 @@ public final class BackupVerifyCommand implements Callable<Integer> {
                 + " events, and its chain hash is "
                 + backup.chainHash()
                 + AuditProgress.otherLogs(audited, LogNames.DEFAULT)
-            : count + " problems:\n  " + String.join("\n  ", problems));
+            : count
+                + (count == 1 ? " problem:\n  " : " problems:\n  ")
+                + String.join("\n  ", problems));
   }
 }

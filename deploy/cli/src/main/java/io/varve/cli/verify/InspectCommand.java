@@ -124,7 +124,7 @@ public final class InspectCommand implements Callable<Integer> {
         report.clean()
             ? "sound: "
             : report.problemCount()
-                + " problems:\n  "
+                + (report.problemCount() == 1 ? " problem:\n  " : " problems:\n  ")
                 + String.join("\n  ", report.problems())
                 + "\n";
     return found
