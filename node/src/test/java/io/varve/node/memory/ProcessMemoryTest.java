@@ -3,8 +3,14 @@ package io.varve.node.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.varve.node.config.ConfigException;
+import io.varve.testing.Programs;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProcessMemoryTest {
@@ -42,5 +48,38 @@ class ProcessMemoryTest {
         .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
     assertThat(JvmFlags.of("gateway", 4L << 30))
         .isEqualTo("-Xms128m -Xmx512m -XX:MaxDirectMemorySize=256m");
+  }
+
+  @Test
+  @Tag("integration")
+  void clientConnectionsLeaveRaftItsReserve() {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    assertThat(
+            Programs.run(
+                List.of(
+                    java,
+                    "-XX:MaxDirectMemorySize=72m",
+                    "-cp",
+                    classPath,
+                    FillBuffers.class.getName())))
+        .contains("allocated 36 MiB");
+  }
+
+  /** Netty reads its limit once, so this needs a new process. */
+  static final class FillBuffers {
+    private FillBuffers() {}
+
+    public static void main(String[] arguments) {
+      ProcessMemory.reserveDirectForRaft();
+      List<Object> buffers = new ArrayList<>();
+      try {
+        while (true) {
+          buffers.add(PooledByteBufAllocator.DEFAULT.directBuffer(1 << 20));
+        }
+      } catch (OutOfMemoryError e) {
+        System.out.println("allocated " + buffers.size() + " MiB");
+      }
+    }
   }
 }
