@@ -167,7 +167,7 @@ public final class VarveNode implements AutoCloseable {
     PipelineOptions given = config.pipeline();
     return AppendPipeline.start(
         cluster,
-        new SchemaGuard(schemas, metrics, System::nanoTime),
+        new SchemaGuard(schemas, metrics),
         given.withClocksAndSalts(cluster.clock(), given.nanoTime(), given.saltSeeds()),
         metrics);
   }

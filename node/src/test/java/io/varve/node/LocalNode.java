@@ -100,8 +100,7 @@ public final class LocalNode implements AutoCloseable {
     LogGates gate = new LogGates(raft.reader(), raft.logs(), validator, ready::get);
     SchemaCatalog schemas = new SchemaCatalog(raft.reader());
     pipeline =
-        AppendPipeline.start(
-            raft, new SchemaGuard(schemas, metrics, System::nanoTime), bounds.pipeline(), metrics);
+        AppendPipeline.start(raft, new SchemaGuard(schemas, metrics), bounds.pipeline(), metrics);
     router =
         new AppendRouter(
             "n1",

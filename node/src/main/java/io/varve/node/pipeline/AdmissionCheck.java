@@ -12,7 +12,9 @@ import java.util.Optional;
  */
 final class AdmissionCheck {
 
+  // Revisions that no check has.
   private static final long UNREADABLE = -1;
+  private static final long UNCHECKED = -2;
 
   /**
    * Later appends have overtaken this one, so it cannot simply be requeued. Its session resends it
@@ -33,14 +35,20 @@ final class AdmissionCheck {
     this.check = check;
   }
 
-  /** Runs on the submitting thread, so that a costly check does not stall the pipeline. */
+  /** Runs on the submitting thread, and leaves anything costly to {@link #checkFully}. */
   void onArrival(PendingAppend append) {
     Optional<NotAppended> overQuota = quotas.admit(append.log());
     if (overQuota.isPresent()) {
       append.screened(
           revision(), new AppendRejection(AppendRejection.WHOLE_APPEND, overQuota.get()));
     } else {
-      examine(append);
+      try {
+        long revision = check.revision();
+        append.screened(
+            check.passesQuickly(append.log(), append.append()) ? revision : UNCHECKED, null);
+      } catch (RuntimeException e) {
+        append.screened(UNREADABLE, fault(e));
+      }
     }
   }
 
@@ -50,17 +58,6 @@ final class AdmissionCheck {
     } catch (RuntimeException e) {
       return UNREADABLE; // Checking the append hits the same error and reports it.
     }
-  }
-
-  /**
-   * Whether an append may enter an entry. It is checked again if the revision has changed, since it
-   * may have arrived before this node had caught up as the leader.
-   */
-  boolean admits(PendingAppend append, long revision) {
-    if (append.rejection() == null && append.screenedAt() != revision) {
-      examine(append);
-    }
-    return append.rejection() == null;
   }
 
   /**
@@ -85,7 +82,7 @@ final class AdmissionCheck {
     return Optional.of(outdated ? OUTDATED : rejection.answer());
   }
 
-  private void examine(PendingAppend append) {
+  void checkFully(PendingAppend append) {
     try {
       long revision = check.revision();
       Optional<AppendRejection> rejection = check.check(append.log(), append.append(), 0);
@@ -96,7 +93,8 @@ final class AdmissionCheck {
         }
       }
       append.screened(revision, rejection.orElse(null));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
+      // An escaping error would leave the log's later appends waiting for this one.
       append.screened(UNREADABLE, fault(e));
     }
   }
@@ -108,7 +106,7 @@ final class AdmissionCheck {
         .orElse(0);
   }
 
-  private static AppendRejection fault(RuntimeException e) {
+  private static AppendRejection fault(Throwable e) {
     return new AppendRejection(
         AppendRejection.WHOLE_APPEND, new PipelineAnswer.Refused(Errors.of(e)));
   }

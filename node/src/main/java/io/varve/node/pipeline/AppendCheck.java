@@ -15,6 +15,11 @@ public interface AppendCheck {
         }
 
         @Override
+        public boolean passesQuickly(String log, Append append) {
+          return true;
+        }
+
+        @Override
         public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
           return Optional.empty();
         }
@@ -24,7 +29,13 @@ public interface AppendCheck {
   long revision();
 
   /**
-   * Returns the reason to reject an append, if any. Runs in bounded time.
+   * Whether an append passes with so little work that a network thread may do it. If not, {@link
+   * #check} decides.
+   */
+  boolean passesQuickly(String log, Append append);
+
+  /**
+   * Returns the reason to reject an append, if any. May take seconds.
    *
    * @param log empty for the default log
    * @param fromEvent the events before this index are ignored

@@ -5,7 +5,9 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;
+import io.varve.node.scheduling.ThreadPools;
 import java.time.Duration;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,12 +15,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Batches queued appends into Raft entries.
  *
- * <p>After {@link #submit}, a single thread does all the work by driving a {@link Batcher}: it
- * proposes the queued appends as one entry while fewer than {@code maxInFlight} are outstanding,
- * and answers the appends of completed entries. The thread checks deadlines every {@code
- * sweepInterval} while appends are pending, and otherwise parks without a timeout.
+ * <p>After {@link #submit}, a single thread drives a {@link Batcher}: it proposes the queued
+ * appends as one entry while fewer than {@code maxInFlight} are outstanding, and answers the
+ * appends of completed entries. The thread checks deadlines every {@code sweepInterval} while
+ * appends are pending, and otherwise parks without a timeout.
  *
- * <p>Appends reach the log in submission order. When an entry fails, all queued appends are
+ * <p>Appends reach each log in submission order. When an entry fails, all queued appends are
  * rejected before the next entry is proposed, so that none overtakes the failed ones.
  *
  * <p>Thread-safe.
@@ -34,6 +36,14 @@ public final class AppendPipeline implements AutoCloseable {
 
   private final PipelineOptions options;
   private final Doorbell doorbell = new Doorbell();
+
+  /** Leaves half of the cores to other work. The append queue bounds its tasks. */
+  private final ExecutorService checkWorkers =
+      ThreadPools.bounded(
+          "validation",
+          Math.max(2, Runtime.getRuntime().availableProcessors() / 2),
+          Integer.MAX_VALUE);
+
   private final Batcher batcher;
   private final Thread thread;
 
@@ -46,7 +56,7 @@ public final class AppendPipeline implements AutoCloseable {
   private AppendPipeline(
       Replicator replicator, AppendCheck check, PipelineOptions options, Metrics metrics) {
     this.options = options;
-    this.batcher = new Batcher(replicator, check, options, metrics, doorbell::ring);
+    this.batcher = new Batcher(replicator, check, checkWorkers, options, metrics, doorbell::ring);
     this.thread = new Thread(this::run, "varve-append-pipeline");
     this.thread.setDaemon(true);
   }
@@ -64,8 +74,8 @@ public final class AppendPipeline implements AutoCloseable {
   }
 
   /**
-   * Checks an append on the calling thread and queues it, without blocking. The answer comes on the
-   * pipeline's thread, or at once on the caller's if the queue is full or the pipeline closed.
+   * Queues an append without blocking. The answer comes on the pipeline's thread, or at once on the
+   * caller's if the queue is full or the pipeline closed.
    */
   public void submit(PendingAppend append) {
     if (closeByNanos != null) {
@@ -134,6 +144,7 @@ public final class AppendPipeline implements AutoCloseable {
       batcher.answerAll(CLOSED_IN_FLIGHT);
       stopped = true;
       batcher.giveBackQueued(CLOSED);
+      ThreadPools.close(checkWorkers);
     }
   }
 

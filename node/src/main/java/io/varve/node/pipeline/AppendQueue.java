@@ -1,7 +1,10 @@
 package io.varve.node.pipeline;
 
+import com.google.common.collect.Iterators;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +21,9 @@ final class AppendQueue {
   private final ConcurrentLinkedQueue<PendingAppend> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger appends = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
+
+  /** Precedes {@link #waiting}. Confined to the consumer. */
+  private final Queue<PendingAppend> ahead = new ArrayDeque<>();
 
   /** The total {@link #weight} queued for each non-default log. */
   private final Map<String, Long> shares = new ConcurrentHashMap<>();
@@ -47,7 +53,7 @@ final class AppendQueue {
   }
 
   boolean isEmpty() {
-    return waiting.isEmpty();
+    return front().isEmpty();
   }
 
   int size() {
@@ -59,19 +65,19 @@ final class AppendQueue {
   }
 
   @Nullable PendingAppend peek() {
-    return waiting.peek();
+    return front().peek();
   }
 
   /** Removes the append that {@link #peek()} just returned. */
   void remove(PendingAppend append) {
-    waiting.poll();
+    front().poll();
     release(append);
   }
 
   /** Takes every append out, oldest first. */
   void drain(Consumer<PendingAppend> to) {
     PendingAppend append;
-    while ((append = waiting.poll()) != null) {
+    while ((append = front().poll()) != null) {
       release(append);
       to.accept(append);
     }
@@ -79,7 +85,8 @@ final class AppendQueue {
 
   /** Removes the matching appends, oldest first. */
   void removeIf(Predicate<PendingAppend> picked) {
-    for (Iterator<PendingAppend> i = waiting.iterator(); i.hasNext(); ) {
+    for (Iterator<PendingAppend> i = Iterators.concat(ahead.iterator(), waiting.iterator());
+        i.hasNext(); ) {
       PendingAppend append = i.next();
       if (picked.test(append)) {
         i.remove();
@@ -90,12 +97,21 @@ final class AppendQueue {
 
   /** Removes the head of the queue, but keeps its capacity reserved. */
   void setAside() {
-    waiting.poll();
+    front().poll();
   }
 
   /** Requeues an append that was set aside, at the tail. */
   void putBack(PendingAppend append) {
     waiting.add(append);
+  }
+
+  /** Requeues an append that was set aside, behind only those requeued in the same way. */
+  void putAhead(PendingAppend append) {
+    ahead.add(append);
+  }
+
+  private Queue<PendingAppend> front() {
+    return ahead.isEmpty() ? waiting : ahead;
   }
 
   /** Frees the capacity of an append that was removed or set aside. */

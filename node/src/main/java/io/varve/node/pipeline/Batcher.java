@@ -7,8 +7,6 @@ import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;
-import io.varve.proto.v1.Append;
-import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Queued, until it enters an entry. Not appended if its deadline passes or this node is not
  *       the leader.
+ *   <li>Deferred, while a worker validates it or an earlier append to its log. Then queued again.
  *   <li>Set aside after failing admission, until earlier entries are applied. Then rejected, or
  *       requeued if it is a retry.
  *   <li>In flight, until its entry is applied or fails. Unknown if its deadline passes.
@@ -53,6 +54,7 @@ final class Batcher {
   private final Runnable whenSettled;
   private final AppendQueue queue;
   private final AdmissionCheck admission;
+  private final DeferredChecks deferred;
   private final PendingRejections rejections;
   private final EntryBuilder entries;
   private final PipelineMetrics metrics;
@@ -72,11 +74,12 @@ final class Batcher {
   /**
    * Creates an idle batcher.
    *
-   * @param whenSettled called on any thread when an entry was applied or has failed
+   * @param whenSettled called on any thread when an entry or a check has completed
    */
   Batcher(
       Replicator replicator,
       AppendCheck check,
+      Executor checkWorkers,
       PipelineOptions options,
       Metrics metrics,
       Runnable whenSettled) {
@@ -91,10 +94,18 @@ final class Batcher {
             replicator::bytesOf,
             options.nanoTime());
     this.admission = new AdmissionCheck(replicator, quotas, check);
+    this.deferred =
+        new DeferredChecks(queue, admission, checkWorkers, options.nanoTime(), whenSettled);
     this.rejections = new PendingRejections(replicator, queue, admission, whenSettled);
     this.entries =
         new EntryBuilder(
-            queue, admission, rejections, new ErasedRetries(replicator), options, this.metrics);
+            queue,
+            admission,
+            deferred,
+            rejections,
+            new ErasedRetries(replicator),
+            options,
+            this.metrics);
     this.lastSweepNanos = options.nanoTime().getAsLong();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);
   }
@@ -109,7 +120,7 @@ final class Batcher {
   boolean submit(PendingAppend append) {
     append.submittedAt(options.nanoTime().getAsLong());
     Optional<String> full = replicator.full();
-    if (full.isPresent() && !protects(append.append())) {
+    if (full.isPresent() && !append.isSystemRecords()) {
       giveBack(append, new NotAppended(Reason.STORAGE_FULL, full.get()));
       return false;
     }
@@ -147,13 +158,6 @@ final class Batcher {
 
   // ---- the driving thread ----
 
-  /** Whether all events are system records, such as revocations, which may use the disk reserve. */
-  private static boolean protects(Append append) {
-    return append.getEventsCount() > 0
-        && append.getEventsList().stream()
-            .allMatch(event -> SystemSource.hasRecords(event.getSource()));
-  }
-
   private void answer(PendingAppend append, PipelineAnswer answer, long nowNanos) {
     if (append.answerHandedOver(answer)) {
       metrics.answered(answer, nowNanos - append.submittedNanos());
@@ -164,8 +168,9 @@ final class Batcher {
   void turn() {
     takeSettled();
     rejections.settle(this::giveBack, NOT_LEADER);
-    if (!queue.isEmpty() && !replicator.leads()) {
-      queue.drain(append -> giveBack(append, NOT_LEADER));
+    deferred.requeueChecked();
+    if ((!queue.isEmpty() || !deferred.isEmpty()) && !replicator.leads()) {
+      giveBackQueued(NOT_LEADER);
     }
     handOverWhatHasQueued();
     rejections.waitFor(inFlight.isEmpty() ? NO_ENTRY : newestEntry);
@@ -191,8 +196,7 @@ final class Batcher {
       } else {
         // Drain before reporting the failure, so that the retries it triggers are not rejected too.
         List<PendingAppend> behind = new ArrayList<>();
-        rejections.drain(behind::add);
-        queue.drain(behind::add);
+        drain(behind::add);
         answerFailed(entry, failure);
         behind.forEach(append -> giveBack(append, NOT_LEADER));
       }
@@ -314,7 +318,7 @@ final class Batcher {
 
   /** How long the driver may sleep before deadlines must be checked; 0 = indefinitely. */
   long sleepNanos() {
-    return inFlight.isEmpty() && queue.isEmpty() && rejections.isEmpty()
+    return inFlight.isEmpty() && queue.isEmpty() && deferred.isEmpty() && rejections.isEmpty()
         ? 0
         : options.sweepInterval().toNanos();
   }
@@ -340,7 +344,10 @@ final class Batcher {
 
   /** Whether {@link #turn} has work to do. */
   boolean hasNews() {
-    return owesAnswers() || rejections.hasNews() || (mayHandOver() && !queue.isEmpty());
+    return owesAnswers()
+        || deferred.hasChecked()
+        || rejections.hasNews()
+        || (mayHandOver() && !queue.isEmpty());
   }
 
   /** Whether a completed entry has unanswered appends. */
@@ -355,8 +362,13 @@ final class Batcher {
 
   /** Answers everything that is still queued. */
   void giveBackQueued(NotAppended answer) {
-    rejections.drain(append -> giveBack(append, answer));
-    queue.drain(append -> giveBack(append, answer));
+    drain(append -> giveBack(append, answer));
+  }
+
+  private void drain(Consumer<PendingAppend> to) {
+    rejections.drain(to);
+    deferred.drain(to);
+    queue.drain(to);
   }
 
   /** Answers appends of completed entries, without proposing new ones. */

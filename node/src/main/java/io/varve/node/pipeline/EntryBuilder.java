@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Builds the next Raft entry from queued appends, with its timestamp and salt seed. */
 final class EntryBuilder {
@@ -21,6 +22,7 @@ final class EntryBuilder {
 
   private final AppendQueue queue;
   private final AdmissionCheck admission;
+  private final DeferredChecks deferred;
   private final PendingRejections rejections;
   private final ErasedRetries erased;
   private final PipelineOptions options;
@@ -29,11 +31,13 @@ final class EntryBuilder {
   EntryBuilder(
       AppendQueue queue,
       AdmissionCheck admission,
+      DeferredChecks deferred,
       PendingRejections rejections,
       ErasedRetries erased,
       PipelineOptions options,
       PipelineMetrics metrics) {
     this.admission = admission;
+    this.deferred = deferred;
     this.rejections = rejections;
     this.erased = erased;
     this.queue = queue;
@@ -55,7 +59,10 @@ final class EntryBuilder {
       if (!taken.isEmpty() && bytes + append.bytes() > options.maxEntryBytes()) {
         break;
       }
-      if (!append.expired(now) && !admission.admits(append, revision)) {
+      if (!append.expired(now) && deferred.defer(append, revision)) {
+        continue;
+      }
+      if (!append.expired(now) && append.rejection() != null) {
         rejections.add(append);
         continue;
       }
@@ -88,19 +95,19 @@ final class EntryBuilder {
 
   /** Answers every append in the queue whose deadline has passed. */
   void sweep(long nowNanos) {
+    Consumer<PendingAppend> expire =
+        append -> {
+          if (append.expired(nowNanos)) {
+            giveUp(append);
+          }
+        };
     queue.removeIf(
         append -> {
-          if (append.expired(nowNanos)) {
-            giveUp(append);
-          }
+          expire.accept(append);
           return !append.isQueued();
         });
-    rejections.forEach(
-        append -> {
-          if (append.expired(nowNanos)) {
-            giveUp(append);
-          }
-        });
+    deferred.forEach(expire);
+    rejections.forEach(expire);
   }
 
   private Command stamp(AppendBatch.Builder batch) {

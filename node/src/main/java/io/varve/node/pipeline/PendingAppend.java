@@ -1,6 +1,7 @@
 package io.varve.node.pipeline;
 
 import io.varve.proto.v1.Append;
+import io.varve.sources.SystemSource;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,10 @@ public abstract class PendingAppend {
   /** Written before the append is queued. */
   private long submittedNanos;
 
-  // The check's revision and result: written before queueing, then only by the pipeline's thread.
+  // The check's revision and result: written by the one thread that holds the append.
   private long screenedAt;
   private @Nullable AppendRejection rejection;
+  private boolean deferred;
 
   @SuppressWarnings("UnusedVariable") // accessed through STATE
   private volatile int state = QUEUED;
@@ -119,6 +121,22 @@ public abstract class PendingAppend {
 
   final @Nullable AppendRejection rejection() {
     return rejection;
+  }
+
+  final void markDeferred() {
+    deferred = true;
+  }
+
+  /** Such an append is not checked again, or frequent schema changes could starve it. */
+  final boolean wasDeferred() {
+    return deferred;
+  }
+
+  /** Whether all events are system records. Revocations, for example, must not be held up. */
+  final boolean isSystemRecords() {
+    return append.getEventsCount() > 0
+        && append.getEventsList().stream()
+            .allMatch(event -> SystemSource.hasRecords(event.getSource()));
   }
 
   final long deadlineNanos() {

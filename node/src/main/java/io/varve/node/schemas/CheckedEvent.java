@@ -36,6 +36,10 @@ record CheckedEvent(
         event.metadata());
   }
 
+  Steps newBudget() {
+    return Steps.forPayload(data.size());
+  }
+
   /** Whether every mode skips this event: a system record, or a tombstone without a payload. */
   boolean isExempt() {
     return (SystemSource.isReserved(source) && !Intents.areIn(source))

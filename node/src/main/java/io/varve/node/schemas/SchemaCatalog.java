@@ -93,11 +93,15 @@ public final class SchemaCatalog {
 
   /** Returns a log's mode; "" names the default log. */
   SchemaMode mode(String log) {
-    return get(known().modes, log);
+    return revision() == 0 ? SchemaMode.SCHEMA_MODE_OFF : get(known().modes, log);
+  }
+
+  boolean hasSchema(String log, String type) {
+    return !get(known().types, new TypeInLog(log, type)).isEmpty();
   }
 
   /** Validates an event against the schemas of its log and of the log's prefixes. */
-  SchemaCheckResult judge(String log, CheckedEvent event) {
+  SchemaCheckResult judge(String log, CheckedEvent event, Steps steps) {
     ListMultimap<Integer, Long> positions = get(known().types, new TypeInLog(log, event.type()));
     if (positions.isEmpty()) {
       return SchemaCheckResult.NO_SCHEMA;
@@ -110,7 +114,9 @@ public final class SchemaCatalog {
     for (Long position : positions.get(generation)) {
       schemas.add(get(compiled, position));
     }
-    return schemas.isEmpty() ? SchemaCheckResult.NO_SCHEMA : SchemaCheckResult.of(event, schemas);
+    return schemas.isEmpty()
+        ? SchemaCheckResult.NO_SCHEMA
+        : SchemaCheckResult.of(event, schemas, steps);
   }
 
   /** Returns a schema as it is registered for a log or one of its prefixes, if it is. */

@@ -16,8 +16,7 @@ record SchemaCheckResult(boolean hasSchema, Optional<SchemaViolation> violation,
   static final SchemaCheckResult NO_SCHEMA = new SchemaCheckResult(false, Optional.empty(), 0);
 
   /** Validates an event against all of the given schemas. */
-  static SchemaCheckResult of(CheckedEvent event, List<CompiledSchema> schemas) {
-    Steps steps = new Steps(event.data().size());
+  static SchemaCheckResult of(CheckedEvent event, List<CompiledSchema> schemas, Steps steps) {
     for (CompiledSchema schema : schemas) {
       Optional<SchemaViolation> violation = schema.check(event.contentType(), event.data(), steps);
       if (violation.isPresent()) {

@@ -71,7 +71,7 @@ final class SchemaCompiler {
               + " add \"$ref\":\"#/components/schemas/NAME\"");
     }
     schema
-        .check(JsonNodeFactory.instance.objectNode(), new Steps(0))
+        .check(JsonNodeFactory.instance.objectNode(), Steps.forPayload(0))
         .filter(violation -> violation.getRule().equals(Violations.LIMIT))
         .ifPresent(
             violation -> {

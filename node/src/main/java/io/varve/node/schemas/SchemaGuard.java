@@ -11,7 +11,6 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaViolation;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** Validates appends against their log's schemas, according to the log's mode. Thread-safe. */
 public final class SchemaGuard implements AppendCheck {
@@ -26,22 +25,18 @@ public final class SchemaGuard implements AppendCheck {
               + MAX_STEPS
               + " steps to check against its schemas: send fewer events at a time");
 
-  private static final AppendRejection THROTTLED =
-      new AppendRejection(
-          AppendRejection.WHOLE_APPEND,
-          new PipelineAnswer.NotAppended(
-              PipelineAnswer.Reason.OVERLOADED,
-              "this log has used its share of the time for schema validation"));
+  // The limits of a quick check, which keep its cost near that of receiving the append.
+  private static final int QUICK_BYTES = 8 << 10;
+  private static final long QUICK_STEPS = 2_000;
+  private static final long QUICK_STEPS_PER_BYTE = 20;
 
   private final SchemaCatalog catalog;
-  private final ValidationThrottle throttle;
   private final Counter valid;
   private final Counter warned;
   private final Counter invalid;
 
-  public SchemaGuard(SchemaCatalog catalog, Metrics metrics, LongSupplier nanoTime) {
+  public SchemaGuard(SchemaCatalog catalog, Metrics metrics) {
     this.catalog = catalog;
-    this.throttle = new ValidationThrottle(nanoTime);
     this.valid = checks(metrics, "valid");
     this.warned = checks(metrics, "warned");
     this.invalid = checks(metrics, "invalid");
@@ -50,7 +45,7 @@ public final class SchemaGuard implements AppendCheck {
   private static Counter checks(Metrics metrics, String result) {
     return metrics.counter(
         "varve_schema_checks_total",
-        "Events that this node has held against schemas as the leader.",
+        "Events that this node has validated against schemas as the leader.",
         "result",
         result);
   }
@@ -61,16 +56,39 @@ public final class SchemaGuard implements AppendCheck {
   }
 
   @Override
+  public boolean passesQuickly(String log, Append append) {
+    SchemaMode mode = catalog.mode(log);
+    if (mode == SchemaMode.SCHEMA_MODE_OFF) {
+      return true;
+    }
+    int bytes = append.getSerializedSize();
+    Steps steps = new Steps(QUICK_STEPS + QUICK_STEPS_PER_BYTE * bytes);
+    int validated = 0;
+    for (int i = 0; i < append.getEventsCount(); i++) {
+      CheckedEvent event = CheckedEvent.of(append.getEvents(i));
+      if (event.isExempt()) {
+        continue;
+      }
+      if (bytes > QUICK_BYTES && catalog.hasSchema(log, event.type())) {
+        return false;
+      }
+      SchemaCheckResult verdict = catalog.judge(log, event, steps);
+      if (violation(mode, event, verdict).isPresent()) {
+        return false;
+      }
+      validated += verdict.hasSchema() ? 1 : 0;
+    }
+    valid.inc(validated);
+    return true;
+  }
+
+  @Override
   public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
-    SchemaMode mode = catalog.revision() == 0 ? SchemaMode.SCHEMA_MODE_OFF : catalog.mode(log);
+    SchemaMode mode = catalog.mode(log);
     if (mode == SchemaMode.SCHEMA_MODE_OFF) {
       return Optional.empty();
     }
     boolean refuses = mode != SchemaMode.SCHEMA_MODE_WARN;
-    // The second check of a partly committed retry must not fail for the cost of the first.
-    if (fromEvent == 0 && throttle.isExceeded(log)) {
-      return refuses ? Optional.of(THROTTLED) : Optional.empty();
-    }
     long steps = 0;
     for (int i = fromEvent; i < append.getEventsCount(); i++) {
       CheckedEvent event = CheckedEvent.of(append.getEvents(i));
@@ -82,12 +100,9 @@ public final class SchemaGuard implements AppendCheck {
         // Object to the first event: if it has already landed, the rest may fit the limit.
         return refuses ? rejection(fromEvent, TOO_COSTLY) : Optional.empty();
       }
-      SchemaCheckResult verdict = throttle.charge(log, () -> catalog.judge(log, event));
+      SchemaCheckResult verdict = catalog.judge(log, event, event.newBudget());
       steps += verdict.steps();
-      Optional<SchemaViolation> violation =
-          mode == SchemaMode.SCHEMA_MODE_CLOSED && !verdict.hasSchema()
-              ? Optional.of(closed(event))
-              : verdict.violation();
+      Optional<SchemaViolation> violation = violation(mode, event, verdict);
       if (violation.isPresent() && refuses) {
         invalid.inc();
         return rejection(i, Violations.refusal(i, event.type(), violation.get()));
@@ -97,6 +112,13 @@ public final class SchemaGuard implements AppendCheck {
       }
     }
     return Optional.empty();
+  }
+
+  private static Optional<SchemaViolation> violation(
+      SchemaMode mode, CheckedEvent event, SchemaCheckResult verdict) {
+    return mode == SchemaMode.SCHEMA_MODE_CLOSED && !verdict.hasSchema()
+        ? Optional.of(closed(event))
+        : verdict.violation();
   }
 
   private static SchemaViolation closed(CheckedEvent event) {

@@ -30,9 +30,13 @@ final class Steps {
   private final long limit;
   private long taken;
 
-  /** Creates the budget for a payload of the given size. */
-  Steps(int bytes) {
-    this.limit = FOR_ANY_EVENT + FOR_EACH_BYTE * bytes;
+  Steps(long limit) {
+    this.limit = limit;
+  }
+
+  /** The budget beyond which an event with a payload of this size is rejected. */
+  static Steps forPayload(int bytes) {
+    return new Steps(FOR_ANY_EVENT + FOR_EACH_BYTE * bytes);
   }
 
   /** The budget of the validation running on this thread. */

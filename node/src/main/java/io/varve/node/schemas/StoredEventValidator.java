@@ -109,11 +109,11 @@ public final class StoredEventValidator {
   private Optional<SchemaCheckResult> judge(
       String log, CheckedEvent event, Optional<Candidate> offered) {
     if (offered.isEmpty()) {
-      return Optional.of(catalog.judge(log, event));
+      return Optional.of(catalog.judge(log, event, event.newBudget()));
     }
     return offered
         .filter(schema -> schema.generation() == SchemaGenerations.of(event.metadata()))
-        .map(schema -> SchemaCheckResult.of(event, List.of(schema.compiled())));
+        .map(schema -> SchemaCheckResult.of(event, List.of(schema.compiled()), event.newBudget()));
   }
 
   private static EventCursor open(LogReader log, long from, Optional<Candidate> offered) {

@@ -403,7 +403,13 @@ class AppendPipelineTest {
   @Test
   void besideAnEntryGoesOnlyOneThatIsAsLarge() throws Exception {
     Batcher batcher =
-        new Batcher(raft, AppendCheck.NONE, options.withMaxInFlight(2), new Metrics(), () -> {});
+        new Batcher(
+            raft,
+            AppendCheck.NONE,
+            Runnable::run,
+            options.withMaxInFlight(2),
+            new Metrics(),
+            () -> {});
     for (String name : List.of("a", "b", "c", "d")) {
       batcher.submit(TestAppend.named(name));
       if (!name.equals("a")) {

@@ -64,6 +64,11 @@ class RetriesTest {
     }
 
     @Override
+    public boolean passesQuickly(String log, Append append) {
+      return check(log, append, 0).isEmpty();
+    }
+
+    @Override
     public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
       return IntStream.range(0, append.getEventsCount())
           .boxed()
@@ -168,6 +173,7 @@ class RetriesTest {
         new Batcher(
             new Leader(),
             new Check(),
+            Runnable::run,
             options.withClocksAndSalts(options.clock(), nanoTime::get, options.saltSeeds()),
             new Metrics(),
             () -> {});

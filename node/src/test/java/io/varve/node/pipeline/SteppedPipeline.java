@@ -19,7 +19,9 @@ public final class SteppedPipeline {
   public SteppedPipeline(
       Replicator replicator, PipelineOptions options, BiConsumer<Long, Runnable> later) {
     this.later = later;
-    this.batcher = new Batcher(replicator, AppendCheck.NONE, options, new Metrics(), this::wake);
+    this.batcher =
+        new Batcher(
+            replicator, AppendCheck.NONE, Runnable::run, options, new Metrics(), this::wake);
   }
 
   /** As {@link AppendPipeline#submit}. */

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class TestAppend extends PendingAppend {
 
   final String name;
+  private String log = "";
   private final CompletableFuture<PipelineAnswer> answer = new CompletableFuture<>();
 
   TestAppend(String name, int payloadBytes, long deadlineNanos) {
@@ -32,6 +33,16 @@ final class TestAppend extends PendingAppend {
 
   static TestAppend sized(String name, int payloadBytes) {
     return new TestAppend(name, payloadBytes, System.nanoTime() + TimeUnit.MINUTES.toNanos(5));
+  }
+
+  TestAppend to(String name) {
+    log = name;
+    return this;
+  }
+
+  @Override
+  protected String log() {
+    return log;
   }
 
   @Override

@@ -32,7 +32,7 @@ class AjvAgreementTest {
       JsonNode document = each.get("schema");
       CompiledSchema schema = SchemaCompiler.compileNew(document, SchemaDialect.ECMASCRIPT);
       Predicate<JsonNode> passes =
-          value -> schema.check("", SchemaJsonReader.write(value), new Steps(0)).isEmpty();
+          value -> schema.check("", SchemaJsonReader.write(value), Steps.forPayload(0)).isEmpty();
       assertThat(each.get("valid")).as("valid for %s", document).isNotEmpty().allMatch(passes);
       assertThat(each.get("invalid")).as("invalid for %s", document).isNotEmpty().noneMatch(passes);
     }

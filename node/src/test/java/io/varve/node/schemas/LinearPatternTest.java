@@ -35,7 +35,7 @@ class LinearPatternTest {
 
   private static boolean matches(LinearPattern pattern, String text) {
     AtomicBoolean result = new AtomicBoolean();
-    new Steps(text.length()).count(() -> result.set(pattern.matches(text)));
+    Steps.forPayload(text.length()).count(() -> result.set(pattern.matches(text)));
     return result.get();
   }
 

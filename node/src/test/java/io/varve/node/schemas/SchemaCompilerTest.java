@@ -41,7 +41,7 @@ class SchemaCompilerTest {
 
   private static String check(CompiledSchema schema, String contentType, ByteString payload) {
     return schema
-        .check(contentType, payload, new Steps(payload.size()))
+        .check(contentType, payload, Steps.forPayload(payload.size()))
         .map(violation -> (violation.getRule() + " " + violation.getPointer()).strip())
         .orElse("valid");
   }

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
-import io.varve.node.pipeline.AppendRejection;
 import io.varve.node.pipeline.PipelineAnswer;
 import io.varve.node.records.CommandFactory;
 import io.varve.proto.replicated.v1.Activation;
@@ -55,8 +54,6 @@ class SchemaGuardTest {
   private SchemaChanges changes;
   private SchemaCatalog catalog;
   private SchemaGuard guard;
-  private long nanos;
-  private long nanosPerReading;
 
   @BeforeEach
   void start() {
@@ -64,7 +61,7 @@ class SchemaGuardTest {
     leader = new LeaderContext(raft, raft.reader(), raft.logs(), InstantSource.system());
     changes = new SchemaChanges(leader);
     catalog = new SchemaCatalog(raft.reader());
-    guard = new SchemaGuard(catalog, metrics, () -> nanos += nanosPerReading);
+    guard = new SchemaGuard(catalog, metrics);
     assertThatThrownBy(() -> add("", "Sold", 1, SEAT)).hasMessageContaining("format level 4");
     raft.replicate(
             Command.newBuilder()
@@ -120,6 +117,9 @@ class SchemaGuardTest {
   }
 
   private Optional<Error> refusal(String log, Append append) {
+    if (guard.passesQuickly(log, append)) {
+      return Optional.empty();
+    }
     return guard
         .check(log, append, 0)
         .map(rejection -> ((PipelineAnswer.Refused) rejection.answer()).error());
@@ -304,33 +304,21 @@ class SchemaGuardTest {
         .containsExactly(2L, 1L, 2L, 1L);
   }
 
-  /** Checks an append in 400 ms, and returns the answer to the next one. */
-  private Optional<PipelineAnswer> afterSlowCheck(String log, int length) {
-    NewEvent event = event("Sold", '"' + "a".repeat(length) + '"').build();
-    Append append = Append.newBuilder().addEvents(event).build();
-    nanosPerReading = Duration.ofMillis(400).toNanos();
-    assertThat(guard.check(log, append, 0)).isEmpty();
-    nanosPerReading = 0;
-    return guard.check(log, append, 0).map(AppendRejection::answer);
+  private boolean isQuick(String type, int length) {
+    Append append =
+        Append.newBuilder().addEvents(event(type, '"' + "a".repeat(length) + '"')).build();
+    assertThat(guard.check("", append, 0)).isEmpty();
+    return guard.passesQuickly("", append);
   }
 
   @Test
-  void costlyValidationThrottlesOnlyItsLogAndOnlyForAWhile() {
-    for (String scope : List.of("", "t-*")) {
-      add(scope, "Sold", 1, "{\"pattern\":\"a{1,50}$\"}");
-    }
+  void onlySmallCheapValidationsPassQuickly() {
+    add("", "Cheap", 1, "{\"type\":\"string\"}");
+    add("", "Costly", 1, "{\"pattern\":\"a{1,200}$\"}");
 
-    assertThat(afterSlowCheck("t-a", 100_000).orElseThrow())
-        .extracting("reason")
-        .isEqualTo(PipelineAnswer.Reason.OVERLOADED);
-    assertThat(broken("t-b", event("Sold", "\"b\""))).isEqualTo("pattern");
-    mode("t-a", SchemaMode.SCHEMA_MODE_WARN);
-    assertThat(broken("t-a", event("Sold", "\"b\""))).isEmpty();
-    mode("t-a", SchemaMode.SCHEMA_MODE_UNSPECIFIED);
-    nanos += Duration.ofMillis(200).toNanos();
-    assertThat(broken("t-a", event("Sold", "\"b\""))).isEqualTo("pattern");
-
-    assertThat(afterSlowCheck("t-b", 10)).as("a pause during a cheap check").isEmpty();
-    assertThat(afterSlowCheck("", 100_000)).as("the default log").isEmpty();
+    assertThat(isQuick("Cheap", 1_000)).isTrue();
+    assertThat(isQuick("Cheap", 100_000)).isFalse();
+    assertThat(isQuick("Costly", 1_000)).isFalse();
+    assertThat(isQuick("WithoutSchema", 100_000)).isTrue();
   }
 }

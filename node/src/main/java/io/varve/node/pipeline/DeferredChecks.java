@@ -1,0 +1,131 @@
+package io.varve.node.pipeline;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs full admission checks on worker threads, so that a costly one delays only its own log. Each
+ * log has one check running or scheduled, and its later appends wait in order. They all still count
+ * against the queue's capacity.
+ *
+ * <p>Confined to the pipeline's thread.
+ */
+final class DeferredChecks {
+
+  /** Bounds a log's backlog, which also delays the responses behind it on a shared stream. */
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final AppendRejection OVERLOADED =
+      new AppendRejection(
+          AppendRejection.WHOLE_APPEND,
+          new PipelineAnswer.NotAppended(
+              PipelineAnswer.Reason.OVERLOADED,
+              "this log receives appends faster than they can be validated against its schemas"));
+
+  private record Task(PendingAppend append, CompletableFuture<?> done) {}
+
+  private final AppendQueue queue;
+  private final AdmissionCheck admission;
+  private final Executor workers;
+  private final LongSupplier nanoTime;
+  private final Runnable whenChecked;
+
+  private final Set<PendingAppend> held = new LinkedHashSet<>();
+  private final Map<String, Task> lastByLog = new HashMap<>();
+
+  /** Filled by the workers. */
+  private final Queue<PendingAppend> checked = new ConcurrentLinkedQueue<>();
+
+  /**
+   * @param whenChecked called on a worker when {@link #requeueChecked} has work to do
+   */
+  DeferredChecks(
+      AppendQueue queue,
+      AdmissionCheck admission,
+      Executor workers,
+      LongSupplier nanoTime,
+      Runnable whenChecked) {
+    this.queue = queue;
+    this.admission = admission;
+    this.workers = workers;
+    this.nanoTime = nanoTime;
+    this.whenChecked = whenChecked;
+  }
+
+  /**
+   * Takes over the queue's first append if it has not passed at this revision, or must wait for an
+   * earlier one. A check on arrival may be stale: this node may not yet have caught up as leader.
+   */
+  boolean defer(PendingAppend append, long revision) {
+    boolean needsCheck = append.rejection() == null && append.screenedAt() != revision;
+    Task previous = lastByLog.get(append.log());
+    if (append.wasDeferred() || (!needsCheck && (previous == null || append.isSystemRecords()))) {
+      return false;
+    }
+    queue.setAside();
+    append.markDeferred();
+    held.add(append);
+    long startBy = nanoTime.getAsLong() + MAX_WAIT_NANOS;
+    Runnable check =
+        () -> {
+          if (needsCheck && append.isQueued()) {
+            if (previous != null && nanoTime.getAsLong() - startBy > 0) {
+              append.screened(revision, OVERLOADED);
+            } else {
+              admission.checkFully(append);
+            }
+          }
+          checked.add(append);
+          whenChecked.run();
+        };
+    CompletableFuture<?> done =
+        previous == null
+            ? CompletableFuture.runAsync(check, workers)
+            : previous.done().thenRunAsync(check, workers);
+    lastByLog.put(append.log(), new Task(append, done));
+    requeueChecked();
+    return true;
+  }
+
+  /** Returns checked appends to the queue, ahead of those that arrived later. */
+  void requeueChecked() {
+    for (PendingAppend append = checked.poll(); append != null; append = checked.poll()) {
+      if (held.remove(append)) {
+        queue.putAhead(append);
+        Task last = lastByLog.get(append.log());
+        if (last != null && last.append().equals(append)) {
+          lastByLog.remove(append.log());
+        }
+      }
+    }
+  }
+
+  boolean hasChecked() {
+    return !checked.isEmpty();
+  }
+
+  boolean isEmpty() {
+    return held.isEmpty();
+  }
+
+  void forEach(Consumer<PendingAppend> visitor) {
+    held.forEach(visitor);
+  }
+
+  /** Takes every append out. The results of running checks are ignored. */
+  void drain(Consumer<PendingAppend> to) {
+    forEach(queue::release);
+    forEach(to);
+    held.clear();
+    lastByLog.clear();
+  }
+}
