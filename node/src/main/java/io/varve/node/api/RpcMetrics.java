@@ -30,7 +30,7 @@ final class RpcMetrics implements ServerInterceptor {
   private static final String CALLS = "varve_grpc_calls_total";
   private static final String CALLS_HELP = "Calls that have ended, by method and status code.";
   private static final String OPEN = "varve_grpc_calls_open";
-  private static final String OPEN_HELP = "Calls under way, streams included.";
+  private static final String OPEN_HELP = "Calls in progress, including streams.";
   private static final String SECONDS = "varve_grpc_call_seconds";
   private static final String SECONDS_HELP =
       "How long calls took that take one message and answer with one.";

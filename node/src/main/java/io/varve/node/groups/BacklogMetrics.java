@@ -47,7 +47,7 @@ final class BacklogMetrics implements AutoCloseable {
     show(
         metrics,
         "varve_group_waiting_events",
-        "At least so many matching events of a group are neither acknowledged nor parked.",
+        "Lower bound of a group's events that are neither acknowledged nor parked.",
         Seen::waiting);
     show(
         metrics,
@@ -58,7 +58,7 @@ final class BacklogMetrics implements AutoCloseable {
     show(
         metrics,
         "varve_group_stalled_logs",
-        "Logs in which a group has as many parked sources as it may, and delivers nothing.",
+        "Logs in which a group has stopped at its limit of parked sources.",
         Seen::stalledLogs);
   }
 

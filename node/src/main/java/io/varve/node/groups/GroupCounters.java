@@ -12,7 +12,7 @@ record GroupCounters(Counter acknowledged, Counter failed, Counter missed) {
             "Events that consumers of groups have acknowledged to this node as the leader."),
         metrics.counter(
             "varve_group_failed_deliveries_total",
-            "Deliveries that were refused, not answered in time, or lost with their consumer."),
+            "Deliveries that were nacked, timed out, or lost their consumer."),
         metrics.counter(
             "varve_group_missed_total",
             "How often a consumer was told of events that had expired unacknowledged."));

@@ -32,17 +32,17 @@ public final class LogMetrics {
 
   public static void register(Metrics metrics, LogCatalog logs) {
     LogMetrics of = new LogMetrics(logs);
-    metrics.gauge("varve_logs", "The logs beside the default one.", logs::count);
+    metrics.gauge("varve_logs", "Number of non-default logs.", logs::count);
     // Metric families are read in name order, so sizes() selects the logs before heads() runs.
     metrics.samples(
         "varve_largest_logs_bytes",
         MetricType.GAUGE,
-        "About how large each of the largest further logs is.",
+        "Approximate size of each of the largest non-default logs.",
         of::sizes);
     metrics.samples(
         "varve_largest_logs_head_position",
         MetricType.GAUGE,
-        "The head of each of the largest further logs.",
+        "Head of each of the largest non-default logs.",
         of::heads);
   }
 

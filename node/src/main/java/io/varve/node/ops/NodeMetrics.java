@@ -20,11 +20,11 @@ public final class NodeMetrics {
         version);
     metrics.gauge(
         "varve_certificate_expiry_time_seconds",
-        "When the node's certificate ends, in seconds since 1970; 0 = it has none.",
+        "Expiry of the node's certificate, in Unix time; 0 = none.",
         () -> CertificateExpiry.ofCertificates(tls.stream().map(NodeTls::own)));
     metrics.gauge(
         "varve_authority_expiry_time_seconds",
-        "When the first of the node's authorities ends, in seconds since 1970; 0 = it has none.",
+        "Earliest expiry of the node's CA certificates, in Unix time; 0 = none.",
         () ->
             CertificateExpiry.ofAuthorities(
                 tls.stream().map(NodeTls::own), tls.stream().map(NodeTls::nodes)));

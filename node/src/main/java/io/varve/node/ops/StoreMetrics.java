@@ -28,7 +28,7 @@ public final class StoreMetrics {
   public static void register(Metrics metrics, LogReader reader, Path dataDirectory) {
     metrics.gauge(
         "varve_data_free_bytes",
-        "What the file system of the data directory has left for this process.",
+        "Available space on the data directory's file system.",
         () -> dataDirectory.toFile().getUsableSpace());
     metrics.gauge(
         "varve_data_size_bytes",
@@ -44,27 +44,27 @@ public final class StoreMetrics {
     gauge(
         metrics,
         "varve_store_block_cache_bytes",
-        "What the block cache holds.",
+        "Bytes in the block cache.",
         StoreStatistics::blockCacheBytes);
     gauge(
         metrics,
         "varve_store_block_cache_capacity_bytes",
-        "The bound of the block cache.",
+        "Capacity of the block cache.",
         StoreStatistics::blockCacheCapacityBytes);
     gauge(
         metrics,
         "varve_store_block_cache_pinned_bytes",
-        "The part of the block cache that is in use and cannot be driven out.",
+        "Pinned bytes in the block cache.",
         StoreStatistics::blockCachePinnedBytes);
     counter(
         metrics,
         "varve_store_block_cache_hits_total",
-        "Blocks found in the cache.",
+        "Block cache hits.",
         StoreStatistics::blockCacheHits);
     counter(
         metrics,
         "varve_store_block_cache_misses_total",
-        "Blocks that had to be read from a file.",
+        "Block cache misses.",
         StoreStatistics::blockCacheMisses);
     gauge(
         metrics,
@@ -77,12 +77,12 @@ public final class StoreMetrics {
     gauge(
         metrics,
         "varve_store_memtable_bytes",
-        "Memory for what is not flushed to files yet.",
+        "Memory used by memtables.",
         StoreStatistics::memtableBytes);
     gauge(
         metrics,
         "varve_store_memtable_capacity_bytes",
-        "The bound of that, beyond which a flush is started.",
+        "Memtable memory at which a flush starts.",
         StoreStatistics::memtableCapacityBytes);
     gauge(
         metrics,
@@ -92,7 +92,7 @@ public final class StoreMetrics {
     gauge(
         metrics,
         "varve_store_delayed_write_rate_bytes_per_second",
-        "How fast writing is allowed while compactions lag; 0 = as fast as it goes.",
+        "Write rate limit while compactions lag; 0 = unlimited.",
         StoreStatistics::delayedWriteBytesPerSecond);
     gauge(
         metrics,
@@ -107,7 +107,7 @@ public final class StoreMetrics {
     gauge(
         metrics,
         "varve_store_compaction_pending_bytes",
-        "About how much compactions have yet to rewrite.",
+        "Estimated bytes pending compaction.",
         StoreStatistics::pendingCompactionBytes);
   }
 
@@ -115,7 +115,7 @@ public final class StoreMetrics {
     gauge(
         metrics,
         "varve_store_files_bytes",
-        "All files of the store, old versions that a reader still holds included.",
+        "Size of the store's files, including obsolete ones that readers hold open.",
         StoreStatistics::sstBytes);
     metrics.samples(
         "varve_store_column_family_bytes",
@@ -125,7 +125,7 @@ public final class StoreMetrics {
     metrics.samples(
         "varve_store_column_family_keys",
         MetricType.GAUGE,
-        "About how many keys each column family has.",
+        "Estimated keys per column family.",
         () -> byFamily(StoreStatistics.ColumnFamily::estimatedKeys));
   }
 

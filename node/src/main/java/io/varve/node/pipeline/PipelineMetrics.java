@@ -54,7 +54,7 @@ final class PipelineMetrics {
           refusal,
           metrics.counter(
               "varve_append_refusals_total",
-              "Appends the state machine refused, by why.",
+              "Appends rejected by the state machine, by reason.",
               "refusal",
               text(refusal)));
     }
@@ -104,10 +104,7 @@ final class PipelineMetrics {
 
   private static Counter entries(Metrics metrics, String result) {
     return metrics.counter(
-        "varve_append_entries_total",
-        "Entries handed to Raft, by what became of them.",
-        "result",
-        result);
+        "varve_append_entries_total", "Entries proposed to Raft, by outcome.", "result", result);
   }
 
   private static String text(Enum<?> value) {

@@ -68,7 +68,7 @@ public final class Purge implements AutoCloseable {
     Purge purge = new Purge(cluster, config, defaultQuota, leader, scheduler.job("purge"));
     metrics.gauge(
         "varve_erasure_pending_seconds",
-        "How long ago the oldest erasure or drop was whose bytes this node's files may still have.",
+        "Age of the oldest erasure or drop that this node has not purged.",
         () ->
             purge
                 .ledger

@@ -109,7 +109,7 @@ public final class ClusterMetrics {
         member -> Math.max(0, member.commitIndex() - member.appliedIndex()));
     metrics.gauge(
         "varve_raft_pending_entries",
-        "Entries this process has given to Raft and not heard of yet.",
+        "Entries that this node has proposed to Raft, with no result yet.",
         pending::size);
   }
 
@@ -140,7 +140,7 @@ public final class ClusterMetrics {
     counted(
         metrics,
         "varve_raft_elections_total",
-        "Elections this node stood in to the end.",
+        "Elections that this node completed as a candidate.",
         RatisMetrics::elections);
     counted(
         metrics,
@@ -148,10 +148,7 @@ public final class ClusterMetrics {
         "Elections of this node that ended without a majority's answer.",
         RatisMetrics::electionTimeouts);
     counted(
-        metrics,
-        "varve_raft_log_syncs_total",
-        "How often the Raft log was written to the disk for good.",
-        RatisMetrics::logSyncs);
+        metrics, "varve_raft_log_syncs_total", "Fsyncs of the Raft log.", RatisMetrics::logSyncs);
     metrics.samples(
         "varve_raft_log_sync_p50_seconds",
         MetricType.GAUGE,
@@ -168,7 +165,7 @@ public final class ClusterMetrics {
     gauge(
         metrics,
         "varve_snapshot_newest_index",
-        "Up to which entry the newest snapshot goes; 0 = there is none.",
+        "Raft index of the newest snapshot; 0 = none.",
         member ->
             member.snapshots().newest().map(snapshot -> Math.max(0, snapshot.index())).orElse(0L));
     metrics.samples(
@@ -179,7 +176,7 @@ public final class ClusterMetrics {
     metrics.samples(
         "varve_snapshots_installed_total",
         MetricType.COUNTER,
-        "Snapshots this node was sent and has adopted because it lagged too far behind.",
+        "Snapshots installed because this node lagged too far behind.",
         () -> ofPeers(member -> new Samples().add(member.snapshotsInstalled())));
     gauge(
         metrics,

@@ -121,8 +121,7 @@ public final class LogReads implements AutoCloseable {
   /** Registers the read and lag metrics. Call once. */
   public void measure(Metrics metrics) {
     this.metrics = ReadMetrics.of(metrics, streams, window);
-    metrics.gauge(
-        "varve_read_calls_open", "Reads with a single answer that are under way.", calls::size);
+    metrics.gauge("varve_read_calls_open", "Unary reads in progress.", calls::size);
     metrics.gauge(
         "varve_read_calls_waiting",
         "Reads that wait for a position to be applied here.",

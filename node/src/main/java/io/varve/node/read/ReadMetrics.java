@@ -39,7 +39,7 @@ final class ReadMetrics {
         });
     metrics.gauge(
         "varve_streams_held_back",
-        "Streams whose callers do not take what there is to send.",
+        "Streams blocked by client backpressure.",
         () -> streams.stream().filter(ServerStream::isHeldBack).count());
     metrics.gauge(
         "varve_stream_cursors_open",
@@ -47,7 +47,7 @@ final class ReadMetrics {
         () -> streams.stream().filter(ServerStream::holdsCursor).count());
     metrics.gauge(
         "varve_subscription_lag_max_positions",
-        "How far the subscription that is furthest behind is behind this node's head.",
+        "Largest subscription lag on this node.",
         () -> lags(streams).max().orElse(0));
     metrics.gauge(
         "varve_subscriptions_behind",
@@ -60,7 +60,7 @@ final class ReadMetrics {
         () -> bySubscriber(streams));
     metrics.gauge(
         "varve_tail_window_bytes",
-        "Bytes of the newest events, kept for all who follow the tail.",
+        "Bytes of recent events cached for live subscriptions.",
         window::bytes);
     return new ReadMetrics(metrics);
   }

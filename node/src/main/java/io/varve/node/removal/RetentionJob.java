@@ -94,10 +94,10 @@ public final class RetentionJob implements AutoCloseable {
     this.expired =
         metrics.counter(
             "varve_expiry_events_total",
-            "Events that this node, as the leader, has let expire by rules.");
+            "Events expired by retention rules while this node was the leader.");
     metrics.gauge(
         "varve_expiry_behind_seconds",
-        "For how long the leader has not come to the end of what the rules let expire.",
+        "Duration of the leader's current retention round; 0 between rounds.",
         () -> behindSince.stream().mapToDouble(since -> (job.nanoTime() - since) / 1e9).sum());
   }
 

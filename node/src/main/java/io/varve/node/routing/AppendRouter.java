@@ -91,14 +91,11 @@ public final class AppendRouter implements AutoCloseable {
   public void measure(Metrics metrics) {
     metrics.gauge(
         "varve_append_held_appends",
-        "Appends of this node's callers that wait for an answer, wherever they are.",
+        "Pending appends of this node's clients, including forwarded ones.",
         budget::held);
     metrics.gauge(
         "varve_append_held_bytes", "Bytes of the appends that wait for an answer.", budget::bytes);
-    metrics.gauge(
-        "varve_append_streams_open",
-        "Callers that appends come from: streams, and calls under way.",
-        sessions::size);
+    metrics.gauge("varve_append_streams_open", "Open append streams and calls.", sessions::size);
   }
 
   /** How many unanswered appends this node holds. */
