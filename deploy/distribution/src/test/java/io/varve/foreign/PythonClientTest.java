@@ -74,7 +74,7 @@ class PythonClientTest {
     assertThat(run.exit()).as(run.output()).isZero();
     assertThat(run.output().lines())
         .containsExactly(
-            "account-1 is at version 1, replayed=True",
+            "account-9 is at version 1, replayed=True",
             "conflict: found version 1, a AccountOpened",
             "INVALID_ARGUMENT: append.events[0].source: an event needs a source",
             "read AccountOpened v1 {\"owner\":\"Ada\"}",

@@ -24,11 +24,9 @@ class GettingStartedBrowserTest {
     Browser.require();
     Matcher block = Pattern.compile("(?ms)^```js\n(.*?)^```$").matcher(Files.readString(PAGE));
     assertThat(block.find()).isTrue();
-    // A script of WebDriver's is no module: it imports in the other form.
     String snippet =
         block
             .group(1)
-            .replaceAll("import (\\{[^}]*}) from ('[^']*');", "const $1 = await import($2);")
             // The test's canvases are what its gateway lets clients write.
             .replace("'board/main'", "'canvas/t-start'");
     try (GatewaySite site = new GatewaySite(directory);

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -96,16 +97,22 @@ class WebApplicationPageTest {
         () -> browser.run(script, selector).equals(text));
   }
 
-  /** The application's server: its files, and the two routes that the page asks for. */
+  /** The application's server: its files and two routes. The first registration fails. */
   private void serve(HttpServer server, EmbeddedVarve varve, URI gateway) throws IOException {
     String page = Files.readString(PAGE);
     String script = block(page, "js").replace("https://varve.example", gateway.toString());
     server.createContext("/index.html", with -> answer(with, "text/html", block(page, "html")));
     server.createContext("/app.js", with -> answer(with, "text/javascript", script));
     server.createContext("/session", with -> answer(with, "text/plain", ""));
+    AtomicBoolean unavailable = new AtomicBoolean(true);
     server.createContext(
         "/devices",
         with -> {
+          if (unavailable.getAndSet(false)) {
+            with.sendResponseHeaders(503, -1);
+            with.close();
+            return;
+          }
           ClientKey key = ClientKey.parse(new String(with.getRequestBody().readAllBytes(), UTF_8));
           ClientRecord record =
               ClientRecord.registered(key, Instant.now())

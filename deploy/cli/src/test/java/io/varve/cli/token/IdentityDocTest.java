@@ -72,7 +72,7 @@ class IdentityDocTest {
             cluster.target(),
             "KEY",
             Markdown.blocks(PAGE, "json").get(0),
-            "USER",
+            "APP_USER",
             "ada");
     Path page = Checkout.file("docs/web-application.md");
 
