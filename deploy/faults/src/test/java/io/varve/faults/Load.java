@@ -51,8 +51,10 @@ final class Load implements AutoCloseable {
     this.caller = caller;
     this.maxPayloadBytes = maxPayloadBytes;
     this.threads = Executors.newFixedThreadPool(writers);
+    // An earlier load in the same history has used other sources and event ids.
+    String prefix = "load" + caller.history().operations().size() + ".";
     for (int writer = 0; writer < writers; writer++) {
-      String name = "load" + writer;
+      String name = prefix + writer;
       SplittableRandom own = random.split();
       running.add(threads.submit(() -> write(name, own)));
     }

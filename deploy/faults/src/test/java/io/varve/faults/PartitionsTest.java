@@ -146,6 +146,13 @@ class PartitionsTest {
       }
       load.stop();
       clients.stop();
+      // A forwarded append can outlast its deadline by seconds in TCP's retransmission queue, and
+      // would then commit after the log has been checked.
+      for (Operation operation : history.operations()) {
+        if (operation.everUnknown() && !operation.acknowledged()) {
+          assertThat(caller.settle(operation, LIMIT)).isInstanceOf(Attempt.Landed.class);
+        }
+      }
     }
     return newTerms;
   }
