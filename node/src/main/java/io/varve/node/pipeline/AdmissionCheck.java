@@ -1,6 +1,7 @@
 package io.varve.node.pipeline;
 
 import io.varve.node.membership.Replicator;
+import io.varve.node.pipeline.AppendCheck.Budget;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.wire.Errors;
 import java.util.Objects;
@@ -35,20 +36,14 @@ final class AdmissionCheck {
     this.check = check;
   }
 
-  /** Runs on the submitting thread, and leaves anything costly to {@link #checkFully}. */
+  /** Runs on the submitting thread, and leaves anything costly to {@link DeferredChecks}. */
   void onArrival(PendingAppend append) {
     Optional<NotAppended> overQuota = quotas.admit(append.log());
     if (overQuota.isPresent()) {
       append.screened(
           revision(), new AppendRejection(AppendRejection.WHOLE_APPEND, overQuota.get()));
     } else {
-      try {
-        long revision = check.revision();
-        append.screened(
-            check.passesQuickly(append.log(), append.append()) ? revision : UNCHECKED, null);
-      } catch (RuntimeException e) {
-        append.screened(UNREADABLE, fault(e));
-      }
+      check(append, Budget.INLINE);
     }
   }
 
@@ -82,21 +77,28 @@ final class AdmissionCheck {
     return Optional.of(outdated ? OUTDATED : rejection.answer());
   }
 
-  void checkFully(PendingAppend append) {
+  /** Records the verdict on an append, or that the budget was too small. */
+  void check(PendingAppend append, Budget budget) {
     try {
       long revision = check.revision();
-      Optional<AppendRejection> rejection = check.check(append.log(), append.append(), 0);
+      Optional<AppendRejection> rejection = check.check(append.log(), append.append(), 0, budget);
       if (rejection.isPresent()) {
         int landed = landedEvents(append);
         if (landed > rejection.get().event()) {
-          rejection = check.check(append.log(), append.append(), landed);
+          rejection = check.check(append.log(), append.append(), landed, budget);
         }
       }
       append.screened(revision, rejection.orElse(null));
+    } catch (AppendCheck.OverBudgetException e) {
+      append.screened(UNCHECKED, null);
     } catch (RuntimeException | Error e) {
       // An escaping error would leave the log's later appends waiting for this one.
       append.screened(UNREADABLE, fault(e));
     }
+  }
+
+  static boolean exceededBudget(PendingAppend append) {
+    return append.screenedAt() == UNCHECKED;
   }
 
   private int landedEvents(PendingAppend append) {

@@ -15,30 +15,40 @@ public interface AppendCheck {
         }
 
         @Override
-        public boolean passesQuickly(String log, Append append) {
-          return true;
-        }
-
-        @Override
-        public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
+        public Optional<AppendRejection> check(
+            String log, Append append, int fromEvent, Budget budget) {
           return Optional.empty();
         }
       };
+
+  /** How much work a check may do. */
+  enum Budget {
+    /** About as much as receiving the append, so that a network thread may do it. */
+    INLINE,
+    /** Some tens of milliseconds. */
+    SHORT,
+    /** Enough for a verdict on any append, which may take seconds. */
+    FULL
+  }
+
+  /** A check needs a larger budget. It has had no effect. */
+  final class OverBudgetException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public OverBudgetException() {
+      super(null, null, false, false);
+    }
+  }
 
   /** A non-negative number that increases whenever the rules of {@link #check} change. Cheap. */
   long revision();
 
   /**
-   * Whether an append passes with so little work that a network thread may do it. If not, {@link
-   * #check} decides.
-   */
-  boolean passesQuickly(String log, Append append);
-
-  /**
-   * Returns the reason to reject an append, if any. May take seconds.
+   * Returns the reason to reject an append, if any. The verdict does not depend on the budget.
    *
    * @param log empty for the default log
    * @param fromEvent the events before this index are ignored
    */
-  Optional<AppendRejection> check(String log, Append append, int fromEvent);
+  Optional<AppendRejection> check(String log, Append append, int fromEvent, Budget budget)
+      throws OverBudgetException;
 }

@@ -37,13 +37,8 @@ public final class AppendPipeline implements AutoCloseable {
   private final PipelineOptions options;
   private final Doorbell doorbell = new Doorbell();
 
-  /** Leaves half of the cores to other work. The append queue bounds its tasks. */
-  private final ExecutorService checkWorkers =
-      ThreadPools.bounded(
-          "validation",
-          Math.max(2, Runtime.getRuntime().availableProcessors() / 2),
-          Integer.MAX_VALUE);
-
+  private final ExecutorService shortChecks = checkWorkers("validation");
+  private final ExecutorService longChecks = checkWorkers("long-validation");
   private final Batcher batcher;
   private final Thread thread;
 
@@ -56,9 +51,22 @@ public final class AppendPipeline implements AutoCloseable {
   private AppendPipeline(
       Replicator replicator, AppendCheck check, PipelineOptions options, Metrics metrics) {
     this.options = options;
-    this.batcher = new Batcher(replicator, check, checkWorkers, options, metrics, doorbell::ring);
+    this.batcher =
+        new Batcher(
+            replicator,
+            check,
+            new DeferredChecks.Workers(shortChecks, longChecks),
+            options,
+            metrics,
+            doorbell::ring);
     this.thread = new Thread(this::run, "varve-append-pipeline");
     this.thread.setDaemon(true);
+  }
+
+  /** The two pools leave half of the cores to other work. The append queue bounds their tasks. */
+  private static ExecutorService checkWorkers(String name) {
+    int threads = Math.max(2, Runtime.getRuntime().availableProcessors() / 4);
+    return ThreadPools.bounded(name, threads, Integer.MAX_VALUE);
   }
 
   /** Starts a pipeline without an append check or exported metrics. */
@@ -144,7 +152,8 @@ public final class AppendPipeline implements AutoCloseable {
       batcher.answerAll(CLOSED_IN_FLIGHT);
       stopped = true;
       batcher.giveBackQueued(CLOSED);
-      ThreadPools.close(checkWorkers);
+      ThreadPools.close(shortChecks);
+      ThreadPools.close(longChecks);
     }
   }
 

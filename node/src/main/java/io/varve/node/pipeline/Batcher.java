@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,7 +78,7 @@ final class Batcher {
   Batcher(
       Replicator replicator,
       AppendCheck check,
-      Executor checkWorkers,
+      DeferredChecks.Workers checkWorkers,
       PipelineOptions options,
       Metrics metrics,
       Runnable whenSettled) {

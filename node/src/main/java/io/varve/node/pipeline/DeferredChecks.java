@@ -1,5 +1,6 @@
 package io.varve.node.pipeline;
 
+import io.varve.node.pipeline.AppendCheck.Budget;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs full admission checks on worker threads, so that a costly one delays only its own log. Each
- * log has one check running or scheduled, and its later appends wait in order. They all still count
- * against the queue's capacity.
+ * Runs admission checks on worker threads, so that a costly one delays only its own log and other
+ * costly ones. Each log has one check running or scheduled, and its later appends wait in order.
+ * They all still count against the queue's capacity.
  *
  * <p>Confined to the pipeline's thread.
  */
@@ -31,11 +32,16 @@ final class DeferredChecks {
               PipelineAnswer.Reason.OVERLOADED,
               "this log receives appends faster than they can be validated against its schemas"));
 
+  private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
+
+  /** A check that exceeds {@link Budget#SHORT} starts again among the long ones. */
+  record Workers(Executor shortChecks, Executor longChecks) {}
+
   private record Task(PendingAppend append, CompletableFuture<?> done) {}
 
   private final AppendQueue queue;
   private final AdmissionCheck admission;
-  private final Executor workers;
+  private final Workers workers;
   private final LongSupplier nanoTime;
   private final Runnable whenChecked;
 
@@ -51,7 +57,7 @@ final class DeferredChecks {
   DeferredChecks(
       AppendQueue queue,
       AdmissionCheck admission,
-      Executor workers,
+      Workers workers,
       LongSupplier nanoTime,
       Runnable whenChecked) {
     this.queue = queue;
@@ -74,26 +80,41 @@ final class DeferredChecks {
     queue.setAside();
     append.markDeferred();
     held.add(append);
-    long startBy = nanoTime.getAsLong() + MAX_WAIT_NANOS;
-    Runnable check =
-        () -> {
-          if (needsCheck && append.isQueued()) {
-            if (previous != null && nanoTime.getAsLong() - startBy > 0) {
-              append.screened(revision, OVERLOADED);
-            } else {
-              admission.checkFully(append);
-            }
-          }
-          checked.add(append);
-          whenChecked.run();
-        };
+    CompletableFuture<?> turn = previous == null ? DONE : previous.done();
+    CompletableFuture<?> verdict = needsCheck ? checkAfter(turn, append, revision) : turn;
     CompletableFuture<?> done =
-        previous == null
-            ? CompletableFuture.runAsync(check, workers)
-            : previous.done().thenRunAsync(check, workers);
+        verdict.thenRun(
+            () -> {
+              checked.add(append);
+              whenChecked.run();
+            });
     lastByLog.put(append.log(), new Task(append, done));
     requeueChecked();
     return true;
+  }
+
+  private CompletableFuture<?> checkAfter(
+      CompletableFuture<?> turn, PendingAppend append, long revision) {
+    boolean backlogged = !turn.isDone();
+    long startBy = nanoTime.getAsLong() + MAX_WAIT_NANOS;
+    return turn.thenComposeAsync(
+        unused -> {
+          if (backlogged && nanoTime.getAsLong() - startBy > 0) {
+            append.screened(revision, OVERLOADED);
+            return DONE;
+          }
+          check(append, Budget.SHORT);
+          return append.isQueued() && AdmissionCheck.exceededBudget(append)
+              ? CompletableFuture.runAsync(() -> check(append, Budget.FULL), workers.longChecks())
+              : DONE;
+        },
+        workers.shortChecks());
+  }
+
+  private void check(PendingAppend append, Budget budget) {
+    if (append.isQueued()) {
+      admission.check(append, budget);
+    }
   }
 
   /** Returns checked appends to the queue, ahead of those that arrived later. */

@@ -25,10 +25,12 @@ public final class SchemaGuard implements AppendCheck {
               + MAX_STEPS
               + " steps to check against its schemas: send fewer events at a time");
 
-  // The limits of a quick check, which keep its cost near that of receiving the append.
-  private static final int QUICK_BYTES = 8 << 10;
-  private static final long QUICK_STEPS = 2_000;
-  private static final long QUICK_STEPS_PER_BYTE = 20;
+  /** Parsing costs no steps, so an inline check is also limited by the append's size. */
+  private static final int INLINE_BYTES = 8 << 10;
+
+  // Both are below any event's own limit.
+  private static final long INLINE_STEPS = 4_000;
+  private static final long SHORT_STEPS = 500_000;
 
   private final SchemaCatalog catalog;
   private final Counter valid;
@@ -56,62 +58,60 @@ public final class SchemaGuard implements AppendCheck {
   }
 
   @Override
-  public boolean passesQuickly(String log, Append append) {
-    SchemaMode mode = catalog.mode(log);
-    if (mode == SchemaMode.SCHEMA_MODE_OFF) {
-      return true;
-    }
-    int bytes = append.getSerializedSize();
-    Steps steps = new Steps(QUICK_STEPS + QUICK_STEPS_PER_BYTE * bytes);
-    int validated = 0;
-    for (int i = 0; i < append.getEventsCount(); i++) {
-      CheckedEvent event = CheckedEvent.of(append.getEvents(i));
-      if (event.isExempt()) {
-        continue;
-      }
-      if (bytes > QUICK_BYTES && catalog.hasSchema(log, event.type())) {
-        return false;
-      }
-      SchemaCheckResult verdict = catalog.judge(log, event, steps);
-      if (violation(mode, event, verdict).isPresent()) {
-        return false;
-      }
-      validated += verdict.hasSchema() ? 1 : 0;
-    }
-    valid.inc(validated);
-    return true;
-  }
-
-  @Override
-  public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
+  public Optional<AppendRejection> check(String log, Append append, int fromEvent, Budget budget)
+      throws OverBudgetException {
     SchemaMode mode = catalog.mode(log);
     if (mode == SchemaMode.SCHEMA_MODE_OFF) {
       return Optional.empty();
     }
     boolean refuses = mode != SchemaMode.SCHEMA_MODE_WARN;
+    boolean tooLarge = budget == Budget.INLINE && append.getSerializedSize() > INLINE_BYTES;
+    Optional<AppendRejection> rejection = Optional.empty();
     long steps = 0;
-    for (int i = fromEvent; i < append.getEventsCount(); i++) {
+    int passed = 0;
+    int failed = 0;
+    for (int i = fromEvent; i < append.getEventsCount() && rejection.isEmpty(); i++) {
       CheckedEvent event = CheckedEvent.of(append.getEvents(i));
       if (event.isExempt()) {
         continue;
       }
-      if (steps > MAX_STEPS) {
-        (refuses ? invalid : warned).inc();
-        // Object to the first event: if it has already landed, the rest may fit the limit.
-        return refuses ? rejection(fromEvent, TOO_COSTLY) : Optional.empty();
+      if (tooLarge && catalog.hasSchema(log, event.type())) {
+        throw new OverBudgetException();
       }
-      SchemaCheckResult verdict = catalog.judge(log, event, event.newBudget());
+      if (steps > MAX_STEPS) {
+        failed++;
+        // Object to the first event: if it has already landed, the rest may fit the limit.
+        rejection = refuses ? rejection(fromEvent, TOO_COSTLY) : Optional.empty();
+        break;
+      }
+      SchemaCheckResult verdict = judge(log, event, budget, steps);
       steps += verdict.steps();
       Optional<SchemaViolation> violation = violation(mode, event, verdict);
-      if (violation.isPresent() && refuses) {
-        invalid.inc();
-        return rejection(i, Violations.refusal(i, event.type(), violation.get()));
-      }
-      if (verdict.hasSchema()) {
-        (violation.isPresent() ? warned : valid).inc();
+      if (violation.isPresent()) {
+        failed++;
+        if (refuses) {
+          rejection = rejection(i, Violations.refusal(i, event.type(), violation.get()));
+        }
+      } else if (verdict.hasSchema()) {
+        passed++;
       }
     }
-    return Optional.empty();
+    valid.inc(passed);
+    (refuses ? invalid : warned).inc(failed);
+    return rejection;
+  }
+
+  private SchemaCheckResult judge(String log, CheckedEvent event, Budget budget, long spent)
+      throws OverBudgetException {
+    if (budget == Budget.FULL) {
+      return catalog.judge(log, event, event.newBudget());
+    }
+    long left = (budget == Budget.INLINE ? INLINE_STEPS : SHORT_STEPS) - spent;
+    SchemaCheckResult verdict = catalog.judge(log, event, new Steps(left));
+    if (verdict.steps() >= left) {
+      throw new OverBudgetException();
+    }
+    return verdict;
   }
 
   private static Optional<SchemaViolation> violation(

@@ -406,7 +406,7 @@ class AppendPipelineTest {
         new Batcher(
             raft,
             AppendCheck.NONE,
-            Runnable::run,
+            new DeferredChecks.Workers(Runnable::run, Runnable::run),
             options.withMaxInFlight(2),
             new Metrics(),
             () -> {});

@@ -22,6 +22,7 @@ class DeferredChecksTest {
 
   private final GatedReplicator raft = new GatedReplicator();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> longTasks = new ArrayDeque<>();
   private final List<String> checked = new ArrayList<>();
   private final List<String> committed = new ArrayList<>();
   private long now;
@@ -32,7 +33,7 @@ class DeferredChecksTest {
       new Batcher(
           raft,
           new Check(),
-          tasks::add,
+          new DeferredChecks.Workers(tasks::add, longTasks::add),
           options.withClocksAndSalts(options.clock(), () -> now, options.saltSeeds()),
           new Metrics(),
           () -> {});
@@ -44,13 +45,15 @@ class DeferredChecksTest {
     }
 
     @Override
-    public boolean passesQuickly(String log, Append append) {
-      return append.getEvents(0).getType().startsWith("quick");
-    }
-
-    @Override
-    public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
+    public Optional<AppendRejection> check(String log, Append append, int fromEvent, Budget budget)
+        throws OverBudgetException {
       String name = append.getEvents(0).getType();
+      if (budget == Budget.INLINE && name.startsWith("quick")) {
+        return Optional.empty();
+      }
+      if (budget == Budget.INLINE || (budget == Budget.SHORT && name.startsWith("long"))) {
+        throw new OverBudgetException();
+      }
       if (name.equals("overflow")) {
         throw new StackOverflowError();
       }
@@ -76,10 +79,16 @@ class DeferredChecksTest {
     } while (batcher.hasNews());
   }
 
-  @AfterEach
-  void runToTheEnd() throws InterruptedException {
+  private void runShortChecks() throws InterruptedException {
     for (runPipeline(); !tasks.isEmpty(); runPipeline()) {
       tasks.remove().run();
+    }
+  }
+
+  @AfterEach
+  void runToTheEnd() throws InterruptedException {
+    for (runShortChecks(); !longTasks.isEmpty(); runShortChecks()) {
+      longTasks.remove().run();
     }
     assertThat(batcher.queued()).as("capacity still in use").isZero();
   }
@@ -106,6 +115,29 @@ class DeferredChecksTest {
   }
 
   @Test
+  void shortChecksDoNotWaitForOtherLogsLongOnes() throws Exception {
+    submit("a", "long a");
+    submit("a", "a2");
+    submit("b", "long b");
+    submit("c", "c1");
+    runShortChecks();
+    assertThat(committed).containsExactly("c1");
+
+    runToTheEnd();
+    assertThat(committed).containsExactly("c1", "long a", "a2", "long b");
+  }
+
+  @Test
+  void thousandsOfAppendsCanWaitBehindOneCheck() throws Exception {
+    submit("", "long");
+    for (int i = 0; i < 8_000; i++) {
+      submit("", "quick");
+    }
+    runToTheEnd();
+    assertThat(committed).hasSize(8_001);
+  }
+
+  @Test
   void eachLogKeepsItsOrderUnderAnyInterleaving() throws Exception {
     Random random = new Random(44);
     List<String> logs = List.of("a", "b", "c");
@@ -116,8 +148,10 @@ class DeferredChecksTest {
         case 1, 2 -> runPipeline();
         case 3, 4, 5 -> {
           String log = logs.get(random.nextInt(logs.size()));
-          submitted.add(submit(log, (random.nextBoolean() ? "quick" : "slow") + step + log).name);
+          String cost = List.of("quick", "short", "long").get(random.nextInt(3));
+          submitted.add(submit(log, cost + step + log).name);
         }
+        case 6 -> Optional.ofNullable(longTasks.poll()).ifPresent(Runnable::run);
         default -> Optional.ofNullable(tasks.poll()).ifPresent(Runnable::run);
       }
     }

@@ -64,12 +64,8 @@ class RetriesTest {
     }
 
     @Override
-    public boolean passesQuickly(String log, Append append) {
-      return check(log, append, 0).isEmpty();
-    }
-
-    @Override
-    public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
+    public Optional<AppendRejection> check(
+        String log, Append append, int fromEvent, Budget budget) {
       return IntStream.range(0, append.getEventsCount())
           .boxed()
           .filter(i -> revision > 0 && i >= fromEvent && append.getEvents(i).getType().equals(BAD))
@@ -173,7 +169,7 @@ class RetriesTest {
         new Batcher(
             new Leader(),
             new Check(),
-            Runnable::run,
+            new DeferredChecks.Workers(Runnable::run, Runnable::run),
             options.withClocksAndSalts(options.clock(), nanoTime::get, options.saltSeeds()),
             new Metrics(),
             () -> {});

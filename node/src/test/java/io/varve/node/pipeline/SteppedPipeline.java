@@ -21,7 +21,12 @@ public final class SteppedPipeline {
     this.later = later;
     this.batcher =
         new Batcher(
-            replicator, AppendCheck.NONE, Runnable::run, options, new Metrics(), this::wake);
+            replicator,
+            AppendCheck.NONE,
+            new DeferredChecks.Workers(Runnable::run, Runnable::run),
+            options,
+            new Metrics(),
+            this::wake);
   }
 
   /** As {@link AppendPipeline#submit}. */

@@ -7,6 +7,9 @@ import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.pipeline.AppendCheck.Budget;
+import io.varve.node.pipeline.AppendCheck.OverBudgetException;
+import io.varve.node.pipeline.AppendRejection;
 import io.varve.node.pipeline.PipelineAnswer;
 import io.varve.node.records.CommandFactory;
 import io.varve.proto.replicated.v1.Activation;
@@ -116,12 +119,23 @@ class SchemaGuardTest {
         .setMetadata(ByteString.copyFromUtf8("{\"a\":{},\"eventGeneration\":" + generation + "}"));
   }
 
-  private Optional<Error> refusal(String log, Append append) {
-    if (guard.passesQuickly(log, append)) {
-      return Optional.empty();
+  private record Verdict(Budget budget, Optional<AppendRejection> rejection) {}
+
+  /** Tries one budget after the other, as the pipeline does. */
+  private Verdict check(String log, Append append) {
+    for (Budget budget : Budget.values()) {
+      try {
+        return new Verdict(budget, guard.check(log, append, 0, budget));
+      } catch (OverBudgetException e) {
+        assertThat(budget).isNotEqualTo(Budget.FULL);
+      }
     }
-    return guard
-        .check(log, append, 0)
+    throw new AssertionError();
+  }
+
+  private Optional<Error> refusal(String log, Append append) {
+    return check(log, append)
+        .rejection()
         .map(rejection -> ((PipelineAnswer.Refused) rejection.answer()).error());
   }
 
@@ -304,21 +318,24 @@ class SchemaGuardTest {
         .containsExactly(2L, 1L, 2L, 1L);
   }
 
-  private boolean isQuick(String type, int length) {
-    Append append =
-        Append.newBuilder().addEvents(event(type, '"' + "a".repeat(length) + '"')).build();
-    assertThat(guard.check("", append, 0)).isEmpty();
-    return guard.passesQuickly("", append);
+  private Budget budgetOf(String type, int length, int events) {
+    NewEvent event = event(type, '"' + "a".repeat(length) + '"').build();
+    Verdict verdict =
+        check("", Append.newBuilder().addAllEvents(Collections.nCopies(events, event)).build());
+    assertThat(verdict.rejection()).isEmpty();
+    return verdict.budget();
   }
 
   @Test
-  void onlySmallCheapValidationsPassQuickly() {
+  void theBudgetFollowsTheWorkAndEachEventCountsOnce() {
     add("", "Cheap", 1, "{\"type\":\"string\"}");
     add("", "Costly", 1, "{\"pattern\":\"a{1,200}$\"}");
 
-    assertThat(isQuick("Cheap", 1_000)).isTrue();
-    assertThat(isQuick("Cheap", 100_000)).isFalse();
-    assertThat(isQuick("Costly", 1_000)).isFalse();
-    assertThat(isQuick("WithoutSchema", 100_000)).isTrue();
+    assertThat(budgetOf("WithoutSchema", 100_000, 1)).isEqualTo(Budget.INLINE);
+    assertThat(budgetOf("Cheap", 7_000, 1)).isEqualTo(Budget.INLINE);
+    assertThat(budgetOf("Cheap", 1_000_000, 1)).isEqualTo(Budget.SHORT);
+    assertThat(budgetOf("Costly", 200, 1)).isEqualTo(Budget.SHORT);
+    assertThat(budgetOf("Costly", 1_000, 10)).isEqualTo(Budget.FULL);
+    assertThat(metrics.text()).contains("{result=\"valid\"} 13", "{result=\"invalid\"} 0");
   }
 }

@@ -130,6 +130,12 @@ final class WriteOperations {
       assertThatThrownBy(
               () -> world.client(log).append(NewEvent.builder("ledger", type).data("1").build()))
           .hasMessageContaining("breaks the rule");
+      // Large enough for the leader to validate it on a worker thread.
+      String marker = ByteSearch.marker(world.random);
+      String data = "{\"" + marker + "\":\"" + "x".repeat(10_000) + "\"}";
+      NewEvent valid =
+          NewEvent.builder(world.pick(World.SOURCES), type).id(marker).data(data).build();
+      land(log, withId(log).event(valid).build());
     }
   }
 
