@@ -2,8 +2,6 @@ package io.varve.client.internal.transport;
 
 import io.varve.client.InternalException;
 import io.varve.client.VarveException;
-import io.varve.proto.v1.ClusterServiceGrpc;
-import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetHeadResponse;
@@ -207,11 +205,8 @@ public final class LeaderSearch {
    * Asks a node whether it leads, for when leader addresses are not sent or must not be learned.
    */
   private void describe(Address address) {
-    UnaryCall.start(
-        nodes,
+    nodes.describe(
         address,
-        ClusterServiceGrpc.getDescribeMethod(),
-        DescribeRequest.getDefaultInstance(),
         timeoutNanos,
         new UnaryCall.Callback<DescribeResponse>() {
           @Override
@@ -297,11 +292,8 @@ public final class LeaderSearch {
 
   /** Checks whether another node can reach a leader that this client cannot. */
   private void lookForDetour(Address leader, Address through) {
-    UnaryCall.start(
-        nodes,
+    nodes.describe(
         through,
-        ClusterServiceGrpc.getDescribeMethod(),
-        DescribeRequest.getDefaultInstance(),
         timeoutNanos,
         new UnaryCall.Callback<DescribeResponse>() {
           @Override

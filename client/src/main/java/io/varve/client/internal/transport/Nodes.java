@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.varve.client.ClientClosedException;
 import io.varve.client.OverloadedException;
 import io.varve.proto.features.Feature;
+import io.varve.proto.v1.DescribeResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,6 +80,7 @@ public final class Nodes implements Route {
   private final List<Address> targets;
   private final Network network;
   private final boolean learnAddresses;
+  private final DescribeCalls describeCalls = new DescribeCalls(this);
   private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
 
   // Guarded by this.
@@ -300,6 +302,11 @@ public final class Nodes implements Route {
   /** Whether this cluster's nodes name the leader in their answers if they know it. */
   boolean namesLeaders() {
     return namesLeaders;
+  }
+
+  /** Asks a node about the cluster, sharing a call that is already running. */
+  void describe(Address address, long timeoutNanos, UnaryCall.Callback<DescribeResponse> callback) {
+    describeCalls.join(address, timeoutNanos, callback);
   }
 
   /** Remembers that a node reaches a leader which this client does not. */
