@@ -23,7 +23,12 @@ public final class RepeatedLines extends TurboFilter {
 
   /** Name prefixes of the rate-limited loggers. */
   private static final List<String> LOGGERS =
-      List.of("org.apache.ratis.", "io.varve.node.api.AuthInterceptor", "io.varve.node.security.");
+      List.of(
+          "org.apache.ratis.",
+          "io.varve.node.api.AuthInterceptor",
+          "io.varve.node.security.",
+          // Logs a stack trace for each message that exceeds the inbound memory limit.
+          "io.grpc.netty.shaded.io.grpc.netty.NettyServerStream");
 
   static final Duration ONCE_IN = Duration.ofMinutes(10);
 

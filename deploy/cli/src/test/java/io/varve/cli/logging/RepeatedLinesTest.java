@@ -67,6 +67,17 @@ class RepeatedLinesTest {
   }
 
   @Test
+  void rejectedMessagesAreLoggedOnce() throws Exception {
+    Logger grpc =
+        context.getLogger(Class.forName("io.grpc.netty.shaded.io.grpc.netty.NettyServerStream"));
+    for (int i = 0; i < 3; i++) {
+      grpc.warn("Exception processing message", new IllegalStateException());
+    }
+
+    assertThat(written()).hasSize(1);
+  }
+
+  @Test
   void errorsAndOtherLoggersAlwaysPass() {
     Logger ours = context.getLogger("io.varve.node.VarveNode");
     for (int i = 0; i < 3; i++) {
