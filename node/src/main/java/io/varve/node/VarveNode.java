@@ -319,7 +319,7 @@ public final class VarveNode implements AutoCloseable {
   private static ManagedChannel connect(String address, NodeConfig config) {
     ApiOptions options = config.api();
     return NodeChannels.open(
-        NodeChannels.to(address, config.security().tls())
+        NodeChannels.forLargeRequests(address, config.security().tls())
             .maxInboundMessageSize(options.maxMessageBytes())
             // This node has already authorized its callers, so it sends its own token.
             .intercept(options.gateways().own().map(BearerHeader::showing).stream().toList()));

@@ -8,8 +8,10 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.NodeProcess;
 import io.varve.testing.processes.NodeYaml;
 import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Leader;
 import io.varve.testing.processes.ProcessCluster.Options;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +27,13 @@ class LargeAppendsTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
-  @Test
-  void allCommitOnceAndNoNodeRunsOutOfMemory() throws Exception {
+  private final List<String> logs = IntStream.range(0, 24).mapToObj(i -> "tenant-" + i).toList();
+  private final AppendRequest append =
+      AppendRequest.of(
+          Collections.nCopies(4, NewEvent.builder("s", "Large").data(new byte[1_000_000]).build()),
+          List.of());
+
+  private ProcessCluster startSmallNodes() throws Exception {
     MemoryBudget memory = MemoryBudget.ofNode(512 << 20);
     Options options =
         Options.untuned(
@@ -35,10 +42,12 @@ class LargeAppendsTest {
             "-XX:+UseParallelGC");
     ProcessCluster cluster = clusters.create(options.with(NodeYaml.SLOW_ELECTIONS)).start();
     cluster.awaitReady();
-    List<String> logs = IntStream.range(0, 24).mapToObj(i -> "tenant-" + i).toList();
-    NewEvent event = NewEvent.builder("s", "Large").data(new byte[1_000_000]).build();
-    AppendRequest append = AppendRequest.of(Collections.nCopies(4, event), List.of());
+    return cluster;
+  }
 
+  @Test
+  void allCommitOnceAndNoNodeRunsOutOfMemory() throws Exception {
+    ProcessCluster cluster = startSmallNodes();
     try (VarveClient client = DeviceLoad.client(cluster)) {
       client.logs().create(logs);
       List<CompletableFuture<AppendResult>> results =
@@ -46,6 +55,32 @@ class LargeAppendsTest {
 
       results.forEach(result -> result.join().orThrow());
       assertThat(logs).allMatch(log -> client.log(log).head().position() == 4);
+    }
+    assertThat(cluster.nodes()).noneMatch(node -> node.logContains("MemoryError"));
+  }
+
+  @Test
+  void aFollowerDoesNotBufferWithoutLimitForAPausedLeader() throws Exception {
+    ProcessCluster cluster = startSmallNodes();
+    Leader leader = cluster.awaitLeader(Effort.TIMEOUT);
+    NodeProcess follower = cluster.others(leader.node()).get(0);
+    try (VarveClient client =
+        VarveClient.builder()
+            .target("127.0.0.1:" + follower.clientPort())
+            .learnAddresses(false)
+            .deadline(Effort.TIMEOUT)
+            .build()) {
+      client.logs().create(logs);
+      logs.forEach(log -> client.log(log).append(NewEvent.builder("s", "Small").build()).orThrow());
+
+      leader.node().pause();
+      List<CompletableFuture<AppendResult>> results =
+          logs.stream().map(log -> client.log(log).appendAsync(append)).toList();
+      cluster.awaitLeaderAfter(leader, Effort.TIMEOUT);
+      leader.node().resume();
+
+      results.forEach(result -> result.join().orThrow());
+      assertThat(logs).allMatch(log -> client.log(log).head().position() == 5);
     }
     assertThat(cluster.nodes()).noneMatch(node -> node.logContains("MemoryError"));
   }

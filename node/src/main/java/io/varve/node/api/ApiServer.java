@@ -96,7 +96,7 @@ public final class ApiServer implements AutoCloseable {
         .addTransportFilter(limit)
         .maxInboundMessageSize(options.maxMessageBytes())
         // A partial message pins several times its size in receive buffers.
-        .addStreamTracerFactory(new InboundMemoryLimit(ProcessMemory.direct() / 12))
+        .addStreamTracerFactory(new InboundMemoryLimit(ProcessMemory.direct() / 16))
         .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())
         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTime(connections.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)

@@ -14,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.security.NodeTls;
@@ -30,6 +31,10 @@ public final class NodeChannels {
   private static final int KEEPALIVE_SECONDS = 10;
 
   private static final int KEEPALIVE_TIMEOUT_SECONDS = 5;
+
+  /** Prefers the heap, and pools direct buffers for the socket in chunks of only 256 KiB. */
+  private static final PooledByteBufAllocator HEAP_BUFFERS =
+      new PooledByteBufAllocator(false, 1, 1, 8 << 10, 5, 0, 0, false);
 
   private NodeChannels() {}
 
@@ -56,6 +61,14 @@ public final class NodeChannels {
         // Detect a vanished node before callers reach their deadlines.
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Like {@link #to}, for large requests. They are serialized on the heap, since incoming messages
+   * may be using most of the direct memory.
+   */
+  public static NettyChannelBuilder forLargeRequests(String address, Optional<NodeTls> tls) {
+    return to(address, tls).withOption(ChannelOption.ALLOCATOR, HEAP_BUFFERS);
   }
 
   /**

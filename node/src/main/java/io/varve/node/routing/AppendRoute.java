@@ -3,8 +3,13 @@ package io.varve.node.routing;
 /** Carries a session's appends to the leader, in order. Used by one thread at a time. */
 interface AppendRoute {
 
+  /** Reserves capacity for the next append. If false, it must wait. */
+  default boolean reserve(Slot slot) {
+    return true;
+  }
+
   /**
-   * Dispatches an append; its result arrives in the slot. Never blocks.
+   * Dispatches an append that has its capacity; the result arrives in the slot. Never blocks.
    *
    * @param followed whether another append is certain to follow immediately
    */

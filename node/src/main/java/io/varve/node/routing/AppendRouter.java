@@ -50,8 +50,10 @@ public final class AppendRouter implements AutoCloseable {
     this.budget = new AppendBudget(options.maxHeldAppends(), options.maxHeldBytes());
     this.clock = clock;
     AppendResponses answers = new AppendResponses(nodeId, logIdentity);
+    ForwardWindow outstanding = new ForwardWindow(options.maxHeldBytes() / 8);
     RouteFactory routes =
-        new RouteFactory(nodeId, leadership, pipeline, channels, logIdentity, answers, clock);
+        new RouteFactory(
+            nodeId, leadership, pipeline, channels, outstanding, logIdentity, answers, clock);
     this.shared = new AppendSession.Shared(routes, budget, answers, clock, options.tick());
   }
 

@@ -249,7 +249,8 @@ public final class AppendSession implements RouteFactory.Results {
       route = found.get();
     }
     boolean more = !returned;
-    while (more) {
+    // Without capacity, the next response or tick tries again.
+    while (more && route.reserve(toHandOver.element())) {
       Slot slot = toHandOver.remove();
       more = !returned && !toHandOver.isEmpty();
       route.send(slot, more);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** One channel per node that was forwarded to. Thread-safe. */
+/** One channel per node that was forwarded to, replaced if it was shut down. Thread-safe. */
 final class ForwardChannels implements AutoCloseable {
 
   private final Function<String, ManagedChannel> connect;
@@ -18,7 +18,9 @@ final class ForwardChannels implements AutoCloseable {
   }
 
   ManagedChannel to(String address) {
-    ManagedChannel channel = channels.computeIfAbsent(address, connect);
+    ManagedChannel channel =
+        channels.compute(
+            address, (to, open) -> open == null || open.isShutdown() ? connect.apply(to) : open);
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // gRPC's backoff grows to minutes, and callers already pause between attempts.
       channel.resetConnectBackoff();

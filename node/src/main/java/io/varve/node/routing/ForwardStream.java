@@ -36,6 +36,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
    * A stream's dependencies.
    *
    * @param nodeId this node's id
+   * @param outstanding shared by all of the node's streams
    * @param results receives the results
    */
   record Context(
@@ -44,6 +45,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
       Supplier<ByteString> logIdentity,
       AppendResponses answers,
       RoutingClock clock,
+      ForwardWindow outstanding,
       RouteFactory.Results results) {}
 
   private final Context context;
@@ -86,22 +88,25 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
   }
 
   @Override
+  public boolean reserve(Slot slot) {
+    return context.outstanding().tryAcquire(slot.bytes(), unanswered.isEmpty());
+  }
+
+  @Override
   public void send(Slot slot, boolean followed) {
     slot.handedTo(this);
     if (closed) {
-      context.results().resultCame(slot, neverSent());
+      settle(slot, neverSent());
       return;
     }
     if (slot.expired(context.clock().nanoTime())) {
-      context
-          .results()
-          .resultCame(
-              slot,
-              context
-                  .answers()
-                  .error(
-                      ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
-                      "the deadline passed before the append was forwarded to the leader"));
+      settle(
+          slot,
+          context
+              .answers()
+              .error(
+                  ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
+                  "the deadline passed before the append was forwarded to the leader"));
       return;
     }
     unanswered.add(slot);
@@ -156,6 +161,8 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
   @Override
   public void abandon() {
     call.cancel("the caller is gone", null);
+    // A broken channel may never close the call, which would leak the window.
+    settleUnanswered(Status.CANCELLED);
   }
 
   /** Always false: the leader may already have the append. */
@@ -176,10 +183,15 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
             "node " + leader.id() + " at " + leader.address() + " is not reached"));
   }
 
+  private void settle(Slot slot, RouteResult result) {
+    context.outstanding().release(slot.bytes());
+    context.results().resultCame(slot, result);
+  }
+
   private void settleUnanswered(Status status) {
     Slot slot;
     while ((slot = unanswered.poll()) != null) {
-      context.results().resultCame(slot, whenUnanswered(status));
+      settle(slot, whenUnanswered(status));
     }
   }
 
@@ -209,12 +221,16 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
         return; // ignore a surplus response
       }
       call.request(1);
-      context.results().resultCame(slot, context.answers().of(response));
+      settle(slot, context.answers().of(response));
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
       closed = true;
+      if (!connected && status.getCode() == Status.Code.INTERNAL) {
+        // After an uncaught error, such as a lack of memory, a gRPC channel fails every call.
+        channel.shutdown();
+      }
       settleUnanswered(status);
     }
   }

@@ -25,12 +25,14 @@ final class RouteFactory {
   private final Supplier<ByteString> logIdentity;
   private final AppendResponses answers;
   private final RoutingClock clock;
+  private final ForwardWindow outstanding;
 
   RouteFactory(
       String nodeId,
       Leadership leadership,
       Consumer<PendingAppend> pipeline,
       ForwardChannels channels,
+      ForwardWindow outstanding,
       Supplier<ByteString> logIdentity,
       AppendResponses answers,
       RoutingClock clock) {
@@ -38,6 +40,7 @@ final class RouteFactory {
     this.leadership = leadership;
     this.pipeline = pipeline;
     this.channels = channels;
+    this.outstanding = outstanding;
     this.logIdentity = logIdentity;
     this.answers = answers;
     this.clock = clock;
@@ -65,7 +68,7 @@ final class RouteFactory {
                     leader,
                     channels.to(leader.address()),
                     new ForwardStream.Context(
-                        nodeId, leadership, logIdentity, answers, clock, results),
+                        nodeId, leadership, logIdentity, answers, clock, outstanding, results),
                     window));
   }
 }

@@ -23,8 +23,10 @@ import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.testing.Eventually;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +92,26 @@ class ForwardingTest {
     assertThat(answers.end()).isEqualTo(Status.OK);
     assertThat(follower.router.held()).isZero();
     Eventually.holds("the leader's end of it", () -> leader.router.held() == 0);
+  }
+
+  @Test
+  void aChannelThatAnUncaughtErrorHasBrokenIsReplaced() throws Exception {
+    Object wrapper = follower.router.channelTo(follower.router.leader().orElseThrow());
+    Object channel = field(wrapper, wrapper.getClass().getSuperclass(), "delegate");
+    ((Executor) field(channel, channel.getClass(), "syncContext"))
+        .execute(
+            () -> {
+              throw new IllegalStateException("no direct memory");
+            });
+
+    send(append("a", "T"));
+    assertThat(answers.next().getAppended().getFirstPosition()).isOne();
+  }
+
+  private static Object field(Object of, Class<?> type, String name) throws Exception {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(of);
   }
 
   @Test
