@@ -9,7 +9,7 @@
   <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Varve</name>
-  <description>A clustered log database: one totally ordered, Raft-replicated log with conditional appends.</description>
+  <description>A clustered event store: one totally ordered, Raft-replicated log with conditional appends.</description>
 
   <modules>
     <module>deploy/test-logging</module>

@@ -12,7 +12,7 @@ FROM ${BASE_IMAGE}
 
 LABEL org.opencontainers.image.title="Varve" \
       org.opencontainers.image.version="0.4.0" \
-      org.opencontainers.image.description="A clustered log database: one totally ordered, Raft-replicated log with conditional appends."
+      org.opencontainers.image.description="A clustered event store: one totally ordered, Raft-replicated log with conditional appends."
 
 # A number, so that Kubernetes can tell that it is not root. The data belongs to it, the program does not.
 # Any other UID can start in that directory, and write there with group 0, which OpenShift and "docker --user UID" give it.

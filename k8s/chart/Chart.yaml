@@ -1,6 +1,6 @@
 apiVersion: v2
 name: varve
-description: A clustered log database, with gateways for browsers and devices
+description: A clustered event store, with gateways for browsers and devices
 type: application
 version: 0.4.0
 appVersion: "0.4.0"

@@ -1,5 +1,5 @@
 # A node of a Varve cluster. The same file serves every machine: which member each is, it is told by
-# VARVE_NODE_ID in /etc/default/varve. The manual's page "Configuration" explains every key.
+# VARVE_NODE_ID in /etc/default/varve. docs/configuration.md explains every key.
 nodeId: node-1
 dataDirectory: /var/lib/varve
 listen: 0.0.0.0:4520

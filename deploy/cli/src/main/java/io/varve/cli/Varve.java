@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 /** The {@code varve} program. */
 @Command(
     name = "varve",
-    description = "Varve, a clustered log database: one ordered, replicated log.",
+    description = "Varve, a clustered event store: one ordered, replicated log.",
     synopsisSubcommandLabel = "COMMAND",
     versionProvider = Version.class,
     sortOptions = false,
