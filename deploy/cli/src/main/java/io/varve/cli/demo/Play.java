@@ -134,7 +134,7 @@ public final class Play {
       Setting setting, Path directory, DemoPrinter stage, Consumer<Runnable> onStop)
       throws InterruptedException {
     stage.open(
-        "Varve keeps one log: a sequence of events in one order, on several nodes at once.",
+        "A log in Varve is a sequence of events in one order, kept on several nodes at once.",
         "Whoever writes may say what must still be true. This shows it on three real nodes.");
     stage.step("Three nodes start and agree on a leader");
     long begin = System.nanoTime();

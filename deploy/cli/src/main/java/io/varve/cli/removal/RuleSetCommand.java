@@ -85,6 +85,9 @@ public final class RuleSetCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    if (prefix.endsWith("*")) {
+      output.remark("varve: '*' in --prefix is not a wildcard; --prefix '' matches all sources");
+    }
     Rule rule =
         new Rule(
             prefix,

@@ -96,6 +96,10 @@ class RulesPageTest {
       putClocksForward(cluster, Duration.ofMinutes(2));
       assertThat(cli.run("rule", "set", "--prefix=sensor/", "--max-count=2").out())
           .contains("4 events would expire now");
+      assertThat(cli.run("rule", "set", "--prefix=", "--max-age=1m").out())
+          .contains("11 events would expire now");
+      assertThat(cli.run("rule", "set", "--prefix=*", "--max-age=1m").err())
+          .contains("not a wildcard");
       List<String> printed = page.run(cli, 0);
       assertThat(printed.get(1)).contains("3 events would expire now", "no invariant");
       assertThat(printed.get(3))
