@@ -82,11 +82,11 @@ class DurableCopiesTest {
   @Test
   void whatIsAcknowledgedIsOnTwoDisks() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS).start();
-    assertThat(acknowledgedDespite(Trouble.SLOW_SYNC, cluster)).isZero();
+    assertThat(acknowledgedDespite(Trouble.SLOW_SYNC, cluster, APPENDS)).isZero();
     assertThat(lost(cluster)).isEmpty();
-    assertThat(acknowledgedDespite(Trouble.FULL, cluster)).isZero();
+    assertThat(acknowledgedDespite(Trouble.FULL, cluster, APPENDS)).isZero();
     assertThat(lost(cluster)).isEmpty();
-    assertThat(acknowledgedDespite(Trouble.FAILED_SYNC, cluster))
+    assertThat(acknowledgedDespite(Trouble.FAILED_SYNC, cluster, APPENDS))
         .as("once the follower had written its log anew")
         .isEqualTo(APPENDS);
     assertThat(lost(cluster)).isEmpty();
@@ -96,14 +96,16 @@ class DurableCopiesTest {
   void aFollowerThatConfirmsWhatIsSentAgainIsConvicted() throws Exception {
     ProcessCluster cluster =
         clusters.create(OPTIONS.with(NodeBug.CONFIRMS_WHAT_IS_SENT_AGAIN)).start();
-    acknowledgedDespite(Trouble.SLOW_SYNC, cluster);
+    // The bug shows only if the follower already has all resent entries. Of several, the cut could
+    // catch one in transit.
+    acknowledgedDespite(Trouble.SLOW_SYNC, cluster, 1);
     assertThat(lost(cluster)).isNotEmpty();
   }
 
   @Test
   void aNodeThatTrustsASecondSyncIsConvicted() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS.with(NodeBug.TRUSTS_A_SECOND_SYNC)).start();
-    acknowledgedDespite(Trouble.FAILED_SYNC, cluster);
+    acknowledgedDespite(Trouble.FAILED_SYNC, cluster, APPENDS);
     assertThat(lost(cluster)).isNotEmpty();
   }
 
@@ -113,7 +115,8 @@ class DurableCopiesTest {
    *
    * @return how many appends were acknowledged; only the follower and the third node run
    */
-  private long acknowledgedDespite(Trouble trouble, ProcessCluster cluster) throws Exception {
+  private long acknowledgedDespite(Trouble trouble, ProcessCluster cluster, int count)
+      throws Exception {
     cluster.nodes().stream().filter(node -> !node.alive()).forEach(NodeProcess::start);
     cluster.awaitReady();
     NodeProcess leader = cluster.awaitLeader(LIMIT).node();
@@ -129,7 +132,7 @@ class DurableCopiesTest {
     third.kill();
     Fault fault = trouble.on(cluster.disk(follower));
     List<History.Operation> appends =
-        IntStream.range(0, APPENDS)
+        IntStream.range(0, count)
             .mapToObj(i -> Caller.append(prefix + "-" + i, prefix, 0, PAYLOAD_BYTES))
             .map(history::begin)
             .toList();
@@ -146,7 +149,7 @@ class DurableCopiesTest {
     long acknowledged = history.acknowledged() - before;
     System.out.printf(
         "%s: %d of %d acknowledged; the power cut took from the follower %s%n",
-        trouble, acknowledged, APPENDS, undone);
+        trouble, acknowledged, count, undone);
     follower.start();
     third.start();
     return acknowledged;
