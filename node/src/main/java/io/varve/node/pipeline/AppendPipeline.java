@@ -63,7 +63,7 @@ public final class AppendPipeline implements AutoCloseable {
     this.thread.setDaemon(true);
   }
 
-  /** The two pools leave half of the cores to other work. The append queue bounds their tasks. */
+  /** A quarter of the cores, but at least two threads. The append queue bounds the tasks. */
   private static ExecutorService checkWorkers(String name) {
     int threads = Math.max(2, Runtime.getRuntime().availableProcessors() / 4);
     return ThreadPools.bounded(name, threads, Integer.MAX_VALUE);
