@@ -1,6 +1,6 @@
 // Holds all JavaScript but what is older than the rules, which is listed here and left as it is.
 const OLDER = [
-  'deploy/faults/src/test/resources/local-first/clients.mjs',
+  'deploy/tests/faults/src/test/resources/local-first/clients.mjs',
   'gateway-http/src/main/js/append-queue.js',
   'gateway-http/src/main/js/buffer-model.js',
   'gateway-http/src/main/js/encoding.js',

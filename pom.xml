@@ -12,11 +12,11 @@
   <description>A clustered event store: one totally ordered, Raft-replicated log with conditional appends.</description>
 
   <modules>
-    <module>deploy/test-logging</module>
+    <module>deploy/tests/logging</module>
     <module>proto</module>
     <module>statemachine</module>
     <module>node</module>
-    <module>deploy/test-support</module>
+    <module>deploy/tests/support</module>
     <module>client</module>
     <module>client/transport</module>
     <module>client/spring-boot-starter</module>
@@ -25,14 +25,14 @@
     <module>gateway-http</module>
     <module>deploy/backup</module>
     <module>deploy/cli</module>
-    <module>deploy/faults</module>
+    <module>deploy/tests/faults</module>
     <module>deploy/distribution</module>
     <module>deploy</module>
     <module>deploy/bom</module>
     <module>docs/examples</module>
-    <module>deploy/consumer/plain</module>
-    <module>deploy/consumer/spring-boot</module>
-    <module>deploy/consumer</module>
+    <module>deploy/tests/consumer/plain</module>
+    <module>deploy/tests/consumer/spring-boot</module>
+    <module>deploy/tests/consumer</module>
   </modules>
 
   <properties>

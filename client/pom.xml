@@ -19,7 +19,7 @@
       What the transport needs is nobody else's business: "provided" puts it on this module's own
       class paths and on nobody's else, and varve-transport brings the same things back at run time
       only. So a user of the client compiles without gRPC and Protocol Buffers, and runs with them.
-      deploy/consumer proves it.
+      deploy/tests/consumer proves it.
     -->
     <dependency>
       <groupId>io.varve</groupId>

@@ -117,7 +117,7 @@
         </configuration>
       </plugin>
       <!--
-        deploy/test-support starts nodes and so depends on this module. Maven allows no dependency back, not even for tests: this
+        deploy/tests/support starts nodes and so depends on this module. Maven allows no dependency back, not even for tests: this
         module's tests are compiled together with its sources instead.
       -->
       <plugin>
@@ -131,7 +131,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>../deploy/test-support/src/main/java</source>
+                <source>../deploy/tests/support/src/main/java</source>
               </sources>
             </configuration>
           </execution>

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Writes a local-first buffer with events and intents in every stage of delivery, for {@link
- * ReleasedBuffer}. {@code deploy/released/store} runs this source file with the jars of a release,
+ * ReleasedBuffer}. {@code deploy/tests/released/store} runs this source file with the jars of a release,
  * so it can use no other test class.
  */
 public final class BufferFixture {

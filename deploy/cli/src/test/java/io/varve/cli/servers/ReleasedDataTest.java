@@ -32,7 +32,7 @@ import org.tukaani.xz.XZInputStream;
 
 /**
  * Opens what released versions stored, compares it with what they said of it, and finishes the
- * upgrade as {@code docs/upgrade.md} says. {@code deploy/released/store} makes the set of another
+ * upgrade as {@code docs/upgrade.md} says. {@code deploy/tests/released/store} makes the set of another
  * release.
  */
 @Timeout(180)

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Checks the tenant that {@code deploy/released/store} fills: stubs, holes, rules, schemas, a group
+ * Checks the tenant that {@code deploy/tests/released/store} fills: stubs, holes, rules, schemas, a group
  * and its marks.
  *
  * @param expected the directory with the release's own output about the tenant

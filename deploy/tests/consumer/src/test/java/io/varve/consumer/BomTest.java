@@ -1,0 +1,74 @@
+package io.varve.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.w3c.dom.Element;
+
+/** {@code varve-bom} lists what is published, in its own version, and nothing else. */
+class BomTest {
+
+  private static final Path ROOT = Path.of("..", "..", "..");
+
+  /** Published, and nothing an application depends on. */
+  private static final List<String> NOT_LISTED =
+      List.of("varve-bom", "varve-backup", "varve-cli", "varve-gateway-http");
+
+  @Test
+  void listsEveryLibraryOfTheProject() throws IOException {
+    List<String> libraries = new ArrayList<>();
+    for (String module : Pom.in(ROOT).modules()) {
+      Pom pom = Pom.in(ROOT.resolve(module));
+      boolean published =
+          pom.below("properties", "maven.deploy.skip").stream()
+              .noneMatch(skip -> skip.getTextContent().equals("true"));
+      if (published && !NOT_LISTED.contains(pom.artifact())) {
+        libraries.add(pom.artifact());
+      }
+    }
+
+    assertThat(
+            managed().stream().map(dependency -> Pom.text(dependency, "artifactId").orElseThrow()))
+        .hasSizeGreaterThan(3)
+        .containsExactlyInAnyOrderElementsOf(libraries);
+  }
+
+  @Test
+  void hasTheVersionOfTheProjectAndGivesItToAll() throws IOException {
+    Pom bom = bom();
+    assertThat(bom.version()).isEqualTo(Pom.in(ROOT).version());
+    assertThat(bom.below("parent")).as("would manage what is not ours").isEmpty();
+    assertThat(managed())
+        .allSatisfy(
+            dependency -> {
+              assertThat(Pom.text(dependency, "groupId")).hasValue("io.varve");
+              assertThat(Pom.text(dependency, "version")).hasValue("${project.version}");
+            });
+  }
+
+  @Test
+  void namesTheFormatterInTheVersionOfTheProject() throws IOException {
+    Element theirs =
+        Pom.in(ROOT).below("build", "plugins", "plugin").stream()
+            .filter(
+                plugin ->
+                    Pom.text(plugin, "artifactId").equals(Optional.of("spotless-maven-plugin")))
+            .findFirst()
+            .orElseThrow();
+    assertThat(bom().managedPlugin("spotless-maven-plugin"))
+        .isEqualTo(Pom.text(theirs, "version").orElseThrow());
+  }
+
+  private static List<Element> managed() throws IOException {
+    return bom().below("dependencyManagement", "dependencies", "dependency");
+  }
+
+  private static Pom bom() throws IOException {
+    return Pom.in(ROOT.resolve("deploy/bom"));
+  }
+}
