@@ -12,7 +12,7 @@
 
   <artifactId>varve-gateway-http</artifactId>
   <name>Varve: gateway</name>
-  <description>HTTP and Server-Sent Events for local-first clients; varve-local.js; the canvas; the console.</description>
+  <description>HTTP and Server-Sent Events for local-first clients; the canvas; the console.</description>
 
   <dependencies>
     <dependency>
@@ -109,15 +109,16 @@
         <executions>
           <execution>
             <id>varve-local</id>
-            <phase>generate-resources</phase>
+            <phase>process-resources</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <concat destfile="src/main/resources/io/varve/gateway/static/varve-local.js" force="false" fixlastline="true"
+                <property name="local" location="../client/local"/>
+                <concat destfile="${local}/target/varve-local.js" force="false" fixlastline="true"
                         encoding="UTF-8" outputencoding="UTF-8" eol="unix">
-                  <filelist dir="src/main/js" files="
+                  <filelist dir="${local}/src" files="
                       index.js, limits.js, errors.js, waiting.js, encoding.js,
                       numbers.js, json.js, event-body.js, sse-parser.js, identity.js,
                       gateway.js, intent-record.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
@@ -131,6 +132,9 @@
                     </linecontainsregexp>
                   </filterchain>
                 </concat>
+                <copy todir="${project.build.outputDirectory}/io/varve/gateway/static" overwrite="true" flatten="true">
+                  <filelist dir="${local}" files="target/varve-local.js, src/varve-local.d.ts"/>
+                </copy>
               </target>
             </configuration>
           </execution>

@@ -45,7 +45,7 @@ class TypeScriptClientTest {
 
   @Test
   void varveLocalMatchesItsApiBaseline() throws IOException {
-    ApiBaseline.check(Checkout.file("gateway-http/src/main/npm/api.txt"), apiOf(Checkout.ROOT));
+    ApiBaseline.check(Checkout.file("client/local/api.txt"), apiOf(Checkout.ROOT));
   }
 
   private static List<String> apiOf(Path npmPackage) {

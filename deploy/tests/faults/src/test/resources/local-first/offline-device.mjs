@@ -1,7 +1,7 @@
 // The device of MoveUnderLoadTest: node offline-device.mjs GATEWAY LOG leave|return
 // It keeps its buffer in the working directory, and prints its errors and the forms that it shows.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileStore, openVarve } from '../../../../../../../gateway-http/src/main/js/index.js';
+import { fileStore, openVarve } from '../../../../../../../client/local/src/index.js';
 
 const [gateway, log, step] = process.argv.slice(2);
 const device = await openVarve({ gateway, log, store: fileStore('device'), onError: console.error });

@@ -49,11 +49,11 @@ class JavaScriptRulesTest {
   /** Only the files that are older than the rules are exempt, not their directories. */
   @Test
   void aNewModuleOfTheLocalBufferIsHeldToThem() throws IOException, InterruptedException {
-    Path modules = Files.createDirectories(directory.resolve("gateway-http/src/main/js"));
+    Path modules = Files.createDirectories(directory.resolve("client/local/src"));
     Files.writeString(modules.resolve("new.js"), "export const a = b;\n");
     Files.writeString(modules.resolve("varve.js"), "export const a = b;\n");
 
-    assertThat(said(directory, "eslint", "--config", RULES, "gateway-http"))
+    assertThat(said(directory, "eslint", "--config", RULES, "client"))
         .contains("new.js", "no-undef")
         .doesNotContain("varve.js");
   }

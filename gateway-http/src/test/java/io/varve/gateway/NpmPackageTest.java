@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Packs {@code varve-local.js} for npm, installs it in an application, and uses it there. */
 @Tag("system")
 class NpmPackageTest {
-  private static final Path PACKAGE = Path.of("src/main/npm").toAbsolutePath();
+  private static final Path PACKAGE = Checkout.file("client/local");
   private static final Path SERVED =
-      Path.of("src/main/resources/io/varve/gateway/static").toAbsolutePath();
+      Path.of("target/classes/io/varve/gateway/static").toAbsolutePath();
   private static final Path TOOLS = Path.of("src/test/node/application-tools").toAbsolutePath();
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -75,9 +75,10 @@ class NpmPackageTest {
       throws IOException, InterruptedException {
     Path checkout = Path.of("..").toAbsolutePath().normalize();
     Path repository = Files.createDirectory(directory.resolve("repository"));
-    List<Path> sources = new ArrayList<>(List.of(SERVED.resolve("varve-local.d.ts")));
-    sources.add(checkout.resolve("package.json"));
-    try (Stream<Path> modules = Files.list(Path.of("src/main/js").toAbsolutePath())) {
+    List<Path> sources = new ArrayList<>(List.of(checkout.resolve("package.json")));
+    // npm applies nested package and ignore files, too.
+    sources.addAll(List.of(PACKAGE.resolve("package.json"), PACKAGE.resolve(".gitignore")));
+    try (Stream<Path> modules = Files.list(PACKAGE.resolve("src"))) {
       modules.forEach(sources::add);
     }
     for (Path source : sources) {
@@ -164,7 +165,7 @@ class NpmPackageTest {
     Files.writeString(
         application.resolve("page.jsx"), example.substring(0, example.indexOf("```")));
     for (String file : List.of("react.mjs", "fake-gateway.mjs")) {
-      Files.copy(Path.of("src/test/js", file), application.resolve(file));
+      Files.copy(PACKAGE.resolve("test").resolve(file), application.resolve(file));
     }
     ProgramRun built =
         run(
@@ -205,7 +206,7 @@ class NpmPackageTest {
 
   @Test
   void theTypesSayWhatAnApplicationNeeds() throws IOException, InterruptedException {
-    Files.copy(Path.of("src/test/js/types.ts"), application.resolve("types.mts"));
+    Files.copy(PACKAGE.resolve("test/types.ts"), application.resolve("types.mts"));
 
     ProgramRun run =
         run(

@@ -2,6 +2,7 @@ package io.varve.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.Checkout;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.Programs;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @StartsFirst
 @Tag("system")
 class VarveLocalJsTest {
-  private static final Path TESTS = Path.of("src/test/js").toAbsolutePath();
+  private static final Path TESTS = Checkout.file("client/local/test");
   private static final Duration LIMIT = Duration.ofMinutes(9);
 
   @BeforeAll

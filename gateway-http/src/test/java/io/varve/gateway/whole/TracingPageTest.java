@@ -143,7 +143,7 @@ class TracingPageTest extends WholeGatewayTest {
             name: span.name,
           }))));
           """,
-                      Checkout.file("gateway-http/src/main/js/index.js").toUri().toString(),
+                      Checkout.file("client/local/src/index.js").toUri().toString(),
                       gateway.uri().toString()),
                   SpanRow[].class);
 

@@ -116,7 +116,7 @@ class TheatreTest {
   @Test
   void theTypeScriptClientDecidesWhatThePageLeavesOut(@TempDir Path clone) throws Exception {
     Path local =
-        Checkout.file("gateway-http/src/main/resources/io/varve/gateway/static/varve-local.js");
+        Checkout.file("client/local/target/varve-local.js");
     Path script = TypeScriptPackage.build(clone).resolve("target/test/real-intents.js");
 
     assertThat(

@@ -433,7 +433,7 @@ class LocalFirstUnderFaultsTest {
       command.add(
           Path.of("src/test/resources/local-first/clients.mjs").toAbsolutePath().toString());
       command.add(
-          Checkout.file("gateway-http/src/main/resources/io/varve/gateway/static/varve-local.js")
+          Checkout.file("client/local/target/varve-local.js")
               .toAbsolutePath()
               .normalize()
               .toString());

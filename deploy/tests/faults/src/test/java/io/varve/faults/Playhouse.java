@@ -108,7 +108,7 @@ final class Playhouse implements AutoCloseable {
                 "node",
                 "src/test/resources/local-first/visitors.mjs",
                 Checkout.file(
-                        "gateway-http/src/main/resources/io/varve/gateway/static/varve-local.js")
+                        "client/local/target/varve-local.js")
                     .toString(),
                 directory.toString(),
                 "" + random.nextInt(1 << 30),

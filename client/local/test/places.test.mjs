@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { fileStore, memoryStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore, memoryStore, openVarve } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** A buffer belongs to its log and its gateways: what was written for one log lands in no other. */

@@ -1,6 +1,6 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
-import { SseParser } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { SseParser } from '../target/varve-local.js';
 
 function parse(pieces) {
   const seen = [];

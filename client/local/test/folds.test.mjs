@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LatestFold } from '../../main/js/folds.js';
+import { LatestFold } from '../src/folds.js';
 
 test('what follows a snapshot does not replace the newer events of its later pages', () => {
   const fold = new LatestFold();

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { fileStore, memoryStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore, memoryStore } from '../target/varve-local.js';
 import { storeContract } from './store-contract.mjs';
 
 const directories = [];

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as module from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import * as module from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 // What docs/local-first.md shows is run as it stands there; only where it imports from and which gateway it meets
 // is the test's.
-const PAGE = readFileSync(new URL('../../../../docs/local-first.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/local-first.md', import.meta.url), 'utf8');
 const AsyncFunction = (async () => {}).constructor;
 
 let gateway;

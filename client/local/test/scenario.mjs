@@ -2,7 +2,7 @@ import test from 'node:test';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore, openVarve } from '../target/varve-local.js';
 import { FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** A test with a fake gateway, and `open(folder, options)` for clients whose buffers are in folders below `root`. */

@@ -1,5 +1,5 @@
 // TEST CODE: a process that appends to a file store until it is killed, and prints what was saved.
-import { fileStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore } from '../target/varve-local.js';
 
 const [dir, round] = process.argv.slice(2);
 const store = fileStore(dir);

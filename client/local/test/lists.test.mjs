@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { memoryStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { memoryStore } from '../target/varve-local.js';
 import { eventually, seeded } from './fake-gateway.mjs';
 import { journalIn, OFFLINE, scenario } from './scenario.mjs';
 

@@ -1,6 +1,6 @@
 import test, { after, before } from 'node:test';
 import assert from 'node:assert/strict';
-import { dataJson, memoryStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { dataJson, memoryStore, openVarve } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** What append() stores as it was given, and what it refuses by name. */

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { fileStore, memoryStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore, memoryStore, openVarve } from '../target/varve-local.js';
 import { FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** Who signs out leaves nothing behind, and loses nothing that was not sent. */

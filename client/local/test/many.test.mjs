@@ -1,6 +1,6 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
-import { memoryStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { memoryStore, openVarve } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** Much at once, and in one order everywhere. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileStore, openVarve, memoryStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore, openVarve, memoryStore } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 const TIMEOUT = { timeout: 120_000 };

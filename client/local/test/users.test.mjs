@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { fileStore, memoryStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { fileStore, memoryStore, openVarve } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** An event lands as the user who wrote it, and no user sees another's, whoever logs in when. */

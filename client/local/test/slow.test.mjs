@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { memoryStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { memoryStore, openVarve } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** Any link that carries bytes makes progress, and one source stops no other. */

@@ -7,7 +7,7 @@ import { file, html, runPage } from './run-page.mjs';
 const BROWSER = process.argv[2] ?? 'chromium';
 const released = JSON.parse(file('released/database.json'));
 const FILES = {
-  '/varve-local.js': () => file('../../main/resources/io/varve/gateway/static/varve-local.js'),
+  '/varve-local.js': () => file('../target/varve-local.js'),
   '/store-contract.mjs': () => file('store-contract.mjs'),
   '/released.json': () => JSON.stringify({ ...released, jwk: JSON.parse(file('released/key.json')) }),
   '/page.mjs': () => file('browser/page.mjs'),

@@ -1,6 +1,6 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
-import { openVarve, memoryStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { openVarve, memoryStore } from '../target/varve-local.js';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';
 
 const CLIENTS = 6;

@@ -2,7 +2,7 @@
  * varve-local: a durable buffer of events in the browser (or Node.js), one sync loop that drains it to a Varve gateway, and merged
  * states of event sources that also show what was not sent yet.
  *
- * One ES module without dependencies, which the build makes of the modules in src/main/js. The types and what they promise are in
+ * One ES module without dependencies, which the build makes of the modules in src. The types and what they promise are in
  * varve-local.d.ts; the users' guide is docs/local-first.md.
  */
 

@@ -1,5 +1,5 @@
 import { cpSync } from 'node:fs';
-import * as library from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import * as library from '../target/varve-local.js';
 import { resumeBuffer } from './released-buffer.mjs';
 import { assertResumed, fileEnvironment, RELEASES } from './released-fixtures.mjs';
 import { file } from './run-page.mjs';

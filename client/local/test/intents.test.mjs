@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { LIMITS } from '../../main/js/limits.js';
-import { memoryStore } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { LIMITS } from '../src/limits.js';
+import { memoryStore } from '../target/varve-local.js';
 import { eventually, seeded } from './fake-gateway.mjs';
 import { journalIn, OFFLINE, scenario } from './scenario.mjs';
 
@@ -273,7 +273,7 @@ for (const seed of [1, 2, 3]) {
 }
 
 scenario('a process that only waits for a verdict keeps running', async (gateway) => {
-  const module = new URL('../../main/resources/io/varve/gateway/static/varve-local.js', import.meta.url);
+  const module = new URL('../target/varve-local.js', import.meta.url);
   // The stream opens after a delay. A longer one lets all other work end first, on a slow machine too.
   const program = `
     import { memoryStore, openVarve } from '${module}';
