@@ -11,7 +11,7 @@ import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
-import io.varve.node.ops.AdminOptions;
+import io.varve.node.monitoring.AdminOptions;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.ReadLimits;
 import io.varve.node.routing.RoutingOptions;

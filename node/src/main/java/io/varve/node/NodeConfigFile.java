@@ -13,7 +13,7 @@ import io.varve.node.config.Overrides;
 import io.varve.node.config.QuotaOverride;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
-import io.varve.node.ops.AdminOptions;
+import io.varve.node.monitoring.AdminOptions;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.ReadLimits;

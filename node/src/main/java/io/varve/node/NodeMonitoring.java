@@ -2,11 +2,11 @@ package io.varve.node;
 
 import io.varve.node.config.HostAndPort;
 import io.varve.node.metrics.Metrics;
-import io.varve.node.ops.AdminServer;
-import io.varve.node.ops.JvmMetrics;
-import io.varve.node.ops.NodeHealth;
-import io.varve.node.ops.NodeMetrics;
-import io.varve.node.ops.StatusLog;
+import io.varve.node.monitoring.AdminServer;
+import io.varve.node.monitoring.JvmMetrics;
+import io.varve.node.monitoring.NodeHealth;
+import io.varve.node.monitoring.NodeMetrics;
+import io.varve.node.monitoring.StatusLog;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,7 +6,7 @@ import io.varve.node.VarveNode;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
-import io.varve.node.ops.AdminOptions;
+import io.varve.node.monitoring.AdminOptions;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;

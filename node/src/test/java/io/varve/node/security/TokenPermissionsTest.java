@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.varve.node.operations.RpcTableTest;
+import io.varve.node.rpc.RpcTableTest;
 import io.varve.proto.v1.ReadRequest;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.varve.node.operations;
+package io.varve.node.rpc;
 
 import io.varve.node.security.Grant;
 import io.varve.node.security.GroupPermissions;

@@ -1,4 +1,4 @@
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.varve.node.metrics.MetricType;

@@ -1,4 +1,4 @@
-package io.varve.node.operations;
+package io.varve.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -110,7 +110,7 @@ public class RpcTableTest {
     String page = Files.readString(Path.of("../docs/contributing.md"));
     int start = page.indexOf("row(");
 
-    assertThat(Files.readString(Path.of("src/main/java/io/varve/node/operations/RpcTable.java")))
+    assertThat(Files.readString(Path.of("src/main/java/io/varve/node/rpc/RpcTable.java")))
         .containsIgnoringWhitespaces(page.substring(start, page.indexOf("```", start)));
   }
 }

@@ -1,4 +1,4 @@
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;

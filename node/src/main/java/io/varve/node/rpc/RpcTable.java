@@ -1,9 +1,9 @@
-package io.varve.node.operations;
+package io.varve.node.rpc;
 
-import static io.varve.node.operations.Rpc.Route.ANY_NODE;
-import static io.varve.node.operations.Rpc.Route.LEADER;
-import static io.varve.node.operations.Rpc.Route.LEADER_UNLESS_DRY_RUN;
-import static io.varve.node.operations.Rpc.Route.PRIORITY;
+import static io.varve.node.rpc.Rpc.Route.ANY_NODE;
+import static io.varve.node.rpc.Rpc.Route.LEADER;
+import static io.varve.node.rpc.Rpc.Route.LEADER_UNLESS_DRY_RUN;
+import static io.varve.node.rpc.Rpc.Route.PRIORITY;
 
 import com.google.common.base.Preconditions;
 import io.grpc.MethodDescriptor;

@@ -1,4 +1,4 @@
-package io.varve.node.operations;
+package io.varve.node.rpc;
 
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;

@@ -1,4 +1,4 @@
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import io.varve.node.cluster.RaftStatus;
 import io.varve.node.scheduling.Job;

@@ -1,4 +1,4 @@
 @NullMarked
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 /** Monitoring: health checks, the admin port, status logging and metrics. */
 @NullMarked
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import org.jspecify.annotations.NullMarked;

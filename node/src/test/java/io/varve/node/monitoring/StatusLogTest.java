@@ -1,4 +1,4 @@
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.varve.node.ops;
+package io.varve.node.monitoring;
 
 import io.varve.node.metrics.Metrics;
 import io.varve.node.security.NodeTls;

@@ -1,4 +1,4 @@
-package io.varve.node.operations;
+package io.varve.node.rpc;
 
 import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRequests;
