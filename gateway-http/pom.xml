@@ -19,7 +19,7 @@
       <groupId>io.varve</groupId>
       <artifactId>varve-client</artifactId>
     </dependency>
-    <!-- io.varve.tls. -->
+    <!-- io.varve.tls and io.varve.config. -->
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-proto</artifactId>
@@ -42,6 +42,11 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- What was read of clients' records is kept a while. -->
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>varve-proto</artifactId>
   <name>Varve: wire formats</name>
-  <description>The public API (varve.v1), the replicated commands, the peers' own protocol, and TLS for both ends.</description>
+  <description>The public API (varve.v1), the replicated commands, the peers' own protocol, and shared TLS and configuration code.</description>
 
   <dependencies>
     <dependency>
@@ -30,6 +30,17 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <!-- For io.varve.config, which only servers use. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

@@ -1,18 +1,18 @@
 package io.varve.node;
 
+import io.varve.config.ConfigException;
+import io.varve.config.ConfigKey;
+import io.varve.config.ConfigSection;
+import io.varve.config.HostAndPort;
+import io.varve.config.MemoryBudget;
+import io.varve.config.Overrides;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ConnectionOptions;
-import io.varve.node.config.ConfigException;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.config.ConfigSection;
 import io.varve.node.config.FoundingSettings;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.config.Overrides;
 import io.varve.node.config.QuotaOverride;
 import io.varve.node.config.RaftTuning;
-import io.varve.node.memory.MemoryBudget;
 import io.varve.node.monitoring.AdminOptions;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;

@@ -1,6 +1,6 @@
 package io.varve.node;
 
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.monitoring.AdminServer;
 import io.varve.node.monitoring.JvmMetrics;

@@ -1,7 +1,7 @@
 package io.varve.node;
 
+import io.varve.config.HostAndPort;
 import io.varve.node.cluster.ClusterNode;
-import io.varve.node.config.HostAndPort;
 import io.varve.proto.v1.NodeReport;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;

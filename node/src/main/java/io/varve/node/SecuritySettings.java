@@ -1,6 +1,6 @@
 package io.varve.node;
 
-import io.varve.node.config.ConfigSection;
+import io.varve.config.ConfigSection;
 import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
 import io.varve.tls.ReloadingKeyManager;

@@ -1,6 +1,7 @@
 package io.varve.node;
 
 import io.grpc.ManagedChannel;
+import io.varve.config.HostAndPort;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.AuditLog;
@@ -13,7 +14,6 @@ import io.varve.node.backup.BackupRecords;
 import io.varve.node.backup.StoreCopies;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.DataFiles;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRecords;
 import io.varve.node.leader.LeaderContext;

@@ -2,9 +2,9 @@ package io.varve.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.config.ByteSize;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.memory.MemoryBudget;
+import io.varve.config.ByteSize;
+import io.varve.config.ConfigKey;
+import io.varve.config.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

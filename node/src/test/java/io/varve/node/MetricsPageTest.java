@@ -6,7 +6,7 @@ import static io.varve.node.Requests.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.node.metrics.ExpositionCheck;
 import io.varve.node.monitoring.AdminOptions;
 import io.varve.proto.v1.GetHeadRequest;

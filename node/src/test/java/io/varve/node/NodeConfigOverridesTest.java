@@ -3,12 +3,12 @@ package io.varve.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.node.config.ConfigException;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.config.HostAndPort;
+import io.varve.config.ConfigException;
+import io.varve.config.ConfigKey;
+import io.varve.config.HostAndPort;
+import io.varve.config.MemoryBudget;
+import io.varve.config.Overrides;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.config.Overrides;
-import io.varve.node.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

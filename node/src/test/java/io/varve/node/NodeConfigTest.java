@@ -3,14 +3,14 @@ package io.varve.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.config.ConfigException;
+import io.varve.config.HostAndPort;
+import io.varve.config.MemoryBudget;
+import io.varve.config.Overrides;
 import io.varve.node.api.ConnectionOptions;
-import io.varve.node.config.ConfigException;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.config.Overrides;
 import io.varve.node.config.RaftTuning;
-import io.varve.node.memory.MemoryBudget;
 import io.varve.statemachine.StoreOptions;
 import java.io.IOException;
 import java.nio.charset.Charset;

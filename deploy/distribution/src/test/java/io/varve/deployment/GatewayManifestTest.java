@@ -4,12 +4,12 @@ import static io.varve.testing.Checkout.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.cli.servers.GatewayConfigFile;
+import io.varve.config.ConfigKey;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.GatewayConfigFile;
 import io.varve.gateway.identity.IdentityMode;
 import io.varve.node.NodeConfig;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.memory.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

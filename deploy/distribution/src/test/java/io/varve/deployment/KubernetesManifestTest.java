@@ -4,8 +4,8 @@ import static io.varve.testing.Checkout.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.config.HostAndPort;
 import io.varve.node.NodeConfig;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import java.io.IOException;

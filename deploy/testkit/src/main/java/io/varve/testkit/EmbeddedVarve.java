@@ -1,9 +1,9 @@
 package io.varve.testkit;
 
 import io.varve.client.VarveClient;
+import io.varve.config.HostAndPort;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.monitoring.AdminOptions;

@@ -1,5 +1,6 @@
 package io.varve.node.config;
 
+import io.varve.config.HostAndPort;
 import io.varve.node.security.NodeTls;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-/** A node's settings, and a YAML reader that reports errors by key and line. */
+/** A node's settings. */
 @NullMarked
 package io.varve.node.config;
 

@@ -1,6 +1,7 @@
 package io.varve.node.memory;
 
-import io.varve.node.config.ConfigException;
+import io.varve.config.ConfigException;
+import io.varve.config.MemoryBudget;
 
 /**
  * Computes the JVM memory flags of a node or gateway for the launcher, since they cannot be changed

@@ -1,5 +1,6 @@
 package io.varve.node.memory;
 
+import io.varve.config.MemoryBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,8 +2,9 @@ package io.varve.node.memory;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
-import io.varve.node.config.ByteSize;
-import io.varve.node.config.ConfigException;
+import io.varve.config.ByteSize;
+import io.varve.config.ConfigException;
+import io.varve.config.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-/** A process's memory limit, and its division among the heap, direct buffers and RocksDB. */
+/** A process's memory limit and use, and the JVM flags that enforce its budget. */
 @NullMarked
 package io.varve.node.memory;
 

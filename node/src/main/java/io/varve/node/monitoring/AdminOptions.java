@@ -1,6 +1,6 @@
 package io.varve.node.monitoring;
 
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -18,7 +18,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.security.NodeTls;
 import java.io.IOException;

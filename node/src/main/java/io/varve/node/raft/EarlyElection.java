@@ -1,6 +1,6 @@
 package io.varve.node.raft;
 
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.proto.peer.v1.LeaderLoss;

@@ -1,7 +1,7 @@
 package io.varve.node.raft;
 
+import io.varve.config.HostAndPort;
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.RaftTuning;
 import java.time.Duration;
 import java.util.List;

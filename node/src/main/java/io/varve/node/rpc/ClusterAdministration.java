@@ -1,6 +1,6 @@
 package io.varve.node.rpc;
 
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.membership.Administration;

@@ -1,7 +1,7 @@
 package io.varve.node.cluster;
 
+import io.varve.config.HostAndPort;
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.config.HostAndPort;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;

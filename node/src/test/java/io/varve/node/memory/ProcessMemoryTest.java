@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
-import io.varve.node.config.ConfigException;
+import io.varve.config.ConfigException;
+import io.varve.config.MemoryBudget;
 import io.varve.testing.Programs;
 import java.nio.file.Path;
 import java.util.ArrayList;

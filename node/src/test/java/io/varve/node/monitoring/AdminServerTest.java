@@ -3,7 +3,7 @@ package io.varve.node.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;

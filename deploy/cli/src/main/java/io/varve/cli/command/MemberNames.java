@@ -1,7 +1,7 @@
 package io.varve.cli.command;
 
 import io.varve.client.ClusterDescription;
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.varve.cli.demo;
 
 import io.varve.cli.demo.theatre.Theatres;
+import io.varve.config.HostAndPort;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
@@ -8,7 +9,6 @@ import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.web.Access;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
 import io.varve.sources.LogNames;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.varve.cli.doctor;
 
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.varve.cli.doctor;
 
 import io.varve.client.NodeReport;
-import io.varve.node.config.Overrides;
+import io.varve.config.Overrides;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.varve.cli.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.varve.node.config.ConfigException;
-import io.varve.node.memory.MemoryBudget;
+import io.varve.config.ConfigException;
+import io.varve.config.MemoryBudget;
 import io.varve.node.memory.ProcessMemory;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.varve.cli.doctor;
 
+import io.varve.config.HostAndPort;
 import io.varve.node.NodeConfig;
-import io.varve.node.config.HostAndPort;
 import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.varve.cli.doctor;
 
+import io.varve.config.ConfigException;
+import io.varve.config.ConfigKey;
+import io.varve.config.ConfigSection;
+import io.varve.config.Overrides;
 import io.varve.node.NodeConfig;
-import io.varve.node.config.ConfigException;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.config.ConfigSection;
-import io.varve.node.config.Overrides;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

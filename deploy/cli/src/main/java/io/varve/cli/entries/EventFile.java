@@ -1,6 +1,6 @@
 package io.varve.cli.entries;
 
-import io.varve.node.text.SavedText;
+import io.varve.text.SavedText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

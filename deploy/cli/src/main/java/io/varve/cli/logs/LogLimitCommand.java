@@ -14,7 +14,7 @@ import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.client.VarveClient;
-import io.varve.node.config.ByteSize;
+import io.varve.config.ByteSize;
 import io.varve.node.config.QuotaOverride;
 import io.varve.proto.v1.LogMove;
 import io.varve.proto.v1.MoveState;

@@ -1,9 +1,9 @@
 package io.varve.cli.servers;
 
 import io.varve.cli.command.CommandException;
+import io.varve.config.ConfigException;
+import io.varve.config.Overrides;
 import io.varve.node.NodeConfig;
-import io.varve.node.config.ConfigException;
-import io.varve.node.config.Overrides;
 import io.varve.node.memory.ProcessMemory;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.Users;
-import io.varve.node.text.SavedText;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -26,7 +26,7 @@ import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
-import io.varve.node.config.HostAndPort;
+import io.varve.config.HostAndPort;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Grant;
 import io.varve.node.security.Right;

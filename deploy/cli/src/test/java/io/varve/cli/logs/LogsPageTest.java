@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
 import io.varve.cli.PageCommands;
-import io.varve.cli.servers.GatewayConfigFile;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
-import io.varve.node.memory.MemoryBudget;
+import io.varve.gateway.GatewayConfigFile;
 import io.varve.testing.Checkout;
 import io.varve.testing.Markdown;
 import io.varve.testing.nodes.TestCluster;

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
+import io.varve.config.ConfigKey;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.GatewayConfigFile;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.SecureCookie;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.memory.MemoryBudget;
 import io.varve.testing.Checkout;
 import io.varve.testing.Markdown;
 import io.varve.testing.Ports;

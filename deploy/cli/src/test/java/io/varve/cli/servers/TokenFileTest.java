@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.ClusterOptions;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
-import io.varve.node.memory.MemoryBudget;
+import io.varve.gateway.GatewayConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
-import io.varve.node.memory.MemoryBudget;
+import io.varve.config.MemoryBudget;
 import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.NodeProcess;
 import io.varve.testing.processes.NodeYaml;

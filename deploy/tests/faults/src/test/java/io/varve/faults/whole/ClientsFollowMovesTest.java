@@ -3,7 +3,6 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.cli.servers.GatewayConfigFile;
 import io.varve.client.ClusterOptions;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
@@ -27,8 +26,9 @@ import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.NoTransaction;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.Gateway;
-import io.varve.node.memory.MemoryBudget;
+import io.varve.gateway.GatewayConfigFile;
 import io.varve.proto.v1.MoveStep;
 import io.varve.testing.Eventually;
 import io.varve.testing.processes.ProcessCluster;

@@ -1,4 +1,4 @@
-package io.varve.node.config;
+package io.varve.config;
 
 /** An invalid configuration. The message gives the user the location and the reason. */
 public final class ConfigException extends RuntimeException {

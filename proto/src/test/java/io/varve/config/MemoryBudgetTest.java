@@ -1,4 +1,4 @@
-package io.varve.node.memory;
+package io.varve.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.varve.node.memory;
+package io.varve.config;
 
 /**
  * Divides a process's memory limit. A container is killed if it exceeds its limit, so everything

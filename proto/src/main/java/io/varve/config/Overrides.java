@@ -1,8 +1,8 @@
-package io.varve.node.config;
+package io.varve.config;
 
-import io.varve.node.config.ConfigValue.Items;
-import io.varve.node.config.ConfigValue.Scalar;
-import io.varve.node.config.ConfigValue.Section;
+import io.varve.config.ConfigValue.Items;
+import io.varve.config.ConfigValue.Scalar;
+import io.varve.config.ConfigValue.Section;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
-package io.varve.node.config;
+package io.varve.config;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.varve.node.config.ConfigValue.Items;
-import io.varve.node.config.ConfigValue.Scalar;
-import io.varve.node.config.ConfigValue.Section;
+import io.varve.config.ConfigValue.Items;
+import io.varve.config.ConfigValue.Scalar;
+import io.varve.config.ConfigValue.Section;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

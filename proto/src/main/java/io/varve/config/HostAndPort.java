@@ -1,4 +1,4 @@
-package io.varve.node.config;
+package io.varve.config;
 
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 

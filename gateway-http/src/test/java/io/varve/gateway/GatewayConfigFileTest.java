@@ -1,20 +1,18 @@
-package io.varve.cli.servers;
+package io.varve.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.TlsOptions;
-import io.varve.gateway.GatewayConfig;
-import io.varve.gateway.TlsFiles;
+import io.varve.config.ConfigException;
+import io.varve.config.ConfigKey;
+import io.varve.config.MemoryBudget;
+import io.varve.config.Overrides;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityMode;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
-import io.varve.node.config.ConfigException;
-import io.varve.node.config.ConfigKey;
-import io.varve.node.config.Overrides;
-import io.varve.node.memory.MemoryBudget;
 import io.varve.testing.Checkout;
 import io.varve.testing.Markdown;
 import java.io.IOException;

@@ -1,10 +1,10 @@
-package io.varve.node.config;
+package io.varve.config;
 
-import io.varve.node.config.ConfigValue.Items;
-import io.varve.node.config.ConfigValue.Scalar;
-import io.varve.node.config.ConfigValue.Section;
-import io.varve.node.text.NotTextException;
-import io.varve.node.text.SavedText;
+import io.varve.config.ConfigValue.Items;
+import io.varve.config.ConfigValue.Scalar;
+import io.varve.config.ConfigValue.Section;
+import io.varve.text.NotTextException;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

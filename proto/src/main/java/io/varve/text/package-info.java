@@ -1,5 +1,5 @@
 /** Encoding detection and decoding for user-supplied text files. */
 @NullMarked
-package io.varve.node.text;
+package io.varve.text;
 
 import org.jspecify.annotations.NullMarked;

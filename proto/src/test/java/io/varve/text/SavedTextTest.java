@@ -1,4 +1,4 @@
-package io.varve.node.text;
+package io.varve.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

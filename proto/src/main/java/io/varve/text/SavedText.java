@@ -1,4 +1,4 @@
-package io.varve.node.text;
+package io.varve.text;
 
 import java.io.IOException;
 import java.io.InputStream;

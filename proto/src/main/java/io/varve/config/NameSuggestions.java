@@ -1,4 +1,4 @@
-package io.varve.node.config;
+package io.varve.config;
 
 import java.util.Collection;
 import java.util.Locale;
