@@ -27,12 +27,12 @@ import io.varve.node.rpc.RpcHandlers;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaGuard;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.NodeReport;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import java.net.InetAddress;
@@ -177,7 +177,7 @@ public final class LocalNode implements AutoCloseable {
 
     @Override
     public int activate() {
-      return FormatLevel.FIRST.number();
+      return Capability.FIRST_LEVEL;
     }
 
     @Override

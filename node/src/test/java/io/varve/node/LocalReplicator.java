@@ -2,11 +2,11 @@ package io.varve.node;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.membership.Replicator;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
@@ -207,7 +207,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
   public void activate() {
     replicate(
             Command.newBuilder()
-                .setFormat(FormatLevel.NEWEST)
+                .setFormat(Capability.NEWEST_LEVEL)
                 .setActivation(Activation.getDefaultInstance())
                 .build())
         .join();

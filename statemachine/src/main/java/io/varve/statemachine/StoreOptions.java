@@ -1,5 +1,7 @@
 package io.varve.statemachine;
 
+import io.varve.proto.features.Capability;
+
 /**
  * The node-local settings of a store. None of them can change the outcome of a command.
  *
@@ -9,7 +11,7 @@ package io.varve.statemachine;
  * @param nameCacheBytes the heap for the writer's cache of sources and labels
  * @param flushOnClose whether closing flushes. If not, the store reopens at an older index, as
  *     after a crash, and the Raft log is replayed from there
- * @param formatLevel the highest supported {@link FormatLevel}; the node stops at a higher one.
+ * @param formatLevel the highest supported {@link Capability}; the node stops at a higher one.
  *     Lower it to emulate an older release
  */
 public record StoreOptions(
@@ -30,7 +32,7 @@ public record StoreOptions(
 
   /** 64 MiB of block cache, 64 MiB of write buffers, 128 MiB of name cache, flushed on close. */
   public static StoreOptions defaults() {
-    return new StoreOptions(64 * MIB, 64 * MIB, 128 * MIB, true, FormatLevel.NEWEST);
+    return new StoreOptions(64 * MIB, 64 * MIB, 128 * MIB, true, Capability.NEWEST_LEVEL);
   }
 
   public StoreOptions withBlockCacheBytes(long bytes) {

@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.varve.client.ClusterAdmin;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.internal.transport.Unary;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.ActivateResponse;
 import io.varve.proto.v1.AddMemberRequest;
@@ -28,8 +29,6 @@ final class DefaultClusterAdmin implements ClusterAdmin {
   interface Waiter {
     <T> T await(Supplier<CompletableFuture<T>> answer);
   }
-
-  private static final int STANDBY_LEVEL = 5;
 
   private final Unary unary;
   private final Duration deadline;
@@ -80,11 +79,8 @@ final class DefaultClusterAdmin implements ClusterAdmin {
                     ClusterServiceGrpc.getDescribeMethod(),
                     DescribeRequest.getDefaultInstance(),
                     DescribeResponse::getFormatLevel));
-    if (level < STANDBY_LEVEL) {
-      throw new FailedPreconditionException(
-          "a standby needs format level "
-              + STANDBY_LEVEL
-              + ": upgrade all nodes, and run 'varve cluster activate'");
+    if (!Capability.STANDBYS.isIn(level)) {
+      throw new FailedPreconditionException(Capability.STANDBYS.inactiveMessage(level));
     }
     Void unused =
         waiter.await(

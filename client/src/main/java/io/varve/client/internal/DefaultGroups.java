@@ -14,6 +14,7 @@ import io.varve.client.internal.groups.ConsumeCall;
 import io.varve.client.internal.groups.GroupMessages;
 import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateGroupRequest;
@@ -44,8 +45,6 @@ import java.util.function.Supplier;
 final class DefaultGroups implements Groups {
   /** A long wait is split into short polls, so that a lost node or caller is noticed soon. */
   private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
-
-  private static final int RETRY_PARKED_LEVEL = 5;
 
   private final BlockingCalls calls;
   private final SharedResources shared;
@@ -118,13 +117,8 @@ final class DefaultGroups implements Groups {
         calls
             .call(ClusterServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance())
             .getFormatLevel();
-    if (level < RETRY_PARKED_LEVEL) {
-      throw new FailedPreconditionException(
-          "retrying parked sources requires format level "
-              + RETRY_PARKED_LEVEL
-              + ", and the cluster is at "
-              + level
-              + ": upgrade all nodes, then run 'varve cluster activate'");
+    if (!Capability.RETRY_PARKED.isIn(level)) {
+      throw new FailedPreconditionException(Capability.RETRY_PARKED.inactiveMessage(level));
     }
   }
 

@@ -1,8 +1,8 @@
 package io.varve.node.api;
 
 import io.varve.node.wire.ErrorException;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.ErrorCode;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -20,19 +20,21 @@ record ActiveLevel(LogReader defaultLog, BooleanSupplier caughtUp) {
    *
    * @throws ErrorException UNAVAILABLE if this node may not have applied the activation yet
    */
-  Optional<String> whyInactive(FormatLevel level) {
-    if (level.isIn(defaultLog.formatLevel())) {
+  Optional<String> whyInactive(Capability capability) {
+    if (capability.isIn(defaultLog.formatLevel())) {
       return Optional.empty();
     }
     if (!caughtUp.getAsBoolean()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_UNAVAILABLE,
           "this node has not caught up, and cannot tell whether format level "
-              + level.number()
+              + capability.level()
               + " is active");
     }
     // Read again: the node may have caught up just now.
     int active = defaultLog.formatLevel();
-    return level.isIn(active) ? Optional.empty() : Optional.of(level.inactiveMessage(active));
+    return capability.isIn(active)
+        ? Optional.empty()
+        : Optional.of(capability.inactiveMessage(active));
   }
 }

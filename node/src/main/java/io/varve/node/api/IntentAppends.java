@@ -1,13 +1,13 @@
 package io.varve.node.api;
 
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.FormatLevel;
 import java.util.Optional;
 
 /** Rejects appends that would forge an intent, or leave it without exactly one verdict. */
@@ -34,7 +34,7 @@ final class IntentAppends {
   }
 
   private static Optional<String> checkIntent(Append append, NewEvent intent, ActiveLevel level) {
-    Optional<String> inactive = level.whyInactive(FormatLevel.LOGS);
+    Optional<String> inactive = level.whyInactive(Capability.INTENTS);
     if (inactive.isPresent()) {
       return Optional.of("it is a source of intents; " + inactive.get());
     }

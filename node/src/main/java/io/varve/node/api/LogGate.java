@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.varve.node.routing.Destination;
 import io.varve.node.security.RevokedUsers;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
 import java.util.HexFormat;
@@ -77,13 +77,13 @@ final class LogGate {
         .or(
             () ->
                 append.hasRecorded()
-                    ? checkLevel("append.recorded", FormatLevel.RECORDED_TIMES)
+                    ? checkLevel("append.recorded", Capability.RECORDED_TIMES)
                     : Optional.empty())
         .or(() -> validator.check(append).map(Errors::of))
         .or(
             () ->
                 append.hasReaction()
-                    ? checkLevel("append.reaction", FormatLevel.LOGS)
+                    ? checkLevel("append.reaction", Capability.GROUPS)
                     : Optional.empty());
   }
 
@@ -170,9 +170,9 @@ final class LogGate {
     return Optional.empty();
   }
 
-  private Optional<Error> checkLevel(String field, FormatLevel level) {
+  private Optional<Error> checkLevel(String field, Capability capability) {
     return activeLevel
-        .whyInactive(level)
+        .whyInactive(capability)
         .map(
             why ->
                 Errors.of(

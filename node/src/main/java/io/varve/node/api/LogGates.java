@@ -5,12 +5,12 @@ import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.varve.node.routing.Destination;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
@@ -138,7 +138,7 @@ public final class LogGates {
                 : Optional.of(Errors.notOpen(log)));
       }
       if (!canExist(name)
-          || level.whyInactive(FormatLevel.LOGS).isPresent()
+          || level.whyInactive(Capability.LOGS).isPresent()
           || logs.find(name).filter(log -> log.dropped() || log.hasMoved()).isPresent()) {
         return new Admitted(unknown, Optional.of(notReadable(name)));
       }

@@ -16,11 +16,11 @@ import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.ReadIndexProvider;
 import io.varve.node.membership.SharedSettings;
 import io.varve.node.membership.Waits;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.ratis.Halt;
 import java.io.IOException;
@@ -544,7 +544,7 @@ public final class Formation {
   }
 
   private void foundLog(LocalRaftServer started, Founding settings) throws InterruptedException {
-    int level = Math.max(FormatLevel.FIRST.number(), settings.getFormatLevel());
+    int level = Math.max(Capability.FIRST_LEVEL, settings.getFormatLevel());
     Command command = Command.newBuilder().setFormat(level).setFounding(settings).build();
     try {
       waits.await(started.replicate(command.toByteString()), STEP_DEADLINE);

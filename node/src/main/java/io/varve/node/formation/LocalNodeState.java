@@ -59,7 +59,7 @@ interface LocalNodeState {
   /** Whether the log's founding command was applied here. */
   boolean founded();
 
-  /** The log's {@link io.varve.statemachine.FormatLevel} as applied here. */
+  /** The log's {@link io.varve.statemachine.Capability} as applied here. */
   int formatLevel();
 
   /** The newest position applied here. */

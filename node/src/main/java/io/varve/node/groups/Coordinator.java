@@ -4,13 +4,13 @@ import com.google.common.collect.Sets;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.FormatLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -140,7 +140,7 @@ final class Coordinator {
   /** Reads a group's definition linearizably. Writes nothing. */
   Optional<Group> find(GroupKey key) {
     leader.requireLead();
-    leader.requireLevel(FormatLevel.LOGS);
+    leader.requireLevel(Capability.GROUPS);
     return GroupRecords.of(leader.defaultLog(), leader.logs())
         .flatMap(records -> records.find(key));
   }

@@ -5,6 +5,7 @@ import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Timestamps;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.RemoveMarks;
@@ -23,7 +24,6 @@ import io.varve.proto.v1.UpdateGroupResponse;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +100,7 @@ final class GroupChanges {
 
   private void requireLevelOf(Group group) {
     if (group.hasRetryParked()) {
-      leader.requireLevel(FormatLevel.MOVES);
+      leader.requireLevel(Capability.RETRY_PARKED);
     }
   }
 
@@ -214,7 +214,7 @@ final class GroupChanges {
                 to);
           }
         };
-    boolean ahead = FormatLevel.MOVES.isIn(leader.defaultLog().formatLevel());
+    boolean ahead = Capability.SKIP_UNREAD.isIn(leader.defaultLog().formatLevel());
     long last = change(reach, lane -> lane.skip(source, upToVersion, ahead, refuseIntents));
     return SkipEventsResponse.newBuilder().setSkipped(last > 0).setUpToVersion(last).build();
   }

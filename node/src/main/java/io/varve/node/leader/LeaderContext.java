@@ -6,6 +6,7 @@ import io.varve.node.records.CommandFactory;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
@@ -13,7 +14,6 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import java.time.Instant;
@@ -80,14 +80,14 @@ public final class LeaderContext {
   }
 
   /** Throws FAILED_PRECONDITION unless a format level is active in the cluster. */
-  public void requireLevel(FormatLevel level) {
-    if (!level.isIn(defaultLog.formatLevel())) {
+  public void requireLevel(Capability capability) {
+    if (!capability.isIn(defaultLog.formatLevel())) {
       catchUp();
     }
-    if (!level.isIn(defaultLog.formatLevel())) {
+    if (!capability.isIn(defaultLog.formatLevel())) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          level.inactiveMessage(defaultLog.formatLevel()));
+          capability.inactiveMessage(defaultLog.formatLevel()));
     }
   }
 
@@ -170,14 +170,14 @@ public final class LeaderContext {
    * here.
    */
   public List<AppendOutcome> replicate(Command.Builder command) {
-    return replicate(command, FormatLevel.LOGS);
+    return replicate(command, Capability.LOGS);
   }
 
   /** Replicates a command of the given format level, which must be active. */
-  public List<AppendOutcome> replicate(Command.Builder command, FormatLevel level) {
+  public List<AppendOutcome> replicate(Command.Builder command, Capability capability) {
     // A command of an inactive level would halt every node.
-    requireLevel(level);
-    return await(raft.replicate(command.setFormat(level.number()).build()));
+    requireLevel(capability);
+    return await(raft.replicate(command.setFormat(capability.level()).build()));
   }
 
   /** Sends the commit index to followers, so that their reads need not wait for a heartbeat. */

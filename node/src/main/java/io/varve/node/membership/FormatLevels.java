@@ -2,12 +2,12 @@ package io.varve.node.membership;
 
 import io.grpc.Status;
 import io.varve.node.config.ClusterConfig;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.JoinRequest;
 import io.varve.proto.peer.v1.ProbeResponse;
-import io.varve.statemachine.FormatLevel;
 
 /**
- * The highest {@link FormatLevel} that a node supports. Early releases report none and support the
+ * The highest {@link Capability} that a node supports. Early releases report none and support the
  * first.
  */
 public final class FormatLevels {
@@ -21,12 +21,12 @@ public final class FormatLevels {
 
   /** A peer's highest level. */
   public static int known(ProbeResponse peer) {
-    return Math.max(FormatLevel.FIRST.number(), peer.getFormatLevel());
+    return Math.max(Capability.FIRST_LEVEL, peer.getFormatLevel());
   }
 
   /** Refuses a node that could not read the log. */
   public static void requireKnown(JoinRequest asking, int active) {
-    int known = Math.max(FormatLevel.FIRST.number(), asking.getFormatLevel());
+    int known = Math.max(Capability.FIRST_LEVEL, asking.getFormatLevel());
     if (known < active) {
       throw Status.FAILED_PRECONDITION
           .withDescription(

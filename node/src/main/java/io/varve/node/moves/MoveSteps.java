@@ -17,6 +17,7 @@ import io.varve.node.restore.RestoreRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
 import io.varve.node.wire.Timestamps;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.v1.AdvanceMoveRequest;
@@ -28,7 +29,6 @@ import io.varve.proto.v1.LogMoveOrBuilder;
 import io.varve.proto.v1.MoveState;
 import io.varve.proto.v1.MoveStep;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -272,7 +272,7 @@ public final class MoveSteps {
 
   /** Replicates a step; fails as retriable if another one came first. */
   static LogMove commit(LeaderContext leader, MoveLog.Builder step) {
-    leader.replicate(Command.newBuilder().setMoveLog(step), FormatLevel.MOVES);
+    leader.replicate(Command.newBuilder().setMoveLog(step), Capability.MOVES);
     leader.announceCommit();
     if (!state(leader, step.getName()).equals(step.getNext())) {
       throw Status.UNAVAILABLE

@@ -3,10 +3,10 @@ package io.varve.node.pipeline;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.FormatLevel;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,10 +121,10 @@ final class EntryBuilder {
   /** The format level that the batch needs. Nodes that do not support it halt at this entry. */
   private static int format(AppendBatch.Builder batch) {
     if (batch.getLogsCount() > 0) {
-      return FormatLevel.LOGS.number();
+      return Capability.LOGS.level();
     }
     return batch.getAppendsList().stream().anyMatch(Append::hasRecorded)
-        ? FormatLevel.RECORDED_TIMES.number()
-        : FormatLevel.FIRST.number();
+        ? Capability.RECORDED_TIMES.level()
+        : Capability.FIRST_LEVEL;
   }
 }

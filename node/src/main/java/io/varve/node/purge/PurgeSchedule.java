@@ -2,10 +2,10 @@ package io.varve.node.purge;
 
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.leader.LeaderContext;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
-import io.varve.statemachine.FormatLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ final class PurgeSchedule {
     }
     long asked = ledger.lastRequest().position();
     if (ledger.newestErasure() > asked
-        && FormatLevel.LOGS.isIn(cluster.reader().formatLevel())
+        && Capability.ERASURE.isIn(cluster.reader().formatLevel())
         && ledger
             .firstErasureAfter(asked)
             .filter(at -> at.plus(DELAY).isBefore(leader.now()))
@@ -48,7 +48,8 @@ final class PurgeSchedule {
         || cluster.lastAnswers().values().stream()
             .anyMatch(peer -> peer.getPurge().getNeedsEntry())) {
       leader.replicate(
-          Command.newBuilder().setAppendBatch(AppendBatch.getDefaultInstance()), FormatLevel.FIRST);
+          Command.newBuilder().setAppendBatch(AppendBatch.getDefaultInstance()),
+          Capability.APPENDS);
     }
   }
 

@@ -6,12 +6,12 @@ import io.varve.node.config.MemberConfig;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.wire.Timestamps;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PurgeProgress;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.FormatLevel;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,7 +36,7 @@ public final class PurgeStatus {
   public GetErasureStatusResponse get(GetErasureStatusRequest request) {
     leader.requireLead();
     long newest =
-        FormatLevel.LOGS.isIn(cluster.reader().formatLevel()) ? ledger.newestErasure() : 0;
+        Capability.ERASURE.isIn(cluster.reader().formatLevel()) ? ledger.newestErasure() : 0;
     if (newest == 0) {
       return GetErasureStatusResponse.getDefaultInstance();
     }

@@ -6,6 +6,7 @@ import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.EraseRequest;
@@ -13,7 +14,6 @@ import io.varve.proto.v1.EraseResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ErasurePlanner;
@@ -79,7 +79,7 @@ public final class Erasure {
     }
 
     ErasurePlanner.Plan plan = ErasurePlanner.plan(log, request.getPositionsList());
-    boolean coversExpired = FormatLevel.MOVES.isIn(leader.defaultLog().formatLevel());
+    boolean coversExpired = Capability.ERASURE_OF_EXPIRED.isIn(leader.defaultLog().formatLevel());
     if (!request.getDryRun()) {
       replicate(request, log, plan, coversExpired);
     }
@@ -122,7 +122,7 @@ public final class Erasure {
           Command.newBuilder()
               .setErase(
                   erase.setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
-          coversExpired ? FormatLevel.MOVES : FormatLevel.LOGS);
+          coversExpired ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE);
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
@@ -11,7 +12,6 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage;
@@ -120,7 +120,7 @@ public final class ErasureReplay {
     if (parsed.isEmpty()) {
       return;
     }
-    commands.activate(FormatLevel.LOGS);
+    commands.activate(Capability.ERASURE);
     ErasureRecord record = parsed.get();
     Optional<LogReader> log = find(record.log());
     if (!record.dropped()) {
@@ -244,7 +244,7 @@ public final class ErasureReplay {
   private void voidErasedNumbers(ErasureRecord record) {
     for (Origin origin : record.origins()) {
       if (find(record.log()).isPresent() && core.restored(record.log()).voidErasedNumbers(origin)) {
-        commands.activate(FormatLevel.MOVES);
+        commands.activate(Capability.ERASURE_OF_EXPIRED);
       }
     }
   }

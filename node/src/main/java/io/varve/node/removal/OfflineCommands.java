@@ -1,8 +1,8 @@
 package io.varve.node.removal;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.core.StoreCore;
 
 /**
@@ -17,21 +17,21 @@ public final class OfflineCommands {
   }
 
   /** Raises the store's format level, if it is lower. */
-  public void activate(FormatLevel level) {
-    if (!level.isIn(core.reader().formatLevel())) {
-      apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), level);
+  public void activate(Capability capability) {
+    if (!capability.isIn(core.reader().formatLevel())) {
+      apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), capability);
     }
   }
 
   /** Applies a command of format level 4. */
   public void apply(Command.Builder command) {
-    apply(command, FormatLevel.LOGS);
+    apply(command, Capability.LOGS);
   }
 
-  public void apply(Command.Builder command, FormatLevel level) {
+  public void apply(Command.Builder command, Capability capability) {
     core.apply(
         core.appliedTerm(),
         core.appliedIndex() + 1,
-        command.setFormat(level.number()).build().toByteString());
+        command.setFormat(capability.level()).build().toByteString());
   }
 }

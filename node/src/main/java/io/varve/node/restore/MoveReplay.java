@@ -2,13 +2,13 @@ package io.varve.node.restore;
 
 import io.varve.node.records.MoveRecord;
 import io.varve.node.removal.OfflineCommands;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.v1.LogMove;
 import io.varve.proto.v1.MoveState;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestoredStore;
 import java.time.Instant;
@@ -98,7 +98,7 @@ public final class MoveReplay {
     }
     MoveLog.Builder step = MoveRecord.step(name, current, next, Instant.now());
     OfflineCommands commands = new OfflineCommands(core);
-    commands.activate(FormatLevel.MOVES);
-    commands.apply(Command.newBuilder().setMoveLog(step), FormatLevel.MOVES);
+    commands.activate(Capability.MOVES);
+    commands.apply(Command.newBuilder().setMoveLog(step), Capability.MOVES);
   }
 }

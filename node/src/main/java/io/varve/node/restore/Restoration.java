@@ -16,6 +16,7 @@ import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.removal.OfflineCommands;
 import io.varve.node.restore.RestoreRecords.Restored;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
 import io.varve.proto.peer.v1.RosterEntry;
@@ -27,7 +28,6 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
@@ -342,7 +342,7 @@ public final class Restoration {
     if (logs.size() > 1) {
       AppendBatch.Builder batch =
           command
-              .setFormat(FormatLevel.LOGS.number())
+              .setFormat(Capability.LOGS.level())
               .getAppendBatchBuilder()
               .addAllLogs(logs.keySet());
       logs.values().stream()

@@ -6,10 +6,10 @@ import io.varve.node.security.Right;
 import io.varve.node.security.TokenPermissions;
 import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.ErrorException;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.FormatLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class Rpc<Q, A> {
   private boolean forNodes;
   private boolean privileged;
   private BiConsumer<RpcHandlers, Q> validation = (node, request) -> {};
-  private FormatLevel level = FormatLevel.FIRST;
+  private Capability capability = Capability.APPENDS;
   private Predicate<Q> dryRun = request -> false;
   private BiFunction<Q, String, Q> attribution = (request, token) -> request;
   private Optional<UnaryOperator<Q>> audit = Optional.empty();
@@ -108,8 +108,8 @@ public final class Rpc<Q, A> {
     return this;
   }
 
-  Rpc<Q, A> level(FormatLevel required) {
-    level = required;
+  Rpc<Q, A> requires(Capability required) {
+    capability = required;
     return this;
   }
 
@@ -180,7 +180,7 @@ public final class Rpc<Q, A> {
 
   /** Checks the format level, and runs the handler on this node. */
   public A handle(RpcHandlers node, Q request, VisibleLogs logs) {
-    node.leader().requireLevel(level);
+    node.leader().requireLevel(capability);
     Supplier<A> call = () -> handler.orElseThrow().handle(node, request, logs);
     String log = usedLog.apply(request);
     return LogNames.isDefault(log)

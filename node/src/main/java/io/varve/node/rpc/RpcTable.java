@@ -18,6 +18,7 @@ import io.varve.node.security.Grant;
 import io.varve.node.security.GroupPermissions;
 import io.varve.node.security.Right;
 import io.varve.node.security.TokenPermissions;
+import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -30,7 +31,6 @@ import io.varve.proto.v1.MoveServiceGrpc;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.SchemaServiceGrpc;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.FormatLevel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +109,7 @@ public final class RpcTable {
             LEADER,
             (node, r, logs) -> {
               if (r.getStandby()) {
-                node.leader().requireLevel(FormatLevel.MOVES);
+                node.leader().requireLevel(Capability.STANDBYS);
               }
               return node.cluster().add(r);
             });
@@ -141,7 +141,7 @@ public final class RpcTable {
         .right(Right.CREATE_LOGS)
         .permit(TokenPermissions::create)
         .validate((node, r) -> LogChanges.check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.logs().create(r));
     row(ClusterServiceGrpc.getDropLogMethod())
@@ -156,7 +156,7 @@ public final class RpcTable {
         .log(r -> r.getLog())
         .right(Right.ERASE)
         .validate((node, r) -> Erasure.check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.ERASURE)
         .dryRun(r -> r.getDryRun())
         .attribute(Erasure::attributed)
         .audit(r -> EraseRequest.newBuilder().setLog(r.getLog()).build())
@@ -174,7 +174,7 @@ public final class RpcTable {
         .log(r -> r.getLog())
         .right(Right.RULES)
         .validate((node, r) -> RuleChanges.check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.RETENTION)
         .dryRun(r -> r.getDryRun())
         .audit()
         .run(LEADER_UNLESS_DRY_RUN, (node, r, logs) -> node.rules().set(r));
@@ -188,7 +188,7 @@ public final class RpcTable {
         .log(r -> r.getLog())
         .right(Right.RULES)
         .validate((node, r) -> RuleChanges.check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.RETENTION)
         .dryRun(r -> r.getDryRun())
         .audit(r -> r.toBuilder().setSource(redact(r.getLog(), r.getSource())).build())
         .run(LEADER_UNLESS_DRY_RUN, (node, r, logs) -> node.rules().trim(r));
@@ -199,21 +199,21 @@ public final class RpcTable {
         .changes(r -> r.getGroup().getName().getLog())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup().getName()))
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().create(r));
     row(GroupServiceGrpc.getUpdateGroupMethod())
         .changes(r -> r.getGroup().getName().getLog())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup().getName()))
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().update(r));
     row(GroupServiceGrpc.getDeleteGroupMethod())
         .changes(r -> r.getGroup().getLog())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup()))
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().delete(r));
     row(GroupServiceGrpc.getListGroupsMethod())
@@ -225,20 +225,20 @@ public final class RpcTable {
         .reads(r -> r.getGroup().getLog())
         .permit((grant, r) -> GroupPermissions.describe(grant, r.getGroup()))
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .run(LEADER, (node, r, logs) -> node.groups().describe(r, logs));
     row(GroupServiceGrpc.getRewindGroupMethod())
         .changes(r -> r.getGroup().getLog())
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().rewind(r, logs));
     row(GroupServiceGrpc.getResumeSourcesMethod())
         .changes(r -> r.getGroup().getLog())
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .audit(
             r ->
                 r.hasSource()
@@ -249,7 +249,7 @@ public final class RpcTable {
         .changes(r -> r.getGroup().getLog())
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.GROUPS)
         .audit(r -> r.toBuilder().setSource(redact(r.getGroup(), r.getSource())).build())
         .run(LEADER, (node, r, logs) -> node.groups().skip(r, logs));
     row(GroupServiceGrpc.getConsumeMethod())
@@ -268,7 +268,7 @@ public final class RpcTable {
         .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .right(Right.SCHEMAS)
         .validate((node, r) -> SchemaRequests.check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.SCHEMAS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.schemas().add(r));
     row(SchemaServiceGrpc.getSetSchemaModeMethod())
@@ -276,7 +276,7 @@ public final class RpcTable {
         .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .right(Right.SCHEMAS)
         .validate((node, r) -> SchemaRequests.check(r))
-        .level(FormatLevel.LOGS)
+        .requires(Capability.SCHEMAS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.schemas().setMode(r));
     row(SchemaServiceGrpc.getListSchemasMethod())
@@ -301,28 +301,28 @@ public final class RpcTable {
         .log(r -> r.getLog())
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.checkLog(r.getLog()))
-        .level(FormatLevel.MOVES)
+        .requires(Capability.MOVES)
         .privileged()
         .run(ANY_NODE, (node, r, logs) -> node.moveStatus().describe(r));
     row(MoveServiceGrpc.getAdvanceMoveMethod())
         .log(r -> r.getLog())
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.check(r))
-        .level(FormatLevel.MOVES)
+        .requires(Capability.MOVES)
         .audit(r -> r.toBuilder().clearPeerMove().build())
         .run(LEADER, (node, r, logs) -> node.moves().advance(r));
     row(MoveServiceGrpc.getReadLogImageMethod())
         .log(r -> r.getLog())
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.check(r))
-        .level(FormatLevel.MOVES)
+        .requires(Capability.MOVES)
         .privileged()
         .run(LEADER, (node, r, logs) -> node.images().read(r));
     row(MoveServiceGrpc.getWriteLogImageMethod())
         .log(r -> r.getLog())
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.check(r))
-        .level(FormatLevel.MOVES)
+        .requires(Capability.MOVES)
         .privileged()
         .run(LEADER, (node, r, logs) -> node.images().write(r));
   }

@@ -5,6 +5,7 @@ import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.EventSchema;
@@ -14,7 +15,6 @@ import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemType;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 
 /** Refuses malformed requests about schemas, naming the field and the limit. */
@@ -97,7 +97,7 @@ public final class SchemaRequests {
 
   /** The dialect of a schema that is registered now. The node must have caught up. */
   static SchemaDialect dialect(LeaderContext node) {
-    return FormatLevel.MOVES.isIn(node.defaultLog().formatLevel())
+    return Capability.SCHEMA_DIALECTS.isIn(node.defaultLog().formatLevel())
         ? SchemaDialect.ECMASCRIPT
         : SchemaDialect.RE2;
   }
@@ -115,7 +115,7 @@ public final class SchemaRequests {
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           DEFINITION
               + " needs format level "
-              + FormatLevel.MOVES.number()
+              + Capability.SCHEMA_DIALECTS.level()
               + " (varve cluster activate); below that level it "
               + reason(e));
     }

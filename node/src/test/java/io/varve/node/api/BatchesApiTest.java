@@ -15,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.varve.node.LocalNode;
 import io.varve.node.Requests;
 import io.varve.node.Stream;
+import io.varve.proto.features.Capability;
 import io.varve.proto.features.Feature;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
@@ -24,7 +25,6 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.SmallAnswer;
-import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -203,7 +203,7 @@ class BatchesApiTest {
   @Test
   void eachAppendOfAFrameMayNameItsLogAndIdentity() throws Exception {
     node.raft.activate();
-    Command.Builder create = Command.newBuilder().setFormat(FormatLevel.NEWEST);
+    Command.Builder create = Command.newBuilder().setFormat(Capability.NEWEST_LEVEL);
     create.getCreateLogsBuilder().addNames("a").addNames("b");
     node.raft.replicate(create.build()).join();
     ByteString ofA =

@@ -197,7 +197,7 @@ class FieldLimitsTest {
     RULES.put(
         "Append.recorded",
         refuses(
-            bad(Timestamp.getDefaultInstance(), "format level 2", "has 1")
+            bad(Timestamp.getDefaultInstance(), "format level 2", "is at 1")
                 .as(ErrorCode.ERROR_CODE_FAILED_PRECONDITION)));
     RULES.put("AppendId.id", refuses(bad(ByteString.copyFrom(new byte[15]), "16", "15")));
     RULES.put(

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Status;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.RaftTuning;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
-import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class ActivationTest {
 
   private static final RaftTuning OLDER =
       TestCluster.STEADY.withStore(
-          TestCluster.STEADY.store().withFormatLevel(FormatLevel.FIRST.number()));
+          TestCluster.STEADY.store().withFormatLevel(Capability.FIRST_LEVEL));
 
   @TempDir private Path directory;
 
@@ -58,10 +58,10 @@ class ActivationTest {
     try (TestCluster cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY)) {
       cluster.start().awaitReady();
       DescribeResponse described = cluster.node("n1").describe();
-      assertThat(described.getFormatLevel()).isEqualTo(FormatLevel.NEWEST);
+      assertThat(described.getFormatLevel()).isEqualTo(Capability.NEWEST_LEVEL);
       assertThat(described.getMembersList())
           .extracting(Member::getFormatLevel)
-          .containsOnly(FormatLevel.NEWEST);
+          .containsOnly(Capability.NEWEST_LEVEL);
     }
   }
 
@@ -70,8 +70,7 @@ class ActivationTest {
     try (TestCluster cluster = TestCluster.raftOnly(directory, 3, OLDER)) {
       install(cluster, "n1", TestCluster.STEADY);
       cluster.start().awaitReady();
-      assertThat(cluster.node("n1").describe().getFormatLevel())
-          .isEqualTo(FormatLevel.FIRST.number());
+      assertThat(cluster.node("n1").describe().getFormatLevel()).isEqualTo(Capability.FIRST_LEVEL);
       upgrade(cluster, "n2");
 
       // Only nodes of the new release know how to ask for it.
@@ -86,19 +85,22 @@ class ActivationTest {
       cluster.start("n3");
       cluster.awaitReady();
       for (int time = 1; time <= 2; time++) {
-        assertThat(cluster.node(cluster.awaitLeader()).activate()).isEqualTo(FormatLevel.NEWEST);
+        assertThat(cluster.node(cluster.awaitLeader()).activate())
+            .isEqualTo(Capability.NEWEST_LEVEL);
       }
       for (String id : cluster.ids()) {
         Eventually.holds(
             id + " to apply the activation",
-            () -> cluster.node(id).reader().formatLevel() == FormatLevel.NEWEST);
+            () -> cluster.node(id).reader().formatLevel() == Capability.NEWEST_LEVEL);
       }
 
       cluster.stop("n2");
       install(cluster, "n2", OLDER);
       assertThatThrownBy(() -> cluster.start("n2"))
           .hasMessage(
-              "the store has format " + FormatLevel.NEWEST + "; this version of Varve reads 1");
+              "the store has format "
+                  + Capability.NEWEST_LEVEL
+                  + "; this version of Varve reads 1");
       // With an empty disk it would be sent what it cannot read.
       cluster.wipe("n2");
       cluster.start("n2");
@@ -111,7 +113,7 @@ class ActivationTest {
                   .orElse("")
                   .contains(
                       "n2 runs a release that knows format level 1; this log has "
-                          + FormatLevel.NEWEST));
+                          + Capability.NEWEST_LEVEL));
       assertThat(cluster.halts()).isEmpty();
     }
   }

@@ -8,7 +8,7 @@ import io.varve.node.formation.ModelDisk.Configuration;
 import io.varve.node.formation.ModelDisk.RaftLog;
 import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Members;
-import io.varve.statemachine.FormatLevel;
+import io.varve.proto.features.Capability;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -146,7 +146,7 @@ final class SimulatedOwnNode implements LocalNodeState {
 
   @Override
   public int formatLevel() {
-    return FormatLevel.NEWEST;
+    return Capability.NEWEST_LEVEL;
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Answer;
@@ -25,7 +26,6 @@ import io.varve.proto.v1.Join;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
@@ -70,7 +70,7 @@ final class SimulatedLeader implements Replicator {
       return core.apply(
               1,
               core.appliedIndex() + 1,
-              command.setFormat(FormatLevel.NEWEST).build().toByteString())
+              command.setFormat(Capability.NEWEST_LEVEL).build().toByteString())
           .outcomes();
     }
 

@@ -10,13 +10,13 @@ import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
@@ -162,7 +162,7 @@ class RetriesTest {
         Command.newBuilder().setActivation(Activation.getDefaultInstance());
     for (Command.Builder command :
         List.of(activation, CommandFactory.create(List.of(TENANT), Instant.now()))) {
-      var unused = raft.replicate(command.setFormat(FormatLevel.NEWEST).build()).join();
+      var unused = raft.replicate(command.setFormat(Capability.NEWEST_LEVEL).build()).join();
     }
     PipelineOptions options = PipelineOptions.defaults().withMaxInFlight(3);
     batcher =

@@ -12,6 +12,7 @@ import io.varve.node.pipeline.AppendCheck.OverBudgetException;
 import io.varve.node.pipeline.AppendRejection;
 import io.varve.node.pipeline.PipelineAnswer;
 import io.varve.node.records.CommandFactory;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddSchemaRequest;
@@ -26,7 +27,6 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.SystemSource;
-import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +68,7 @@ class SchemaGuardTest {
     assertThatThrownBy(() -> add("", "Sold", 1, SEAT)).hasMessageContaining("format level 4");
     raft.replicate(
             Command.newBuilder()
-                .setFormat(FormatLevel.LOGS.number())
+                .setFormat(Capability.LOGS.level())
                 .setActivation(Activation.getDefaultInstance())
                 .build())
         .join();

@@ -1,4 +1,4 @@
-/** Feature negotiation between clients and nodes. */
+/** What the other side supports: negotiated API features, and capabilities by format level. */
 @NullMarked
 package io.varve.proto.features;
 

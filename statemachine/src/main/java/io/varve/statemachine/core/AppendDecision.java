@@ -1,11 +1,11 @@
 package io.varve.statemachine.core;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.condition.ConditionCheck;
@@ -104,7 +104,7 @@ final class AppendDecision {
         return recalled.get();
       }
     }
-    boolean reacts = append.hasReaction() && FormatLevel.LOGS.isIn(log.formatLevel());
+    boolean reacts = append.hasReaction() && Capability.GROUPS.isIn(log.formatLevel());
     if (reacts) {
       Optional<Refused> malformed = AppendStructure.checkReaction(append);
       if (malformed.isPresent()) {
@@ -138,7 +138,7 @@ final class AppendDecision {
   /** Ignores an imported time below its format level, as older nodes do. */
   private RecordedTime recorded(Append append, long stampMicros) {
     long last = log.recordedMicros();
-    return append.hasRecorded() && FormatLevel.RECORDED_TIMES.isIn(log.formatLevel())
+    return append.hasRecorded() && Capability.RECORDED_TIMES.isIn(log.formatLevel())
         ? RecordedTime.brought(append, stampMicros, last)
         : RecordedTime.now(stampMicros, last);
   }

@@ -2,6 +2,7 @@ package io.varve.statemachine.core;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Erase;
@@ -14,7 +15,6 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ApplyResult;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
@@ -53,8 +53,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class StoreCore implements AutoCloseable {
 
-  /** The format of commands that need no higher {@link FormatLevel}: every release knows them. */
-  public static final int COMMAND_FORMAT = FormatLevel.FIRST.number();
+  /** The format of commands that need no higher {@link Capability}: every release knows them. */
+  public static final int COMMAND_FORMAT = Capability.FIRST_LEVEL;
 
   /** A buffer that has grown beyond this size is not reused. */
   private static final int KEPT_BYTES = 2 << 20;
@@ -170,14 +170,14 @@ public final class StoreCore implements AutoCloseable {
     return switch (command.getKindCase()) {
       case APPEND_BATCH -> decide(BatchBytes.of(command.getFormat(), command.getAppendBatch()));
       case CREATE_LOGS -> {
-        requireActive(FormatLevel.LOGS.number());
+        requireActive(Capability.LOGS.level());
         CreateLogs create = command.getCreateLogs();
         yield new ApplyResult.LogsChanged(
             staged.create(
                 create.getNamesList(), create.getCreatedMicros(), create.getIdentitySeed()));
       }
       case DROP_LOG -> {
-        requireActive(FormatLevel.LOGS.number());
+        requireActive(Capability.LOGS.level());
         String name = command.getDropLog().getName();
         others.evict(name);
         boolean dropped = staged.drop(name);
@@ -191,7 +191,7 @@ public final class StoreCore implements AutoCloseable {
       case ERASE -> erase(command.getErase());
       case EXPIRE -> expire(command.getExpire());
       case REMOVE_MARKS -> {
-        requireActive(FormatLevel.LOGS.number());
+        requireActive(Capability.GROUPS.level());
         staged.removeMarks(command.getRemoveMarks().getGroupId());
         yield new ApplyResult.Removed();
       }
@@ -203,7 +203,7 @@ public final class StoreCore implements AutoCloseable {
 
   private ApplyResult decide(BatchBytes batch) {
     requireKnown(batch.format());
-    requireActive(Math.max(batch.format(), batch.logs().isEmpty() ? 0 : FormatLevel.LOGS.number()));
+    requireActive(Math.max(batch.format(), batch.logs().isEmpty() ? 0 : Capability.LOGS.level()));
     staged.seedSalts(batch.saltSeed());
     List<AppendOutcome> outcomes = new ArrayList<>(batch.appends().size());
     for (int i = 0; i < batch.appends().size(); i++) {
@@ -217,7 +217,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private ApplyResult move(MoveLog step) {
-    requireActive(FormatLevel.MOVES.number());
+    requireActive(Capability.MOVES.level());
     others.evict(step.getName());
     Optional<CatalogEntry> entry = staged.move(step);
     if (entry.isPresent()) {
@@ -241,7 +241,8 @@ public final class StoreCore implements AutoCloseable {
 
   private ApplyResult erase(Erase erase) {
     requireActive(
-        (erase.getWholeSourcesCount() > 0 ? FormatLevel.MOVES : FormatLevel.LOGS).number());
+        (erase.getWholeSourcesCount() > 0 ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE)
+            .level());
     if (others.isMoving(erase.getLog())) {
       return new ApplyResult.Removed();
     }
@@ -253,7 +254,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private ApplyResult expire(Expire expire) {
-    requireActive(FormatLevel.LOGS.number());
+    requireActive(Capability.RETENTION.level());
     if (!expire.hasRulesVersion()
         || expire.getRulesVersion() == log.staged().version(SystemSource.RULES.source())) {
       named(expire.getLog())
@@ -295,7 +296,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private void requireKnown(int format) {
-    if (format < FormatLevel.FIRST.number() || format > knownLevel) {
+    if (format < Capability.FIRST_LEVEL || format > knownLevel) {
       throw new UnknownCommandException(
           "the command has format "
               + Integer.toUnsignedString(format)

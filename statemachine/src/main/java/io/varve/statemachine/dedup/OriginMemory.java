@@ -1,5 +1,6 @@
 package io.varve.statemachine.dedup;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
@@ -8,7 +9,6 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.RecordedTime;
 import io.varve.statemachine.store.codec.EncodedEvents;
@@ -94,7 +94,7 @@ public final class OriginMemory {
    */
   private boolean isSameIntent(StoredEvent landed, NewEvent again) {
     return Intents.areIn(landed.source())
-        && FormatLevel.LOGS.isIn(log.formatLevel())
+        && Capability.INTENTS.isIn(log.formatLevel())
         && landed.source().equals(again.getSource())
         && landed.id().equals(again.getId())
         && landed.type().equals(again.getType())

@@ -1,6 +1,6 @@
 package io.varve.statemachine.store;
 
-import io.varve.statemachine.FormatLevel;
+import io.varve.proto.features.Capability;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.column.EventsColumn;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * Decides when the in-memory index tails are written to the store, and rebuilds unwritten tails
  * from the events after a crash. Writer thread only.
  *
- * <p>From {@link FormatLevel#BLOCKS} on, tails accumulate over many entries, so that a row holds
+ * <p>From {@link Capability#BLOCKS} on, tails accumulate over many entries, so that a row holds
  * many positions. At lower levels every entry writes one row per position.
  */
 public final class ListTails {
@@ -97,7 +97,7 @@ public final class ListTails {
     eventBytes += entry.out().size();
     ListColumn sources = store.bySource();
     ListColumn labels = store.labels();
-    if (!FormatLevel.BLOCKS.isIn(formatLevel)
+    if (!Capability.INDEX_BLOCKS.isIn(formatLevel)
         || eventBytes >= maxEventBytes
         || sources.tails().lists() + labels.tails().lists() >= maxLists
         || sources.tails().positions() + labels.tails().positions() >= maxPositions) {
@@ -126,7 +126,7 @@ public final class ListTails {
   }
 
   private void writeWithTails(Batch batch, int formatLevel, long head) {
-    boolean blocks = FormatLevel.BLOCKS.isIn(formatLevel);
+    boolean blocks = Capability.INDEX_BLOCKS.isIn(formatLevel);
     store.bySource().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
     store.labels().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
     if (blocks) {

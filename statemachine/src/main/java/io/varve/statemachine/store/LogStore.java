@@ -1,10 +1,10 @@
 package io.varve.statemachine.store;
 
+import io.varve.proto.features.Capability;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.EmptyStoreException;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
@@ -359,7 +359,7 @@ public final class LogStore implements AutoCloseable {
 
   private void writeFirstFormat() {
     Batch batch = new Batch();
-    defaultLog.meta().putFormatLevel(batch, FormatLevel.FIRST.number());
+    defaultLog.meta().putFormatLevel(batch, Capability.FIRST_LEVEL);
     write(batch);
   }
 

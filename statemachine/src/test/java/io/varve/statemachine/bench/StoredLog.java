@@ -1,6 +1,7 @@
 package io.varve.statemachine.bench;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -8,7 +9,6 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -126,7 +126,7 @@ final class StoredLog implements AutoCloseable {
 
   private static Command founding() {
     return Command.newBuilder()
-        .setFormat(FormatLevel.NEWEST)
+        .setFormat(Capability.NEWEST_LEVEL)
         .setFounding(
             Founding.newBuilder()
                 .setLogIdentity(ByteString.copyFrom(new byte[16]))

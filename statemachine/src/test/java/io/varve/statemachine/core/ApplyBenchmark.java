@@ -1,6 +1,7 @@
 package io.varve.statemachine.core;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -10,7 +11,6 @@ import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -63,8 +63,8 @@ public final class ApplyBenchmark implements AutoCloseable {
 
   /** Runs it and prints the figures. */
   public static void main(String[] arguments) throws IOException {
-    int level = FormatLevel.NEWEST;
-    curve("level", x -> new Shape(x, 300_000, SOURCES, 3, 128), FormatLevel.FIRST.number(), level);
+    int level = Capability.NEWEST_LEVEL;
+    curve("level", x -> new Shape(x, 300_000, SOURCES, 3, 128), Capability.FIRST_LEVEL, level);
     curve(
         "events",
         x -> new Shape(level, x, SOURCES, 3, 128),
@@ -80,7 +80,7 @@ public final class ApplyBenchmark implements AutoCloseable {
   /** Measures one small point, and returns its line. */
   public static String sample() throws IOException {
     return measure(
-        "sources", x -> new Shape(FormatLevel.NEWEST, 0, x, 3, 128), APPENDS_PER_ENTRY, 100);
+        "sources", x -> new Shape(Capability.NEWEST_LEVEL, 0, x, 3, 128), APPENDS_PER_ENTRY, 100);
   }
 
   private static void curve(String name, IntFunction<Shape> shapes, int... points)

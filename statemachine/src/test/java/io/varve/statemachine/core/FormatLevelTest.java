@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
@@ -19,7 +20,6 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.UnknownCommandException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FormatLevelTest {
 
   private static final StoreOptions OLDER =
-      StoreOptions.defaults().withFormatLevel(FormatLevel.FIRST.number());
+      StoreOptions.defaults().withFormatLevel(Capability.FIRST_LEVEL);
   private static final Command ACTIVATION =
       Command.newBuilder().setFormat(2).setActivation(Activation.getDefaultInstance()).build();
 
@@ -45,7 +45,7 @@ class FormatLevelTest {
 
   @Test
   void anOlderProgramStopsAtAnActivatedLog() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
+    try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       assertEquals(1, log.reader().formatLevel());
       log.apply(ACTIVATION);
       log.apply(ACTIVATION);
@@ -74,7 +74,7 @@ class FormatLevelTest {
 
   @Test
   void nothingNewerIsAppliedBeforeItsActivation() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
+    try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       assertThrows(
           UnknownCommandException.class, () -> land(log, 2, BROUGHT, append(event("a", "A"))));
     }
@@ -92,7 +92,7 @@ class FormatLevelTest {
 
   @Test
   void anOlderLogReadsOverABroughtTime() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
+    try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       Appended landed = (Appended) land(log, 1, BROUGHT, append(event("a", "A")));
       assertEquals(TestLog.RECORDED, landed.recordedMicros());
     }
@@ -100,7 +100,7 @@ class FormatLevelTest {
 
   @Test
   void eventsKeepTheTimesThatTheyBringAlong() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
+    try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
@@ -124,7 +124,7 @@ class FormatLevelTest {
 
   @Test
   void aTimeThatIsNoneIsRefused() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
+    try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
       for (Timestamp time :
           new Timestamp[] {
@@ -143,7 +143,7 @@ class FormatLevelTest {
 
   @Test
   void whatHasLandedIsAnsweredAgainWhateverTheTimeIsByNow() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
+    try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
       Append named = TestLog.withId(new UUID(1, 2), 0, append(event("a", "A")));
       Append numbered =

@@ -4,13 +4,13 @@ import static io.varve.statemachine.core.TestLog.append;
 import static io.varve.statemachine.core.TestLog.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoreStatistics;
@@ -40,7 +40,7 @@ class ListBlocksTest {
   void aLogThatActivatesThemDecidesAsOneThatDoesNot(int level) {
     Command activation =
         Command.newBuilder()
-            .setFormat(FormatLevel.BLOCKS.number())
+            .setFormat(Capability.INDEX_BLOCKS.level())
             .setActivation(Activation.getDefaultInstance())
             .build();
     RandomCommands commands = new RandomCommands(level);
@@ -61,8 +61,8 @@ class ListBlocksTest {
 
   @Test
   void untilThenEveryPositionHasItsRow() {
-    assertThat(rows(FormatLevel.RECORDED_TIMES.number())).containsExactly(200L, 200L, 200L);
-    assertThat(rows(FormatLevel.BLOCKS.number())).containsExactly(2L, 2L, 2L);
+    assertThat(rows(Capability.RECORDED_TIMES.level())).containsExactly(200L, 200L, 200L);
+    assertThat(rows(Capability.INDEX_BLOCKS.level())).containsExactly(2L, 2L, 2L);
   }
 
   private List<Long> rows(int level) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
@@ -25,7 +26,6 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ApplyResult;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogImage;
 import io.varve.statemachine.LogReader;
@@ -199,6 +199,8 @@ class MoveLogTest {
 
   private static ApplyResult apply(StoreCore core, Command.Builder command) {
     return core.apply(
-        1, core.appliedIndex() + 1, command.setFormat(FormatLevel.NEWEST).build().toByteString());
+        1,
+        core.appliedIndex() + 1,
+        command.setFormat(Capability.NEWEST_LEVEL).build().toByteString());
   }
 }

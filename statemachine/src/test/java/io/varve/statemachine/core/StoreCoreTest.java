@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
@@ -28,7 +29,6 @@ import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.AppendOutcome.FailedCondition;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.SourceVersion;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.UnknownCommandException;
 import java.nio.file.Path;
@@ -217,11 +217,11 @@ class StoreCoreTest {
   @Test
   void anUnknownCommandStopsTheCore() {
     ByteString newer =
-        Command.newBuilder().setFormat(FormatLevel.NEWEST + 1).build().toByteString();
+        Command.newBuilder().setFormat(Capability.NEWEST_LEVEL + 1).build().toByteString();
 
     assertThatThrownBy(() -> log.core().apply(1, 10, newer))
         .isInstanceOf(UnknownCommandException.class)
-        .hasMessageContaining("format " + (FormatLevel.NEWEST + 1));
+        .hasMessageContaining("format " + (Capability.NEWEST_LEVEL + 1));
     assertThatThrownBy(() -> log.append(append(event("a", "T"))))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> log.core().checkpoint(directory.resolve("c")))

@@ -3,11 +3,11 @@ package io.varve.statemachine.expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Rule;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.write.ExpireOperation;
@@ -29,7 +29,7 @@ class ExpiryPassTest {
   void returnsAllDuePositionsInLogOrderWhateverTheBitmapHolds(int pages, @TempDir Path directory) {
     try (StoreCore core =
         StoreCore.open(directory, StoreOptions.defaults().withFlushOnClose(false))) {
-      Command.Builder command = Command.newBuilder().setFormat(FormatLevel.NEWEST);
+      Command.Builder command = Command.newBuilder().setFormat(Capability.NEWEST_LEVEL);
       command.getFoundingBuilder().setLogIdentity(ByteString.copyFrom(new byte[16]));
       core.apply(1, 0, command.build().toByteString());
       Append.Builder append = command.getAppendBatchBuilder().addAppendsBuilder();

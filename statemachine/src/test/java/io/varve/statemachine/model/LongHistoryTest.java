@@ -2,6 +2,7 @@ package io.varve.statemachine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
@@ -10,7 +11,6 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ class LongHistoryTest {
         CoreReplica restarting = new CoreReplica(scratch, options.withNameCacheBytes(256))) {
       Command founding =
           Notation.founding(Notation.words("founding window=" + WINDOW)).toBuilder()
-              .setFormat(FormatLevel.NEWEST)
+              .setFormat(Capability.NEWEST_LEVEL)
               .build();
       steady.apply(1, 0, founding.toByteString());
       restarting.apply(1, 0, founding.toByteString());

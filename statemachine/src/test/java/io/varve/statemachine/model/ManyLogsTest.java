@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
@@ -11,7 +12,6 @@ import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.v1.Append;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
@@ -70,7 +70,7 @@ class ManyLogsTest {
     }
 
     List<AppendOutcome> apply(Command.Builder command) {
-      raftLog.add(command.setFormat(FormatLevel.LOGS.number()).build().toByteString());
+      raftLog.add(command.setFormat(Capability.LOGS.level()).build().toByteString());
       int index = raftLog.size() - 1;
       List<AppendOutcome> outcomes = calm.apply(1, index, raftLog.get(index));
       assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);

@@ -1,13 +1,13 @@
 package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
@@ -108,7 +108,7 @@ final class ModelReader implements LogReader {
 
   @Override
   public int formatLevel() {
-    return FormatLevel.FIRST.number();
+    return Capability.FIRST_LEVEL;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
@@ -17,7 +18,6 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.model.Plan.Again;
@@ -103,7 +103,7 @@ final class Planner {
 
   private static Command founding(long dedupWindow, long scopeStepLimit, long identity) {
     return Command.newBuilder()
-        .setFormat(FormatLevel.NEWEST)
+        .setFormat(Capability.NEWEST_LEVEL)
         .setFounding(
             Founding.newBuilder()
                 .setLogIdentity(bytes(0x1d, identity))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
@@ -14,7 +15,6 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.statemachine.EmptyStoreException;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.audit.StoreAudit;
@@ -198,7 +198,7 @@ class StoreAuditTest {
       core.apply(
           1,
           0,
-          founding().toBuilder().setFormat(FormatLevel.BLOCKS.number()).build().toByteString());
+          founding().toBuilder().setFormat(Capability.INDEX_BLOCKS.level()).build().toByteString());
       for (int entry = 0; entry < 20; entry++) {
         core.apply(1, entry + 1, appends(entry * EVENTS_PER_APPEND).toByteString());
       }
@@ -523,7 +523,7 @@ class StoreAuditTest {
         core.apply(
             1,
             core.appliedIndex() + 1,
-            command.setFormat(FormatLevel.NEWEST).build().toByteString());
+            command.setFormat(Capability.NEWEST_LEVEL).build().toByteString());
       }
     }
     assertThat(StoreAudit.run(store).problems()).isEmpty();

@@ -10,7 +10,7 @@ import io.varve.client.FailedPreconditionException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
-import io.varve.statemachine.FormatLevel;
+import io.varve.proto.features.Capability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class Tenants {
 
   /** Returns the tenant logs that exist; the user may have dropped one. */
   private static List<String> settle(VarveClient client) {
-    if (!FormatLevel.LOGS.isIn(client.describe().formatLevel())) {
+    if (!Capability.LOGS.isIn(client.describe().formatLevel())) {
       // The data is from an older release. Activating is safe: all nodes run in this process.
       client.admin().activate();
     }

@@ -8,6 +8,7 @@ import io.varve.client.Groups;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.proto.features.Capability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +33,6 @@ final class GroupCheckup {
   private static final String CHECK = "groups";
   private static final String METRICS =
       "see the leader's varve_group_stalled_logs and varve_group_parked_sources";
-  private static final int GROUPS_LEVEL = 4;
   private static final int MAX_NAMED = 20;
 
   /** The leader counts a group's backlog for up to 2 s, so query only a few at a time. */
@@ -47,7 +47,7 @@ final class GroupCheckup {
         survey
             .best()
             .filter(best -> best.cluster().leaderId().isPresent())
-            .filter(best -> best.cluster().formatLevel() >= GROUPS_LEVEL);
+            .filter(best -> Capability.GROUPS.isIn(best.cluster().formatLevel()));
     if (node.isEmpty()) {
       return List.of();
     }

@@ -11,6 +11,7 @@ import io.varve.client.ErrorCode;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
+import io.varve.proto.features.Capability;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,9 +21,6 @@ import java.util.function.DoubleSupplier;
 final class ImportRun {
   /** Entries between progress updates. */
   private static final int SHOW_EVERY = 100;
-
-  /** The first format level that can keep imported recorded times. */
-  private static final int RECORDED_TIMES = 2;
 
   private final VarveClient client;
   private final Output output;
@@ -104,15 +102,11 @@ final class ImportRun {
   /** Nodes of early releases would silently ignore the times. */
   private void requireRecordedTimes() {
     int level = client.describe().formatLevel();
-    if (level < RECORDED_TIMES) {
+    if (!Capability.RECORDED_TIMES.isIn(level)) {
       throw new CommandException(
           ExitCode.REFUSED,
           ErrorCode.FAILED_PRECONDITION.name(),
-          "the cluster keeps recorded times from format level "
-              + RECORDED_TIMES
-              + " on, and has "
-              + level
-              + ": varve cluster activate",
+          Capability.RECORDED_TIMES.inactiveMessage(level),
           "");
     }
   }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
-import io.varve.statemachine.FormatLevel;
+import io.varve.proto.features.Capability;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;
@@ -32,8 +32,8 @@ import org.tukaani.xz.XZInputStream;
 
 /**
  * Opens what released versions stored, compares it with what they said of it, and finishes the
- * upgrade as {@code docs/upgrade.md} says. {@code deploy/tests/released/store} makes the set of another
- * release.
+ * upgrade as {@code docs/upgrade.md} says. {@code deploy/tests/released/store} makes the set of
+ * another release.
  */
 @Timeout(180)
 class ReleasedDataTest {
@@ -149,8 +149,8 @@ class ReleasedDataTest {
   private void finishUpgrade(Cli cli, int level) throws IOException {
     String page = Files.readString(PAGE);
     nodes.stop(2);
-    String line = "format level %d; level " + FormatLevel.NEWEST + " waits for node-3";
-    assertThat(page).contains("    " + line.formatted(FormatLevel.NEWEST - 1) + "\n");
+    String line = "format level %d; level " + Capability.NEWEST_LEVEL + " waits for node-3";
+    assertThat(page).contains("    " + line.formatted(Capability.NEWEST_LEVEL - 1) + "\n");
     String waits = line.formatted(level);
     Eventually.holds(
         () -> "the description to say " + waits,
@@ -163,7 +163,7 @@ class ReleasedDataTest {
     assertThat(refused.err()).contains("node-3 does not answer");
 
     nodes.startAll();
-    String newest = "format level " + FormatLevel.NEWEST;
+    String newest = "format level " + Capability.NEWEST_LEVEL;
     assertThat(cli.run(activate).out()).isEqualTo(newest + " is active\n");
     // Any node may answer, and a follower applies the activation after the leader.
     Eventually.holds(

@@ -7,10 +7,10 @@ import com.google.protobuf.Timestamp;
 import io.varve.client.ClusterDescription;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadRequest;
-import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
 import io.varve.testing.Releases;
@@ -88,9 +88,7 @@ class RollingUpgradeTest {
         VarveClient client = VarveClient.builder().target(cluster.target()).build();
         SteadyCallers newer = new SteadyCallers(client)) {
       Runnable workload =
-          FormatLevel.LOGS.isIn(LEVELS.get(commit))
-              ? new TenantWorkload(cluster, client)
-              : () -> {};
+          Capability.LOGS.isIn(LEVELS.get(commit)) ? new TenantWorkload(cluster, client) : () -> {};
       workload.run();
       replace(cluster, load, workload, Release.THIS);
       if (Effort.isLong()) {
@@ -102,7 +100,7 @@ class RollingUpgradeTest {
       workload.run();
       load.awaitMore(50, LIMIT);
       assertThat(level).as("the format level until it is activated").isEqualTo(LEVELS.get(commit));
-      if (!commit.isEmpty() && level < FormatLevel.NEWEST) {
+      if (!commit.isEmpty() && level < Capability.NEWEST_LEVEL) {
         refuses(cluster, cluster.node(2), old);
       }
       load.stop();
@@ -155,15 +153,15 @@ class RollingUpgradeTest {
   private static void activate(ProcessCluster cluster, int level) {
     try (VarveClient client = DeviceLoad.client(cluster)) {
       assertThat(client.describe().activationWaitsFor()).isEmpty();
-      if (!FormatLevel.LOGS.isIn(level)) {
+      if (!Capability.LOGS.isIn(level)) {
         assertThatThrownBy(() -> client.logs().create("too-early"))
-            .hasMessageContaining("format level " + FormatLevel.LOGS.number());
+            .hasMessageContaining("format level " + Capability.LOGS.level());
       }
-      assertThat(client.admin().activate()).isEqualTo(FormatLevel.NEWEST);
+      assertThat(client.admin().activate()).isEqualTo(Capability.NEWEST_LEVEL);
       Eventually.holds(
           "the description to show it",
           LIMIT,
-          () -> client.describe().formatLevel() == FormatLevel.NEWEST);
+          () -> client.describe().formatLevel() == Capability.NEWEST_LEVEL);
       client.logs().create("after-the-upgrade");
       assertThat(
               client
@@ -182,7 +180,7 @@ class RollingUpgradeTest {
     Eventually.holds(
         "the old release to give up", LIMIT, () -> !node.alive(), () -> node.logTail(40));
     String refusal =
-        "the store has format " + FormatLevel.NEWEST + "; this version of Varve reads ";
+        "the store has format " + Capability.NEWEST_LEVEL + "; this version of Varve reads ";
     assertThat(node.logSinceStart()).anyMatch(line -> line.contains(refusal));
     Release.THIS.install(node);
     node.start();

@@ -1,8 +1,8 @@
 package io.varve.statemachine.store.write;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
@@ -136,10 +136,10 @@ public final class ExpireOperation {
   }
 
   private void raiseMark(int kind, String name, long position) {
-    // Marks are at most the newest expired position, except after a restore by a release of level
-    // 4.
+    // A restore by a release of level 4 can leave marks above the newest expired position.
     boolean surely =
-        FormatLevel.MOVES.isIn(staged.formatLevel()) && position > before.newestExpired();
+        Capability.BOUNDED_EXPIRY_MARKS.isIn(staged.formatLevel())
+            && position > before.newestExpired();
     if (surely || position > log.gone().mark(kind, name, reads)) {
       log.gone().putMark(batch, kind, name, position);
     }

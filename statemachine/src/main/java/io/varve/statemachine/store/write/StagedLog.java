@@ -1,6 +1,7 @@
 package io.varve.statemachine.store.write;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.SystemType;
@@ -8,7 +9,6 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.ByteWriter;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.LogIndex;
@@ -92,7 +92,7 @@ public final class StagedLog implements LogView {
     log.meta().putSettings(batch, founded);
   }
 
-  /** The number of the active {@link FormatLevel}. */
+  /** The number of the active {@link Capability}. */
   public int formatLevel() {
     return staged.formatLevel();
   }
@@ -193,7 +193,7 @@ public final class StagedLog implements LogView {
     int recordLength = headerLength + Salts.BYTES + encoded.payloadLength(index);
     ByteWriter out = log.events().put(batch, position, recordLength);
     int offset = out.size();
-    boolean erasable = FormatLevel.LOGS.isIn(formatLevel());
+    boolean erasable = Capability.ERASURE.isIn(formatLevel());
     RecordCodec.writeHeader(
         erasable ? StoredEvent.ERASABLE_FORMAT : StoredEvent.FORMAT,
         encoded,
@@ -335,7 +335,7 @@ public final class StagedLog implements LogView {
     if (log.number() != 0) {
       stageAppendIds();
     }
-    log.appends().put(batch, stagedAppends, FormatLevel.BLOCKS.isIn(formatLevel()));
+    log.appends().put(batch, stagedAppends, Capability.INDEX_BLOCKS.isIn(formatLevel()));
     return state;
   }
 

@@ -1,11 +1,11 @@
 package io.varve.statemachine.store.write;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.v1.LogMove;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.store.ListTails;
 import io.varve.statemachine.store.LogStore;
@@ -177,7 +177,7 @@ public final class StagedStore implements AutoCloseable {
     return salts;
   }
 
-  /** The number of the active {@link FormatLevel}. */
+  /** The number of the active {@link Capability}. */
   public int formatLevel() {
     return formatLevel;
   }
@@ -185,7 +185,7 @@ public final class StagedStore implements AutoCloseable {
   /** Raises the format level; a lower one changes nothing. */
   public void activate(int level) {
     if (level > formatLevel) {
-      if (!FormatLevel.BLOCKS.isIn(formatLevel) && FormatLevel.BLOCKS.isIn(level)) {
+      if (!Capability.INDEX_BLOCKS.isIn(formatLevel) && Capability.INDEX_BLOCKS.isIn(level)) {
         store.defaultLog().meta().putListedUpTo(batch, log.head());
       }
       formatLevel = level;

@@ -20,7 +20,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.SchemaMode;
 import io.varve.client.VarveClient;
 import io.varve.node.config.DataLayout;
-import io.varve.statemachine.FormatLevel;
+import io.varve.proto.features.Capability;
 import io.varve.testing.ByteSearch;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
@@ -393,7 +393,7 @@ class RemovalAndRestoreTest {
 
   @Test
   void expiredEventsAreCoveredOnceLevelFiveIsActive() {
-    AtomicInteger level = new AtomicInteger(FormatLevel.LOGS.number());
+    AtomicInteger level = new AtomicInteger(Capability.LOGS.level());
     try (TestCluster cluster =
             TestCluster.whole(
                     directory.resolve("older"),
@@ -422,7 +422,7 @@ class RemovalAndRestoreTest {
           .hasMessageContaining("format level 5");
 
       cluster.stop();
-      level.set(FormatLevel.NEWEST);
+      level.set(Capability.NEWEST_LEVEL);
       cluster.start().awaitReady();
       client.admin().activate();
       assertThat(client.erasures().erase(source, "asked").expired())
