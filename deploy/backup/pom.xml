@@ -24,11 +24,6 @@
       <groupId>io.varve</groupId>
       <artifactId>varve-client</artifactId>
     </dependency>
-    <!-- The records of its clients' revocations. -->
-    <dependency>
-      <groupId>io.varve</groupId>
-      <artifactId>varve-gateway-http</artifactId>
-    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -2,12 +2,12 @@ package io.varve.backup;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
-import io.varve.gateway.identity.IdentityRecords;
 import io.varve.node.restore.Restoration;
 import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,8 +30,8 @@ public final class Revocations {
           .addAnyOf(
               FilterItem.newBuilder()
                   .setSource(SystemSource.IDENTITY.source())
-                  .addTypes(IdentityRecords.CLIENT_REVOKED)
-                  .addTypes(IdentityRecords.TOKEN_REVOKED))
+                  .addTypes(RevocationTypes.CLIENT_REVOKED)
+                  .addTypes(RevocationTypes.TOKEN_REVOKED))
           .addAnyOf(
               FilterItem.newBuilder()
                   .setSource(SystemSource.ACCESS.source())

@@ -11,6 +11,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.json.Json;
+import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -36,13 +37,13 @@ public final class IdentityRecords {
   public static final String CLIENT_REGISTERED = "ClientRegistered";
 
   /** A client was revoked. */
-  public static final String CLIENT_REVOKED = "ClientRevoked";
+  public static final String CLIENT_REVOKED = RevocationTypes.CLIENT_REVOKED;
 
   /** A client's grants or name changed. */
   public static final String GRANTS_CHANGED = "GrantsChanged";
 
   /** A token was revoked. */
-  public static final String TOKEN_REVOKED = "TokenRevoked";
+  public static final String TOKEN_REVOKED = RevocationTypes.TOKEN_REVOKED;
 
   /** A token was issued; in the source {@link SystemSource#TOKENS}. */
   public static final String TOKEN_ISSUED = "TokenIssued";
