@@ -64,12 +64,12 @@
     <!-- Also in deploy/benchmark/peers/kafka-server/pom.xml. -->
     <kafka.version>4.4.0</kafka.version>
     <kubernetes.version>27.0.1</kubernetes.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <!-- 9 wants Jackson 3. -->
     <logstash-logback-encoder.version>8.1</logstash-logback-encoder.version>
     <metrics.version>4.2.40</metrics.version>
     <!-- What Armeria stands on; gRPC brings its own. -->
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <okhttp-eventsource.version>4.2.0</okhttp-eventsource.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
