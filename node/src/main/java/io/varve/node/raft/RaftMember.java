@@ -199,6 +199,11 @@ public final class RaftMember implements LocalRaftServer {
         .build();
   }
 
+  /** For tests that inject faults into Ratis. */
+  RaftServer.Division division() {
+    return division;
+  }
+
   @Override
   public boolean leads() {
     return division.getInfo().isLeader() && division.getInfo().isLeaderReady();

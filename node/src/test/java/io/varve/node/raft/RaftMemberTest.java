@@ -1,0 +1,125 @@
+package io.varve.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.cluster.WithOwnCluster;
+import io.varve.proto.v1.MemberRole;
+import io.varve.testing.Elections;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AutoCloseableLock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the workarounds for Ratis's elections and shutdown against real Ratis servers. */
+@Elections
+@Tag("integration")
+class RaftMemberTest extends WithOwnCluster {
+
+  @Test
+  void newLeaderSendsNothingUntilItsOwnVoteIsDurable() {
+    cluster = TestCluster.raftOnly(directory, 2, TestCluster.STEADY).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    String successor = cluster.othersThan(leader).get(0);
+    RaftMember voter = member(leader);
+    RaftMember candidate = member(successor);
+
+    // Holding this lock stalls the fsync of the directory.
+    synchronized (candidate.disk()) {
+      voter.handOver(successor);
+      Eventually.holds("the election", () -> candidate.role() == MemberRole.MEMBER_ROLE_LEADER);
+      Eventually.throughout(
+          "the voter knows no leader",
+          Duration.ofSeconds(1),
+          () -> voter.leader().isEmpty(),
+          () -> voter.leader().toString());
+    }
+
+    Eventually.holds("a heartbeat", () -> voter.leader().equals(Optional.of(successor)));
+  }
+
+  @Test
+  void leaderThatLostItsMajoritySoonBecomesACandidate() {
+    cluster = TestCluster.raftOnly(directory, 2, TestCluster.QUICK).start().awaitReady();
+    String id = cluster.awaitLeader();
+    RaftMember leader = member(id);
+
+    cluster.stop(cluster.othersThan(id).get(0));
+
+    Eventually.holds("the leader to step down", () -> !leader.leads());
+    Eventually.holds(
+        "an election, sooner than Ratis's default of 10 s",
+        Duration.ofSeconds(7),
+        () -> leader.role() == MemberRole.MEMBER_ROLE_CANDIDATE);
+  }
+
+  @Test
+  void electionsResumeAfterAVoteCouldNotBeWritten() throws IOException {
+    RaftMember member = startSingleNode();
+    RaftServer.Division division = member.division();
+    Path storage = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    long term = member.term();
+
+    // An empty directory in a file's place fails the write, and is deleted by the next cleanup.
+    Files.createDirectory(storage.resolve("raft-meta.tmp"));
+    TransferLeadershipRequest stepDown =
+        new TransferLeadershipRequest(
+            ClientId.randomId(),
+            division.getId(),
+            division.getGroup().getGroupId(),
+            1,
+            null,
+            60_000);
+    assertThat(division.getRaftServer().transferLeadership(stepDown).isSuccess()).isTrue();
+    Eventually.holds("an election", () -> member.term() > term);
+    assertThat(member.leader()).isEmpty();
+    Eventually.holds(
+        "the disk probe to be blocked", storage.resolve("raft-meta.probe").toFile()::mkdir);
+
+    assertThat(cluster.append("a", 1).lastPosition()).isOne();
+  }
+
+  @Test
+  void serverThatRatisClosedIsRestarted() {
+    RaftMember closed = startSingleNode();
+
+    // Ratis does this to a candidate that is outside its configuration.
+    closed.division().close();
+
+    Eventually.holds(
+        "a new server", () -> cluster.node("n1").raft().filter(now -> now != closed).isPresent());
+    assertThat(cluster.append("a", 1).lastPosition()).isOne();
+  }
+
+  @Test
+  void closeTimesOutIfRatisHangs() {
+    RaftMember member = startSingleNode();
+    // Prevents a restart.
+    cluster.node("n1").closeSoon();
+
+    AutoCloseableLock lock = ((SegmentedRaftLog) member.division().getRaftLog()).writeLock();
+    try (lock) {
+      assertThat(member.closeWithin(Duration.ofMillis(300))).isFalse();
+    }
+
+    Eventually.holds("the server to close", member::isClosed);
+  }
+
+  private RaftMember startSingleNode() {
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
+    return member("n1");
+  }
+
+  private RaftMember member(String id) {
+    return cluster.node(id).raft().orElseThrow();
+  }
+}
