@@ -1,0 +1,93 @@
+package io.varve.node.raft;
+
+import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getAppendEntriesMethod;
+import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getInstallSnapshotMethod;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.cluster.WithOwnCluster;
+import io.varve.node.config.HostAndPort;
+import io.varve.proto.peer.v1.Belonging;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.thirdparty.io.grpc.HandlerRegistry;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class TrackedAppenderTest extends WithOwnCluster {
+
+  private final List<String> calls = new CopyOnWriteArrayList<>();
+
+  @Test
+  void snapshotIsSentOnlyAfterTheFollowerReplies() throws Exception {
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
+    cluster.addJoining("n2", "n1");
+    cluster
+        .node("n1")
+        .membership()
+        .add(cluster.config("n2").self(), Belonging.BELONGING_LISTENER, List.of());
+    cluster.start().awaitReady();
+    RaftMember leader = cluster.node("n1").raft().orElseThrow();
+    cluster.stop("n2");
+    Server standIn = rejectCallsAt(cluster.config("n2").self().peerAddress());
+    try {
+      long timeout = TestCluster.QUICK.electionTimeoutMin().toMillis();
+      Eventually.holds(
+          "n2 to count as silent",
+          () -> leader.links(List.of("n2")).get("n2").getSilentMillis() > timeout);
+      long purged = appendAndPurge(leader);
+      Eventually.holds(
+          "n2 to need a purged entry",
+          () -> leader.division().getInfo().getFollowerNextIndices()[0] <= purged);
+
+      calls.clear();
+      String heartbeat = getAppendEntriesMethod().getFullMethodName();
+      Eventually.holds("several retries", () -> Collections.frequency(calls, heartbeat) >= 8);
+      assertThat(calls).doesNotContain(getInstallSnapshotMethod().getFullMethodName());
+    } finally {
+      standIn.shutdownNow().awaitTermination();
+    }
+
+    cluster.start("n2");
+    Eventually.holds("the snapshot", () -> cluster.node("n2").snapshotStatus().installed() > 0);
+  }
+
+  /** Returns the last purged index. */
+  private long appendAndPurge(RaftMember leader) {
+    cluster.append("a", 1);
+    long closed = leader.closeLogFile();
+    cluster.append("a", 1);
+    Eventually.holds(
+        "a snapshot",
+        () -> {
+          leader.requestSnapshot();
+          return leader.snapshotIndex() > closed;
+        });
+    Eventually.holds("the purge", () -> leader.deleteLogUpTo(closed).isEmpty());
+    return closed;
+  }
+
+  /** Starts a server that records each call, and rejects it as unimplemented. */
+  private Server rejectCallsAt(String address) throws IOException {
+    HostAndPort listen = HostAndPort.parse(address);
+    return NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
+        .fallbackHandlerRegistry(
+            new HandlerRegistry() {
+              @Override
+              public ServerMethodDefinition<?, ?> lookupMethod(String method, String authority) {
+                calls.add(method);
+                return null;
+              }
+            })
+        .build()
+        .start();
+  }
+}
