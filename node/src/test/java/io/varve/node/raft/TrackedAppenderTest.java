@@ -4,8 +4,8 @@ import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getAppen
 import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getInstallSnapshotMethod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.config.HostAndPort;
 import io.varve.node.cluster.WithOwnCluster;
-import io.varve.node.config.HostAndPort;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
