@@ -98,8 +98,8 @@ final class RaftProps {
     // No minimum delay between messages; the default is a millisecond.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
     // Backoff after errors. Ratis's default reaches 5 s, which a returning node would wait at each
-    // step of its recovery.
-    RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10, 50ms,20, 200ms,1000000");
+    // step of its recovery. Past the last count, it would retry without a pause.
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10, 50ms,20, 200ms,2000000000");
   }
 
   private static void snapshots(RaftProperties p, RaftTuning tuning) {

@@ -32,7 +32,7 @@ class RaftPropsTest {
     RetryPolicy policy =
         RetryPolicy.parse(Appender.retryPolicy(properties), Appender.RETRY_POLICY_KEY);
 
-    assertThat(List.of(20, 1_000, 100_000))
+    assertThat(List.of(20, 1_000, 100_000_000))
         .map(errors -> policy.handleAttemptFailure(() -> errors).getSleepTime())
         .allSatisfy(sleep -> assertThat(sleep.toLong(TimeUnit.MILLISECONDS)).isBetween(1L, 400L));
   }
