@@ -54,7 +54,7 @@ class RollingUpgradeTest {
 
   /** The format level at which each release founds a cluster. */
   private static final Map<String, Integer> LEVELS =
-      Map.of("", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4);
+      Map.of("", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
