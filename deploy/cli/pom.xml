@@ -104,6 +104,12 @@
       <artifactId>xz</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The checkpoint tables of released projections. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-test-logging</artifactId>

@@ -24,6 +24,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,35 @@ class ReleasedDataTest {
       unpack(set.resolve("buffer.tar.xz"));
       ReleasedBuffer.assertResumes(directory.resolve("buffer"), nodes.addresses());
     }
+    if (hasLevel5(set)) {
+      ReleasedBilling.assertInForce(nodes.addresses());
+      ReleasedBilling.assertProjectionResumes(set.resolve("projection.sql"), nodes.addresses());
+    }
+  }
+
+  private static boolean hasLevel5(Path set) {
+    return Files.exists(set.resolve("second.tar.xz"));
+  }
+
+  static Stream<Path> setsWithLevel5() {
+    return Releases.dataSets().stream().filter(ReleasedDataTest::hasLevel5);
+  }
+
+  @Tag("integration")
+  @ParameterizedTest
+  @MethodSource("setsWithLevel5")
+  void exactCopyMovesAndStandbyContinue(Path set) throws Exception {
+    unpack(set.resolve("data.tar.xz"));
+    unpack(set.resolve("second.tar.xz"));
+    nodes.startAll();
+
+    ReleasedTenant copy =
+        new ReleasedTenant(set.resolve(ReleasedTenant.EXACT_COPY), nodes.addresses());
+    assertSameChain(copy.cli(), copy.expected());
+    copy.assertIntact();
+    copy.assertInForce();
+
+    ReleasedSecondCluster.assertContinues(set, directory.resolve("second"), nodes.cli());
   }
 
   private static void assertSameChain(Cli cli, Path expected) throws IOException {
@@ -142,6 +172,10 @@ class ReleasedDataTest {
         restored.startAll();
         tenant.get().assertIntact();
         tenant.get().assertInForce();
+      }
+      if (hasLevel5(set)) {
+        ReleasedBilling.assertInForce(restored.addresses());
+        ReleasedSecondCluster.assertMovedAway(cli);
       }
     }
   }

@@ -19,14 +19,18 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Checks the tenant that {@code deploy/tests/released/store} fills: stubs, holes, rules, schemas, a group
- * and its marks.
+ * Checks the tenant that {@code deploy/tests/released/store} fills: stubs, holes, rules, schemas, a
+ * group and its marks.
  *
- * @param expected the directory with the release's own output about the tenant
+ * @param expected the directory with the release's own output about the tenant, named after its log
  * @param target the nodes that have opened or restored the data
  */
 record ReleasedTenant(Path expected, String target) {
   private static final String LOG = "tenant-a";
+
+  /** Made from {@link #LOG} by {@code log restore --exact}, so it must pass the same checks. */
+  static final String EXACT_COPY = "tenant-a-copy";
+
   private static final String GROUP = "jobs";
 
   /** Empty for a release from before tenants. */
@@ -36,20 +40,25 @@ record ReleasedTenant(Path expected, String target) {
         .map(expected -> new ReleasedTenant(expected, target));
   }
 
+  private String log() {
+    return expected.getFileName().toString();
+  }
+
   Cli cli() {
-    return new Cli().with("VARVE_TARGET", target).with("VARVE_LOG", LOG);
+    return new Cli().with("VARVE_TARGET", target).with("VARVE_LOG", log());
   }
 
   /** Compares everything with the release's output, and changes nothing. */
   void assertIntact() throws IOException {
     assertThat(cli().run("log", "list", "tenant-", "--json").json())
         .extracting(log -> log.get("log").asText())
-        .containsExactly(LOG, BufferFixture.LOG);
+        .isEqualTo(
+            Files.exists(expected.resolveSibling(EXACT_COPY))
+                ? List.of(LOG, EXACT_COPY, BufferFixture.LOG)
+                : List.of(LOG, BufferFixture.LOG));
     Cli.Result export = cli().run("export");
     assertThat(export.out()).contains("_varve/Erased", "_varve/ErasureNotice", "_varve/Missing");
-    assertThat(export.lines())
-        .filteredOn(line -> !line.contains("\"source\":\"_varve/restores\""))
-        .isEqualTo(Files.readAllLines(expected.resolve("export.jsonl")));
+    assertThat(withoutRestores(export.out())).isEqualTo(withoutRestores(read("export.jsonl")));
     assertThat(cli().run("rule", "list", "--json").out()).isEqualTo(read("rules.jsonl"));
     assertThat(cli().run("schema", "list", "--json").out()).isEqualTo(read("schemas.jsonl"));
     // The age of the oldest event depends on the clock.
@@ -59,10 +68,14 @@ record ReleasedTenant(Path expected, String target) {
         .isSubsetOf(group.properties());
   }
 
+  private static List<String> withoutRestores(String export) {
+    return export.lines().filter(line -> !line.contains("\"source\":\"_varve/restores\"")).toList();
+  }
+
   /** Uses each feature, which changes the data. */
   void assertInForce() {
     try (VarveClient client = VarveClient.builder().target(target).build()) {
-      VarveClient log = client.log(LOG);
+      VarveClient log = client.log(log());
       assertRemovedEventsStayRemoved(log);
       assertSchemasRefuse();
       assertGroupContinues(log);
