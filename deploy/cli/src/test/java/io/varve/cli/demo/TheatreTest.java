@@ -115,8 +115,7 @@ class TheatreTest {
 
   @Test
   void theTypeScriptClientDecidesWhatThePageLeavesOut(@TempDir Path clone) throws Exception {
-    Path local =
-        Checkout.file("client/local/target/varve-local.js");
+    Path local = Checkout.file("client/local/target/varve-local.js");
     Path script = TypeScriptPackage.build(clone).resolve("target/test/real-intents.js");
 
     assertThat(

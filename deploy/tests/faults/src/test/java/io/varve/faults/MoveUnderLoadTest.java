@@ -190,7 +190,8 @@ class MoveUnderLoadTest {
 
   private String runDevice(Gateway gateway, String step) throws IOException, InterruptedException {
     String script =
-        Checkout.file("deploy/tests/faults/src/test/resources/local-first/offline-device.mjs").toString();
+        Checkout.file("deploy/tests/faults/src/test/resources/local-first/offline-device.mjs")
+            .toString();
     ProgramRun run =
         ProgramRun.of(
             directory, Eventually.TIMEOUT, "node", script, gateway.uri().toString(), MOVING, step);

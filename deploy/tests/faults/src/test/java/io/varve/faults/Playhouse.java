@@ -107,9 +107,7 @@ final class Playhouse implements AutoCloseable {
             List.of(
                 "node",
                 "src/test/resources/local-first/visitors.mjs",
-                Checkout.file(
-                        "client/local/target/varve-local.js")
-                    .toString(),
+                Checkout.file("client/local/target/varve-local.js").toString(),
                 directory.toString(),
                 "" + random.nextInt(1 << 30),
                 "" + SEATS,

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The released versions of Varve: those that have a set of data in {@code deploy/tests/released}. */
+/**
+ * The released versions of Varve: those that have a set of data in {@code deploy/tests/released}.
+ */
 public final class Releases {
   private Releases() {}
 
