@@ -118,6 +118,7 @@ public final class LogStore implements AutoCloseable {
 
   private final Object manifestLock = new Object();
   private boolean compactionsPaused;
+  private final AtomicLong multiGets = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The reference count, including one until {@link #close}; 0 = the database is closed. */
@@ -303,7 +304,7 @@ public final class LogStore implements AutoCloseable {
   private static Map<String, ColumnFamilyOptions> columns(ColumnOptions options) {
     Map<String, ColumnFamilyOptions> columns = new LinkedHashMap<>();
     columns.put(UNUSED_DEFAULT, options.scanned());
-    columns.put(EventsColumn.NAME, options.byPosition());
+    columns.put(EventsColumn.NAME, options.events());
     columns.put(AppendsColumn.NAME, options.byPosition());
     columns.put(SourcesColumn.NAME, options.lookedUp());
     columns.put(BySourceColumn.NAME, options.manyLists());
@@ -470,6 +471,15 @@ public final class LogStore implements AutoCloseable {
    */
   public ReadOptions listReads() {
     return listReads;
+  }
+
+  /**
+   * Whether a multi-get of events should fill the block cache; true for one in sixteen. Their
+   * blocks are rarely read again, and would evict the indexes. Those that are read often still get
+   * in.
+   */
+  public boolean samplesBlocks() {
+    return multiGets.getAndIncrement() % 16 == 0;
   }
 
   /** Options for long scans, which do not fill the block cache. */

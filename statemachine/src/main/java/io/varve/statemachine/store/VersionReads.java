@@ -10,6 +10,7 @@ import io.varve.statemachine.store.index.ListReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Finds versions and their positions in the lists of sources. */
 public final class VersionReads extends ListReads {
@@ -38,6 +39,14 @@ public final class VersionReads extends ListReads {
   public long find(long source, long version) {
     ListBlock block = source == 0 || version < 1 ? null : holding(log.list(source), version);
     return block == null || block.gap() != null ? 0 : block.get((int) (version - block.start()));
+  }
+
+  /**
+   * The block or gap with a version; null if the source has no such version. Seeks forward only,
+   * for a scan from the first version.
+   */
+  public @Nullable ListBlock scanTo(long source, long version) {
+    return source == 0 ? null : atOrAfter(log.list(source), version);
   }
 
   /** The gap that a version is in. */

@@ -105,7 +105,8 @@ public class ListReads implements AutoCloseable {
         return block;
       }
     }
-    block = seekBack(list, place);
+    // No block starts before the first place.
+    block = place <= 1 ? null : seekBack(list, place);
     if (block != null && end(block) >= place) {
       return block;
     }

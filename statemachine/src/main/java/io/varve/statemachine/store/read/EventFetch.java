@@ -10,15 +10,17 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
 
 /**
  * Fetches a cursor's events in batches, from the cursor's snapshot. Not thread-safe.
  *
  * <p>Many callers need only one event, so the batch size starts at one and doubles.
  */
-final class EventFetch {
+final class EventFetch implements AutoCloseable {
   private static final int MAX_EVENTS = 128;
+
+  /** Smaller batches do not repay an iterator. */
+  private static final int MIN_SCANNED = 8;
 
   private final LogColumns log;
   private final ReadOptions options;
@@ -29,6 +31,8 @@ final class EventFetch {
   private int taken;
 
   private int batchSize = 1;
+  private boolean dense;
+  private @Nullable EventScan scan;
 
   EventFetch(LogColumns log, StoreView view) {
     this.log = log;
@@ -54,7 +58,8 @@ final class EventFetch {
         positions.add(position);
       }
       batchSize = Math.min(MAX_EVENTS, 2 * batchSize);
-      records = positions.size() > 1 ? log.events().findAll(positions, options) : List.of();
+      dense = isDense();
+      records = positions.size() > 1 && !dense ? findAll() : List.of();
     }
     if (!hasNext()) {
       return Optional.empty();
@@ -62,11 +67,29 @@ final class EventFetch {
     long position = positions.get(taken);
     byte[] record = records.isEmpty() ? null : records.get(taken);
     taken++;
+    if (dense) {
+      return Optional.of(scanTo(position));
+    }
     return Optional.of(record == null ? get(position) : StoredEvent.at(position, record));
   }
 
+  /** Whether the batch has at least half of the positions that it spans. */
+  private boolean isDense() {
+    int size = positions.size();
+    return size >= MIN_SCANNED && Math.abs(positions.get(size - 1) - positions.get(0)) < 2L * size;
+  }
+
+  private List<byte @Nullable []> findAll() {
+    options.setFillCache(log.store().samplesBlocks());
+    try {
+      return log.events().findAll(positions, options);
+    } finally {
+      options.setFillCache(true);
+    }
+  }
+
   /** Reads an event that must exist. */
-  StoredEvent get(long position) {
+  private StoredEvent get(long position) {
     return log.events().get(position, options);
   }
 
@@ -75,8 +98,18 @@ final class EventFetch {
     return log.events().get(options, EventsColumn.key(position));
   }
 
-  /** Opens an iterator for a long scan, which does not fill the block cache. */
-  RocksIterator scan() {
-    return log.events().iterator(options.setFillCache(false));
+  /** Reads an event that must exist through an iterator, which is cheap next to the last one. */
+  StoredEvent scanTo(long position) {
+    if (scan == null) {
+      scan = new EventScan(log.events(), options);
+    }
+    return scan.get(position);
+  }
+
+  @Override
+  public void close() {
+    if (scan != null) {
+      scan.close();
+    }
   }
 }

@@ -2,31 +2,24 @@ package io.varve.statemachine.store.read;
 
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.LogColumns;
-import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.RemovalsColumn;
-import io.varve.statemachine.store.rocksdb.Column;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
 
 /** A cursor over the whole log. Every position either has an event or lies in a hole. */
 final class LogCursor extends StoreCursor {
 
   private final Direction direction;
   private final LogColumns log;
-  private @Nullable RocksIterator rows;
 
   /** The position of the event that comes next. */
   private long position;
 
   private boolean started;
-
-  /** Whether the iterator is on the previous event, so that a step can replace a seek. */
-  private boolean adjacent;
+  private boolean scanning;
 
   // Opened only if the log has holes, to seek past them instead of scanning their tombstones.
   private RemovalsColumn.@Nullable Holes holes;
@@ -57,8 +50,8 @@ final class LogCursor extends StoreCursor {
   }
 
   private StoredEvent read() {
-    if (rows == null) {
-      rows = events().scan();
+    if (!scanning) {
+      scanning = true;
       if (log.gone().totals(view().reads()).expired() > 0) {
         holes = log.gone().holes(view().reads());
         findHole(position);
@@ -69,22 +62,10 @@ final class LogCursor extends StoreCursor {
         && position <= nextHole.get().last()) {
       return pass(nextHole.get());
     }
-    if (!adjacent) {
-      rows.seek(log.events().range().whole(EventsColumn.key(position)));
-      adjacent = true;
-    } else if (direction == Direction.FORWARD) {
-      rows.next();
-    } else {
-      rows.prev();
-    }
-    if (!Column.isValid(rows)) {
-      throw new StoreException("there is no event at position " + position);
-    }
-    return StoredEvent.at(position, rows.value());
+    return events().scanTo(position);
   }
 
   private StoredEvent pass(Hole hole) {
-    adjacent = false;
     if (direction == Direction.FORWARD) {
       findHole(hole.last() + 1);
       return GapMarkers.ofPositions(position, Math.min(head(), hole.last()), direction);
@@ -101,9 +82,6 @@ final class LogCursor extends StoreCursor {
 
   @Override
   void closeReads() {
-    if (rows != null) {
-      rows.close();
-    }
     if (holes != null) {
       holes.close();
     }

@@ -6,6 +6,7 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
 import io.varve.statemachine.store.index.Gap;
+import io.varve.statemachine.store.index.ListBlock;
 import java.util.Optional;
 
 /** A cursor over one source's events, in version order. */
@@ -15,11 +16,12 @@ final class SourceCursor extends StoreCursor {
   private final VersionReads versions;
   private final String name;
   private final long source;
+  private final boolean fromStart;
 
   /** The version that comes next. */
   private long version;
 
-  /** The version at the head; negative until the first step. */
+  /** The version at the head; negative until it is needed. */
   private long newest = -1;
 
   SourceCursor(LogColumns log, long head, String name, long fromVersion, Direction direction) {
@@ -29,6 +31,7 @@ final class SourceCursor extends StoreCursor {
     this.versions = new VersionReads(log, view());
     this.source = log.sources().number(name);
     this.version = fromVersion;
+    this.fromStart = direction == Direction.FORWARD && fromVersion <= 1;
   }
 
   @Override
@@ -53,6 +56,19 @@ final class SourceCursor extends StoreCursor {
 
   private long nextPosition() {
     boolean forward = direction == Direction.FORWARD;
+    if (newest < 0 && fromStart) {
+      // Finding the newest version first would cost two more seeks.
+      version = Math.max(1, version);
+      ListBlock block = versions.scanTo(source, version);
+      if (block == null || block.gap() == null) {
+        long position = block == null ? 0 : block.get((int) (version - block.start()));
+        if (position != 0 && position <= head()) {
+          version++;
+          return position;
+        }
+        newest = version - 1;
+      }
+    }
     if (newest < 0) {
       newest = versions.version(source, head());
       version = forward ? Math.max(1, version) : Math.min(version, newest);

@@ -84,7 +84,8 @@ abstract class StoreCursor implements EventCursor {
   public final void close() {
     if (!closed) {
       closed = true;
-      try (view) {
+      try (view;
+          events) {
         closeReads();
       } finally {
         log.store().release();

@@ -7,6 +7,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 
 /**
@@ -17,6 +18,7 @@ import org.rocksdb.LRUCache;
 public final class ColumnOptions {
 
   private static final int BLOCK_BYTES = 16 << 10;
+  private static final int EVENT_BLOCK_BYTES = 4 << 10;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
   /** The share of a memtable spent on its Bloom filter. */
@@ -74,6 +76,16 @@ public final class ColumnOptions {
    */
   public ColumnFamilyOptions byPosition() {
     return options(withHints(Long.BYTES + 1), table());
+  }
+
+  /**
+   * Like {@link #byPosition}, for events. A source's events are scattered, so loading one reads a
+   * block for each: blocks are small, and their large index is cached in partitions.
+   */
+  public ColumnFamilyOptions events() {
+    return options(
+        withHints(Long.BYTES + 1),
+        table().setBlockSize(EVENT_BLOCK_BYTES).setIndexType(IndexType.kTwoLevelIndexSearch));
   }
 
   /** For point lookups that often miss. */
