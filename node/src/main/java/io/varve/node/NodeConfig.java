@@ -234,6 +234,26 @@ public record NodeConfig(
         security);
   }
 
+  public NodeConfig withReads(UnaryOperator<ReadLimits> change) {
+    return new NodeConfig(
+        nodeId,
+        dataDirectory,
+        listen,
+        peerListen,
+        members,
+        joining,
+        founding,
+        limits,
+        pipeline,
+        routing,
+        change.apply(reads),
+        api,
+        admin,
+        raft,
+        scrubBytesPerSecond,
+        security);
+  }
+
   public NodeConfig withApi(UnaryOperator<ApiOptions> change) {
     return new NodeConfig(
         nodeId,

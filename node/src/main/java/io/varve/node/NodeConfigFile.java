@@ -123,7 +123,7 @@ final class NodeConfigFile {
             limits,
             pipeline(overload, tuning, memory),
             routing(overload, memory),
-            reads(overload, tuning),
+            reads(overload, tuning, memory),
             api(overload, server, security, tuning, clientDomain),
             admin,
             raft(tuning, memory),
@@ -319,11 +319,14 @@ final class NodeConfigFile {
         defaults.tick());
   }
 
-  private static ReadLimits reads(ConfigSection overload, ConfigSection tuning) {
+  private static ReadLimits reads(
+      ConfigSection overload, ConfigSection tuning, MemoryBudget memory) {
     ReadLimits defaults = ReadLimits.defaults();
     return defaults
         .withMaxStreams(overload.number("streams", defaults.maxStreams(), 1, 1_000_000))
-        .withWorkers(tuning.number("readWorkers", defaults.workers(), 1, 256));
+        .withWorkers(tuning.number("readWorkers", defaults.workers(), 1, 256))
+        .withHistoryCacheBytes(
+            tuning.bytes("historyCacheBytes", memory.historyCache(), BY_MEMORY, 0, 1L << 40));
   }
 
   private static ApiOptions api(

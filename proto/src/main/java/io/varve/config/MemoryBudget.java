@@ -101,6 +101,11 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     return JVM + heap + direct + blockCache + 2 * writeBuffers;
   }
 
+  /** A node's default cache of histories. A small heap has little room beside its other limits. */
+  public long historyCache() {
+    return Math.max(8 * MIB, (heap - 256 * MIB) / 6);
+  }
+
   /** Returns {@code heap / part}, clamped to the given range. */
   public long ofHeap(int part, long min, long most) {
     return clamp(heap / part, min, most);

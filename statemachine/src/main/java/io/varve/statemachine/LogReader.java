@@ -130,6 +130,9 @@ public interface LogReader {
   /** An upper bound of the expired positions of sources with a name prefix; 0 = none. */
   long newestExpired(String sourcePrefix);
 
+  /** An upper bound of the expired positions that a filter may have matched; 0 = none. */
+  long newestExpired(Filter filter);
+
   /** The version up to which all events of a source have expired; 0 = the first has not. */
   long expiredUpToVersion(String source);
 

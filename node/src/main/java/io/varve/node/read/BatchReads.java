@@ -3,7 +3,6 @@ package io.varve.node.read;
 import com.google.protobuf.ByteString;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
-import io.varve.node.wire.Events;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
@@ -14,10 +13,9 @@ import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogGoneException;
-import io.varve.statemachine.StoredEvent;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the reads in a batch that local state can answer without waiting. */
 final class BatchReads {
@@ -26,11 +24,20 @@ final class BatchReads {
   /** After this many event bytes, a batch's remaining reads go unanswered. */
   private static final long MAX_BYTES = 1 << 20;
 
+  /** A filter can search for milliseconds without a match, so further ones go unanswered. */
+  private static final int MAX_FILTERS = 32;
+
   private final Function<String, ServedLog> logs;
   private final Selections selections;
+  private final HistoryCache histories;
   private final ReadLimits options;
 
-  BatchReads(Function<String, ServedLog> logs, Selections selections, ReadLimits options) {
+  BatchReads(
+      Function<String, ServedLog> logs,
+      Selections selections,
+      HistoryCache histories,
+      ReadLimits options) {
+    this.histories = histories;
     this.logs = logs;
     this.selections = selections;
     this.options = options;
@@ -56,6 +63,7 @@ final class BatchReads {
   ReadBatchResponse answer(ReadBatchRequest batch, BiPredicate<String, ByteString> isKnown) {
     ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
     long bytes = 0;
+    int filters = 0;
     for (SmallRead read : batch.getReadsList()) {
       SmallAnswer.Builder answer = SmallAnswer.newBuilder();
       GetSourceRequest source = read.getSource();
@@ -63,6 +71,7 @@ final class BatchReads {
       String name = read.hasSource() ? source.getLog() : events.getLog();
       try {
         if (bytes < MAX_BYTES
+            && (!events.hasFilter() || ++filters <= MAX_FILTERS)
             && isKnown.test(
                 name, read.hasSource() ? source.getLogIdentity() : events.getLogIdentity())) {
           bytes += answer(read, logs.apply(name), answer);
@@ -84,33 +93,49 @@ final class BatchReads {
     if (read.hasSource()) {
       selections.source(read.getSource().getSource());
       answer.setSource(log.points().source(read.getSource().getSource()));
-    } else if (read.hasEvents() && !read.getEvents().hasFilter()) {
-      return read(FiniteRead.Range.of(read.getEvents(), selections, log.reader()), log, answer);
+    } else if (read.hasEvents()) {
+      return read(read, log, answer);
     }
     return 0;
   }
 
-  /** Sets the answer if one message holds it. Returns how many bytes were read. */
-  private int read(FiniteRead.Range range, ServedLog log, SmallAnswer.Builder answer) {
-    ServerStream.Batch events =
-        new ServerStream.Batch(options.batchEvents(), options.batchBytes(), range.tellsMissing());
-    try (EventCursor cursor = range.first().get()) {
-      while (range.limit() == 0 || events.events().size() < range.limit()) {
-        Optional<StoredEvent> next = cursor.next();
-        if (next.isEmpty()) {
-          break;
-        }
-        if (events.isFull()) {
-          return events.bytes();
-        }
-        events.add(next.get());
+  /** Sets the answer to the read's first page, if that will do. Returns the size of that page. */
+  private int read(SmallRead read, ServedLog log, SmallAnswer.Builder answer) {
+    ReadRange range = ReadRange.of(read.getEvents(), selections, log.reader());
+    ReadPages pages = new ReadPages(range, log, histories, options);
+    PageCursor cursor = new PageCursor();
+    try {
+      ReadResponse page = pages.next(cursor).orElseThrow();
+      if (pages.isExhausted() || read.getFirstPage()) {
+        answer.setEvents(page).setMore(!pages.isExhausted());
       }
-      answer.setEvents(
-          ReadResponse.newBuilder()
-              .setLogIdentity(log.identity().get())
-              .setHead(cursor.head())
-              .setUnknownFields(Events.asField(ReadResponse.EVENTS_FIELD_NUMBER, events.events())));
+      return page.getSerializedSize();
+    } finally {
+      cursor.closeCursor();
     }
-    return events.bytes();
+  }
+
+  /** Owns a cursor for a single page. */
+  private static final class PageCursor implements ReadPages.CursorOwner {
+    private @Nullable EventCursor cursor;
+
+    @Override
+    public @Nullable EventCursor cursor() {
+      return cursor;
+    }
+
+    @Override
+    public EventCursor hold(EventCursor opened) {
+      cursor = opened;
+      return opened;
+    }
+
+    @Override
+    public void closeCursor() {
+      if (cursor != null) {
+        cursor.close();
+        cursor = null;
+      }
+    }
   }
 }

@@ -37,6 +37,7 @@ import io.varve.proto.v1.SubscribeResponse;
 import io.varve.proto.v1.WatchLogsRequest;
 import io.varve.proto.v1.WatchLogsResponse;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
@@ -74,6 +75,7 @@ public final class LogReads implements AutoCloseable {
   private final Job checkpoints = Scheduler.SYSTEM.job("checkpoints");
   private final HeadNotifier tail;
   private final TailWindow window;
+  private final HistoryCache histories;
   private final ServedLog defaultLog;
   private final Selections selections;
   private final LogLists lists;
@@ -103,10 +105,11 @@ public final class LogReads implements AutoCloseable {
     this.workers = newWorkers(options.workers());
     this.tail = new HeadNotifier(reader, logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
-    this.defaultLog = serve("", reader, logIdentity, window);
+    this.histories = new HistoryCache(options.historyCacheBytes());
+    this.defaultLog = serve("", 0, reader, logIdentity, window);
     this.selections = new Selections(validator);
     this.lists = new LogLists(reader, logs);
-    this.batches = new BatchReads(this::served, selections, options);
+    this.batches = new BatchReads(this::served, selections, histories, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, window);
     idleStreams.every(
         IDLE,
@@ -121,6 +124,7 @@ public final class LogReads implements AutoCloseable {
   /** Registers the read and lag metrics. Call once. */
   public void measure(Metrics metrics) {
     this.metrics = ReadMetrics.of(metrics, streams, window);
+    histories.measure(metrics);
     metrics.gauge("varve_read_calls_open", "Unary reads in progress.", calls::size);
     metrics.gauge(
         "varve_read_calls_waiting",
@@ -154,9 +158,14 @@ public final class LogReads implements AutoCloseable {
   }
 
   private ServedLog serve(
-      String name, LogReader reader, Supplier<ByteString> identity, RecentEvents recent) {
+      String name,
+      int number,
+      LogReader reader,
+      Supplier<ByteString> identity,
+      RecentEvents recent) {
     return new ServedLog(
         name,
+        number,
         reader,
         identity,
         new Freshness(replicator, name, reader, tail, workers),
@@ -175,10 +184,15 @@ public final class LogReads implements AutoCloseable {
     if (LogNames.isDefault(name)) {
       return defaultLog;
     }
-    LogReader reader =
-        logs.reader(logs.find(name).orElseThrow(() -> new ErrorException(Errors.noLog(name))));
+    CatalogEntry entry = logs.find(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
+    LogReader reader = logs.reader(entry);
     ByteString identity = reader.logIdentity();
-    return serve(name, reader, () -> identity, RecentEvents.of(reader, options.batchBytes()));
+    return serve(
+        name,
+        entry.number(),
+        reader,
+        () -> identity,
+        RecentEvents.of(reader, options.batchBytes()));
   }
 
   /** Completes when everything that was acknowledged before is applied here. */
@@ -318,18 +332,17 @@ public final class LogReads implements AutoCloseable {
   /** Streams existing events. */
   public void read(ReadRequest request, MessageSink<ReadResponse> sink, long deadlineNanos) {
     ServedLog log;
-    FiniteRead.Range range;
+    ReadPages pages;
     try {
       log = served(request.getLog());
-      range = FiniteRead.Range.of(request, selections, log.reader());
+      pages =
+          new ReadPages(ReadRange.of(request, selections, log.reader()), log, histories, options);
     } catch (RuntimeException e) {
       sink.failed(Errors.of(e));
       return;
     }
     StreamEnd end = new StreamEnd();
-    FiniteRead read =
-        new FiniteRead(
-            workers, sink, end, range, log.reader(), log.identity(), options, metrics::sent);
+    FiniteRead read = new FiniteRead(workers, sink, end, log.reader(), pages, metrics::sent);
     if (admit(read, sink, end)) {
       startWhen(
           () -> log.freshness().reached(request.getConsistency(), deadlineNanos),

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param batchBytes event bytes at which a message is full
  * @param windowEvents recent events cached for caught-up subscriptions
  * @param windowBytes bytes in that cache
+ * @param historyCacheBytes the heap for the most often read events of sources and filters
  * @param checkpointPositions positions a filter may skip before a checkpoint is sent
  * @param checkpointInterval the delay before a checkpoint reports a shorter skip
  */
@@ -21,6 +22,7 @@ public record ReadLimits(
     int batchBytes,
     int windowEvents,
     int windowBytes,
+    long historyCacheBytes,
     int checkpointPositions,
     Duration checkpointInterval) {
 
@@ -31,14 +33,15 @@ public record ReadLimits(
         || batchBytes <= 0
         || windowEvents <= 0
         || windowBytes <= 0
+        || historyCacheBytes < 0
         || checkpointPositions <= 0) {
       throw new IllegalArgumentException("bounds must be positive");
     }
   }
 
-  /** Two workers, 4,096 streams, 256 events or 256 KiB a message, a window of 4,096 or 8 MiB. */
   public static ReadLimits defaults() {
-    return new ReadLimits(2, 4_096, 256, 256 << 10, 4_096, 8 << 20, 1_000, Duration.ofSeconds(1));
+    return new ReadLimits(
+        2, 4_096, 256, 256 << 10, 4_096, 8 << 20, 128 << 20, 1_000, Duration.ofSeconds(1));
   }
 
   /** Events per subscription message. Each message costs both sides a thread handoff. */
@@ -62,6 +65,7 @@ public record ReadLimits(
         batchBytes,
         newWindowEvents,
         windowBytes,
+        historyCacheBytes,
         newCheckpointPositions,
         checkpointInterval);
   }
@@ -74,6 +78,7 @@ public record ReadLimits(
         batchBytes,
         windowEvents,
         windowBytes,
+        historyCacheBytes,
         checkpointPositions,
         newCheckpointInterval);
   }
@@ -86,6 +91,7 @@ public record ReadLimits(
         batchBytes,
         windowEvents,
         windowBytes,
+        historyCacheBytes,
         checkpointPositions,
         checkpointInterval);
   }
@@ -98,6 +104,20 @@ public record ReadLimits(
         batchBytes,
         windowEvents,
         windowBytes,
+        historyCacheBytes,
+        checkpointPositions,
+        checkpointInterval);
+  }
+
+  public ReadLimits withHistoryCacheBytes(long bytes) {
+    return new ReadLimits(
+        workers,
+        maxStreams,
+        batchEvents,
+        batchBytes,
+        windowEvents,
+        windowBytes,
+        bytes,
         checkpointPositions,
         checkpointInterval);
   }

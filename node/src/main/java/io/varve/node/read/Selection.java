@@ -1,6 +1,7 @@
 package io.varve.node.read;
 
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
@@ -8,6 +9,7 @@ import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterMatcher;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -23,6 +25,11 @@ public sealed interface Selection {
   /** Whether to skip an event that the cursor returned. */
   default boolean leavesOut(StoredEvent event) {
     return false;
+  }
+
+  /** The filter whose matches are exactly the selected events, if there is one. */
+  default Optional<Filter> asFilter() {
+    return Optional.empty();
   }
 
   /** Every event. */
@@ -50,6 +57,12 @@ public sealed interface Selection {
     public boolean includes(StoredEvent event) {
       return event.source().equals(source);
     }
+
+    @Override
+    public Optional<Filter> asFilter() {
+      return Optional.of(
+          Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource(source)).build());
+    }
   }
 
   /** Events that match a filter. */
@@ -66,6 +79,11 @@ public sealed interface Selection {
     @Override
     public boolean includes(StoredEvent event) {
       return matcher.matches(event);
+    }
+
+    @Override
+    public Optional<Filter> asFilter() {
+      return Optional.of(filter);
     }
   }
 

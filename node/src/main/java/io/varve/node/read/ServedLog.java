@@ -8,10 +8,12 @@ import java.util.function.Supplier;
  * The components that serve reads of one log. Created per call, except for the default log.
  *
  * @param name empty for the default log
+ * @param number the log's number in the store; 0 for the default log
  * @param recent the newest events, for caught-up subscriptions
  */
 record ServedLog(
     String name,
+    int number,
     LogReader reader,
     Supplier<ByteString> identity,
     Freshness freshness,

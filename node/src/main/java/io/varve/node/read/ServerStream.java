@@ -109,19 +109,19 @@ abstract class ServerStream<T> extends SerialTask {
     return sink;
   }
 
-  final @Nullable EventCursor cursor() {
+  public final @Nullable EventCursor cursor() {
     return cursor;
   }
 
   /** Takes ownership of a cursor. */
-  final EventCursor hold(EventCursor opened) {
+  public final EventCursor hold(EventCursor opened) {
     cursor = opened;
     cursorOpenedNanos = System.nanoTime();
     holdsCursor = true;
     return opened;
   }
 
-  final void closeCursor() {
+  public final void closeCursor() {
     EventCursor open = cursor;
     if (open != null) {
       cursor = null;

@@ -17,8 +17,13 @@ public final class Events {
 
   /** Encodes events as the repeated field with the given number. */
   public static UnknownFieldSet asField(int number, List<StoredEvent> events) {
+    return encodedAsField(number, events.stream().map(StoredEvent::message).toList());
+  }
+
+  /** Like {@link #asField}, for encoded events. */
+  public static UnknownFieldSet encodedAsField(int number, List<ByteString> events) {
     UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
-    events.forEach(event -> field.addLengthDelimited(event.message()));
+    events.forEach(field::addLengthDelimited);
     return UnknownFieldSet.newBuilder().addField(number, field.build()).build();
   }
 

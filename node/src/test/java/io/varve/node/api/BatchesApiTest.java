@@ -29,6 +29,7 @@ import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -173,7 +174,7 @@ class BatchesApiTest {
       strings = {
         "",
         "events {limit: 257}",
-        "events {limit: 1 filter {any_of {types: 'T'}}}",
+        "events {filter {any_of {types: 'T'}}}",
         "events {limit: 1 consistency {at_least: 301}}",
         "events {limit: 1 log: 'other'}",
         "events {from_version: 299}",
@@ -186,6 +187,32 @@ class BatchesApiTest {
 
     assertThat(response.getAnswers(0)).isEqualTo(SmallAnswer.getDefaultInstance());
     assertThat(response.getAnswers(1).getSource().getVersion()).isEqualTo(300);
+  }
+
+  @Test
+  void longReadGetsItsFirstPageIfItAsksForThat() throws IOException {
+    fill(300);
+
+    ReadBatchResponse response =
+        node.stub()
+            .readBatch(
+                batch(
+                    "first_page: true events {source: 'a'}",
+                    "first_page: true events {from_position: 291 filter {any_of {types: 'T'}}}"));
+
+    assertThat(response.getAnswersList())
+        .map(answer -> answer.getEvents().getEventsCount() + " " + answer.getMore())
+        .containsExactly("256 true", "10 false");
+  }
+
+  @Test
+  void batchAnswersALimitedNumberOfFilters() throws IOException {
+    String[] reads = new String[40];
+    Arrays.fill(reads, "events {filter {any_of {types: 'T'}}}");
+
+    assertThat(node.stub().readBatch(batch(reads)).getAnswersList())
+        .filteredOn(SmallAnswer::hasEvents)
+        .hasSize(32);
   }
 
   @Test

@@ -146,6 +146,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public long newestExpired(Filter filter) {
+    return read(reader -> reader.newestExpired(filter));
+  }
+
+  @Override
   public long versionAt(String source, long position, Direction direction) {
     return read(reader -> reader.versionAt(source, position, direction));
   }

@@ -225,6 +225,11 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public long newestExpired(Filter filter) {
+    return newestExpired("");
+  }
+
+  @Override
   public long newestExpired(String sourcePrefix) {
     return model.events().stream()
         .filter(event -> event.source().startsWith(sourcePrefix))

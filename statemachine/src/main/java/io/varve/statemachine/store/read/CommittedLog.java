@@ -263,6 +263,11 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
+  public long newestExpired(Filter filter) {
+    return reading(() -> log.gone().mark(filter, log.store().listReads()));
+  }
+
+  @Override
   public long expiredUpToVersion(String source) {
     if (gone().expired() == 0) {
       return 0;

@@ -7,6 +7,9 @@ import java.util.SplittableRandom;
 
 /** The nodes that a history runs on. */
 interface Deployment {
+  /** So small that a source outgrows its share after about twenty events. */
+  int HISTORY_CACHE_BYTES = 128 << 10;
+
   /** The client addresses, separated by commas. */
   String target();
 

@@ -2,6 +2,7 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.read.ReadLimits;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,8 +14,20 @@ final class InProcessNodes implements Deployment, AutoCloseable {
 
   InProcessNodes(Path directory, int nodes) {
     cluster =
-        TestCluster.whole(directory, nodes, config -> config.withRaft(any -> TestCluster.QUICK))
+        TestCluster.whole(
+                directory,
+                nodes,
+                config ->
+                    config
+                        .withRaft(any -> TestCluster.QUICK)
+                        .withReads(InProcessNodes::tinyCacheAndPages))
             .withFastClock();
+  }
+
+  private static ReadLimits tinyCacheAndPages(ReadLimits reads) {
+    return reads
+        .withHistoryCacheBytes(HISTORY_CACHE_BYTES)
+        .withSizes(8, reads.windowEvents(), reads.checkpointPositions());
   }
 
   @Override

@@ -20,11 +20,12 @@ import java.util.concurrent.locks.LockSupport;
 final class ProcessNodes implements Deployment {
   private final ProcessCluster cluster;
 
-  ProcessNodes(Clusters clusters) {
+  ProcessNodes(Clusters clusters, ProcessCluster.Options options) {
     cluster =
         clusters.create(
-            ProcessCluster.Options.plain()
+            options
                 .with(NodeYaml.SMALL_SNAPSHOTS)
+                .with("historyCacheBytes: " + HISTORY_CACHE_BYTES)
                 .onFaultyDisks(FaultyDisk.Metadata.ANY_ORDER)
                 .onMachines());
   }

@@ -1,10 +1,15 @@
 package io.varve.faults.whole;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.Machines;
+import io.varve.testing.processes.NodeBug;
+import io.varve.testing.processes.ProcessCluster.Options;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -24,6 +29,16 @@ class WholeSystemUnderFaultsTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void clusterAgreesWithTheModel(long seed, @TempDir Path directory) {
-    RandomHistory.run(new ProcessNodes(clusters), directory, seed, 100);
+    RandomHistory.run(new ProcessNodes(clusters, Options.plain()), directory, seed, 100);
+  }
+
+  @Test
+  void modelDetectsAMissingCacheInvalidation(@TempDir Path directory) {
+    Deployment nodes =
+        new ProcessNodes(clusters, Options.plain().with(NodeBug.SERVES_OUTDATED_HISTORIES));
+
+    assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 1, 100))
+        .cause()
+        .hasMessageFindingMatch("\\[(tagged )?events of ");
   }
 }

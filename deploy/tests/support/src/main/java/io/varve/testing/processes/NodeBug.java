@@ -81,6 +81,17 @@ public enum NodeBug {
     }
   },
 
+  /** The history cache keeps serving events after they were erased or have expired. */
+  SERVES_OUTDATED_HISTORIES {
+    @Override
+    void install() throws ReflectiveOperationException {
+      alter(
+          "io.varve.node.read.HistoryCache",
+          "io.varve.node.read.History",
+          type -> type.method(named("isCurrent")).intercept(FixedValue.value(true)));
+    }
+  },
+
   /** Not a bug: the node supports only format level 1, like the first release. */
   KNOWS_ONLY_THE_FIRST_FORMAT {
     @Override

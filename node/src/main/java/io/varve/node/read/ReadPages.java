@@ -1,0 +1,203 @@
+package io.varve.node.read;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.wire.Events;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.GapMarkers;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StoredEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the responses of one finite read: from the {@link HistoryCache} as far as it has the
+ * events, then from the store. Not thread-safe.
+ */
+final class ReadPages {
+
+  /** Owns the read's cursor, and may close it between pages. */
+  interface CursorOwner {
+    @Nullable EventCursor cursor();
+
+    EventCursor hold(EventCursor opened);
+
+    void closeCursor();
+  }
+
+  private final ReadRange range;
+  private final ServedLog log;
+  private final LogReader reader;
+  private final HistoryCache cache;
+  private final ReadLimits options;
+
+  /** Null if this read bypasses the cache. */
+  private final HistoryCache.@Nullable Key key;
+
+  /** The history that the open cursor continues; null if what it reads is not cached. */
+  private @Nullable History history;
+
+  private long left;
+  private boolean begun;
+  private boolean exhausted;
+
+  /** The head at the start of the read. */
+  private long head;
+
+  /** The last position scanned; initially 0. */
+  private long lookedAt;
+
+  ReadPages(ReadRange range, ServedLog log, HistoryCache cache, ReadLimits options) {
+    this.range = range;
+    this.log = log;
+    this.reader = log.reader();
+    this.cache = cache;
+    this.options = options;
+    this.key =
+        range
+            .selection()
+            .asFilter()
+            .filter(filter -> range.direction() == Direction.FORWARD)
+            .map(filter -> new HistoryCache.Key(log.number(), log.identity().get(), filter))
+            .orElse(null);
+    this.left = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
+  }
+
+  /** Whether the last page has been built. */
+  boolean isExhausted() {
+    return exhausted;
+  }
+
+  /** Builds the next response. Empty if it would say nothing, which the first one always does. */
+  Optional<ReadResponse> next(CursorOwner owner) {
+    boolean first = !begun;
+    List<ByteString> events = new ArrayList<>();
+    int cachedBytes = owner.cursor() == null ? start(owner, events) : 0;
+    EventCursor cursor = owner.cursor();
+    boolean skipped = cursor != null && scan(cursor, events, options.batchBytes() - cachedBytes);
+    exhausted |= left == 0;
+    if (!first && events.isEmpty() && !skipped) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ReadResponse.newBuilder()
+            .setLogIdentity(log.identity().get())
+            .setHead(head)
+            .setLookedAt(skipped ? lookedAt : 0)
+            .setUnknownFields(Events.encodedAsField(ReadResponse.EVENTS_FIELD_NUMBER, events))
+            .build());
+  }
+
+  /**
+   * Starts or resumes the read: adds what the cache has to a page, and opens a cursor if the rest
+   * must come from the store. Returns the bytes added.
+   */
+  private int start(CursorOwner owner, List<ByteString> page) {
+    boolean first = !begun;
+    begun = true;
+    ReadRange rest =
+        first
+            ? range
+            : range.fromPosition(lookedAt + (range.direction() == Direction.FORWARD ? 1 : -1));
+    history = null;
+    if (key != null) {
+      History cached = cache.get(key);
+      int from = cached == null ? -1 : rest.indexIn(cached);
+      head = first && from >= 0 ? reader.head() : head;
+      int bytes = from < 0 ? -1 : take(cached, from, owner, page);
+      if (rest.from() <= 1) {
+        cache.countRead(bytes >= 0);
+        history = bytes >= 0 ? history : History.empty(reader.gone().erased());
+      }
+      if (bytes >= 0) {
+        return bytes;
+      }
+    }
+    EventCursor cursor = owner.hold(rest.open(reader));
+    head = first ? cursor.head() : head;
+    return 0;
+  }
+
+  /** Adds cached events to a page, and returns their size; negative if they are outdated. */
+  private int take(History cached, int from, CursorOwner owner, List<ByteString> page) {
+    int end = Math.max(from, cached.countBelow(head + 1));
+    int to = from;
+    int bytes = 0;
+    long max = Math.min(left, options.batchEvents());
+    while (to < end && to - from < max && bytes < options.batchBytes()) {
+      bytes += cached.event(to++).size();
+    }
+    boolean continuesInStore = to == end && to - from < left && cached.upTo() < head;
+    if (continuesInStore) {
+      owner.hold(range.after(cached).open(reader));
+    }
+    // Checked after the cursor took its snapshot, so that the page shows one state of the log.
+    if (!cache.isCurrent(key, cached, reader)) {
+      owner.closeCursor();
+      return -1;
+    }
+    for (int index = from; index < to; index++) {
+      page.add(cached.event(index));
+      lookedAt = cached.position(index);
+    }
+    left -= to - from;
+    exhausted = to == end && !continuesInStore;
+    if (continuesInStore) {
+      history = cached;
+      lookedAt = Math.max(lookedAt, cached.upTo());
+    }
+    return bytes;
+  }
+
+  /** Fills a page from the store. Returns whether it passed positions without sending an event. */
+  private boolean scan(EventCursor cursor, List<ByteString> page, int maxBytes) {
+    ServerStream.Batch batch =
+        new ServerStream.Batch(options.batchEvents() - page.size(), maxBytes, range.tellsMissing());
+    boolean searching = false;
+    int leftOut = 0;
+    while (!batch.isFull() && left > 0 && !exhausted && leftOut < options.checkpointPositions()) {
+      searching = !cursor.look();
+      if (searching) {
+        lookedAt = cursor.lookedAt();
+        break;
+      }
+      Optional<StoredEvent> event = cursor.next().flatMap(this::upToHead);
+      exhausted = event.isEmpty();
+      if (event.isPresent()) {
+        if (range.selection().leavesOut(event.get())) {
+          leftOut++;
+        } else {
+          batch.add(event.get());
+          left--;
+        }
+        lookedAt = event.get().position();
+      }
+    }
+    batch.events().forEach(event -> page.add(event.message()));
+    extendHistory(batch.events());
+    return leftOut > 0 || searching;
+  }
+
+  private void extendHistory(List<StoredEvent> events) {
+    if (history == null || events.stream().anyMatch(StoredEvent::isMissing)) {
+      history = null;
+      return;
+    }
+    // A reopened cursor may have searched beyond the read's head.
+    History longer = history.plus(events, exhausted ? head : Math.min(head, lookedAt));
+    history = cache.put(key, longer) ? longer : null;
+  }
+
+  /** Clips events and gap markers to the original head, which a reopened cursor can pass. */
+  private Optional<StoredEvent> upToHead(StoredEvent found) {
+    if (found.position() <= head) {
+      return Optional.of(found);
+    }
+    return found.isMissing() && lookedAt < head && GapMarkers.firstPosition(found) <= head
+        ? Optional.of(GapMarkers.movedTo(head, found))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,70 @@
+package io.varve.node.read;
+
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+
+/**
+ * What a finite read asks for.
+ *
+ * @param from the first version if {@code byVersion}, otherwise the first position
+ * @param limit at most this many events; 0 = all
+ */
+record ReadRange(
+    Selection selection,
+    Direction direction,
+    long from,
+    boolean byVersion,
+    long limit,
+    boolean tellsMissing) {
+
+  /** Parses a request; throws an {@link ErrorException} if it is malformed. */
+  static ReadRange of(ReadRequest request, Selections selections, LogReader reader) {
+    Selection selection = selections.of(request, reader);
+    Direction direction = request.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
+    long limit = Positions.checked(request.getLimit(), "limit");
+    long from =
+        switch (request.getStartCase()) {
+          case FROM_VERSION -> {
+            if (!request.hasSource()) {
+              throw new ErrorException(
+                  Errors.invalid("from_version", "from_version needs a source to be selected"));
+            }
+            yield Positions.checked(request.getFromVersion(), "from_version");
+          }
+          case FROM_POSITION -> Positions.checked(request.getFromPosition(), "from_position");
+          case START_NOT_SET -> direction == Direction.FORWARD ? 1 : Long.MAX_VALUE;
+        };
+    return new ReadRange(
+        selection, direction, from, request.hasFromVersion(), limit, request.getTellMissing());
+  }
+
+  /** The same read, from another position. */
+  ReadRange fromPosition(long position) {
+    return new ReadRange(selection, direction, position, false, limit, tellsMissing);
+  }
+
+  /** The same forward read, from the end of its history. */
+  ReadRange after(History history) {
+    return selection instanceof Selection.OneSource
+        ? new ReadRange(selection, direction, history.size() + 1L, true, limit, tellsMissing)
+        : fromPosition(history.upTo() + 1);
+  }
+
+  /** The index in its history at which a forward read starts; negative if that is beyond it. */
+  int indexIn(History history) {
+    if (byVersion) {
+      return from - 1 <= history.size() ? (int) Math.max(0, from - 1) : -1;
+    }
+    return from - 1 <= history.upTo() ? history.countBelow(from) : -1;
+  }
+
+  EventCursor open(LogReader reader) {
+    return byVersion && selection instanceof Selection.OneSource one
+        ? reader.source(one.source(), from, direction)
+        : selection.open(reader, from, direction);
+  }
+}

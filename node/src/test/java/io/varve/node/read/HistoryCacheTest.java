@@ -1,0 +1,255 @@
+package io.varve.node.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.LocalReplicator;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.records.CommandFactory;
+import io.varve.proto.features.Capability;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.RecordedEvent;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.validation.AppendLimits;
+import io.varve.statemachine.validation.AppendValidator;
+import io.varve.testing.Eventually;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The history cache saves reads of the store, and never changes a result. */
+class HistoryCacheTest {
+  private static final int CACHE_BYTES = 256 << 10;
+  private static final int PAGE_EVENTS = 4;
+
+  @TempDir private Path directory;
+  private LocalReplicator raft;
+  private CountingReader store;
+  private LogReads cached;
+  private LogReads uncached;
+
+  @BeforeEach
+  void start() {
+    raft = new LocalReplicator(directory, 10);
+    raft.activate();
+    store = new CountingReader(raft.reader());
+    cached = open(store.reader, CACHE_BYTES);
+    uncached = open(raft.reader(), 0);
+  }
+
+  @AfterEach
+  void stop() {
+    cached.close();
+    uncached.close();
+    raft.close();
+  }
+
+  private LogReads open(LogReader reader, long cacheBytes) {
+    return new LogReads(
+        reader,
+        raft.logs(),
+        raft,
+        new AppendValidator(AppendLimits.defaults()),
+        () -> LocalReplicator.LOG_IDENTITY,
+        ReadLimits.defaults().withSizes(PAGE_EVENTS, 1, 1_000).withHistoryCacheBytes(cacheBytes));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3})
+  void cachedReadsEqualUncachedOnes(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
+    apply(CommandFactory.create(List.of("tenant"), Instant.EPOCH));
+    for (int step = 0; step < 400; step++) {
+      String log = random.nextBoolean() ? "" : "tenant";
+      String source = "s" + random.nextInt(8);
+      long position = 1 + random.nextLong(1 + raft.readerOf(log).orElseThrow().head());
+      switch (random.nextInt(60)) {
+        case 0, 1 -> erase(log, position);
+        case 2 -> expire(log, position);
+        default -> append(log, source, "t" + random.nextInt(4), random.nextInt(3));
+      }
+      for (int read = 0; read < 4; read++) {
+        ReadRequest.Builder request = randomRead(random).setLog(log);
+        assertThat(read(cached, request))
+            .as("step %d: %s", step, request)
+            .isEqualTo(read(uncached, request));
+      }
+    }
+  }
+
+  private static ReadRequest.Builder randomRead(SplittableRandom random) {
+    ReadRequest.Builder request = ReadRequest.newBuilder();
+    String source = "s" + random.nextInt(8);
+    switch (random.nextInt(5)) {
+      case 0 -> request.getFilterBuilder().addAnyOfBuilder().addTags("t" + random.nextInt(4));
+      case 1 -> request.getFilterBuilder().addAnyOfBuilder().setSource(source);
+      case 2 -> request.setSource(source).setFromVersion(random.nextInt(12));
+      default -> request.setSource(source);
+    }
+    if (random.nextInt(5) == 0) {
+      request.setFromPosition(random.nextInt(200));
+    }
+    return request
+        .setLimit(random.nextInt(4) == 0 ? random.nextInt(10) : 0)
+        .setTellErasures(random.nextInt(4) == 0)
+        .setTellMissing(true);
+  }
+
+  @Test
+  void repeatedLoadReadsOnlyNewEventsFromTheStore() throws Exception {
+    append("", "a", "t", 10);
+    ReadRequest.Builder tagged = ReadRequest.newBuilder();
+    tagged.getFilterBuilder().addAnyOfBuilder().addTags("t");
+    for (ReadRequest.Builder request : List.of(source("a"), tagged)) {
+      int events = (int) raft.reader().version("a");
+      assertThat(eventsFromStore(request)).isEqualTo(events);
+      assertThat(eventsFromStore(request)).isZero();
+      append("", "a", "t", 2);
+      assertThat(eventsFromStore(request)).isEqualTo(2);
+      assertThat(read(cached, request)).hasSize(events + 2);
+    }
+    assertThat(eventsFromStore(source("a").setFromVersion(5).setLimit(3))).isZero();
+  }
+
+  @Test
+  void expiryOfAnotherSourceKeepsAHistory() throws Exception {
+    append("", "sensor", "t", 1);
+    append("", "a", "t", 10);
+    read(cached, source("a"));
+
+    expire("", 1);
+
+    assertThat(eventsFromStore(source("a"))).isZero();
+  }
+
+  @Test
+  void droppedLogIsNotServedFromTheCache() throws Exception {
+    apply(CommandFactory.create(List.of("tenant"), Instant.EPOCH));
+    append("tenant", "a", "t", 1);
+    assertThat(read(cached, source("a").setLog("tenant"))).hasSize(1);
+
+    apply(CommandFactory.drop("tenant", event("dropped", "t"), Instant.EPOCH));
+
+    PacedSink<ReadResponse> sink = PacedSink.eager();
+    cached.read(source("a").setLog("tenant").build(), sink, deadline());
+    assertThat(sink.end().getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_NOT_FOUND);
+  }
+
+  @Test
+  void readUnderWayStopsServingTheCacheAfterAnErasure() throws Exception {
+    append("", "a", "t", 2 * PAGE_EVENTS);
+    read(cached, source("a"));
+    PacedSink<ReadResponse> sink = PacedSink.paced();
+    cached.read(source("a").build(), sink, deadline());
+    sink.take(1);
+    assertThat(sink.next().getEventsCount()).isEqualTo(PAGE_EVENTS);
+
+    erase("", PAGE_EVENTS + 1);
+    sink.take(1);
+
+    assertThat(sink.next().getEvents(0).getType()).isEqualTo("_varve/Erased");
+  }
+
+  @Test
+  void longSourceDoesNotEvictOthersAndTheCacheStaysWithinItsSize() throws Exception {
+    Metrics metrics = new Metrics();
+    cached.measure(metrics);
+    append("", "a", "t", 10);
+    append("", "long", "t", 4_000);
+    read(cached, source("a"));
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(read(cached, source("long"))).hasSize(4_000);
+    }
+    assertThat(eventsFromStore(source("a"))).isZero();
+    assertThat(metrics.text())
+        .contains("varve_history_cache_reads_total{result=\"hit\"} 3\n")
+        .contains("varve_history_cache_reads_total{result=\"miss\"} 2\n");
+
+    for (int i = 0; i < 100; i++) {
+      append("", "s" + i, "t", 30);
+      read(cached, source("s" + i));
+    }
+    String bytes = metrics.text().replaceFirst("(?s).*\nvarve_history_cache_bytes (\\d+).*", "$1");
+    assertThat(Integer.parseInt(bytes)).isBetween(CACHE_BYTES / 2, CACHE_BYTES);
+  }
+
+  private static ReadRequest.Builder source(String source) {
+    return ReadRequest.newBuilder().setSource(source);
+  }
+
+  private long eventsFromStore(ReadRequest.Builder request) throws Exception {
+    long before = store.events.get();
+    read(cached, request);
+    return store.events.get() - before;
+  }
+
+  private static List<RecordedEvent> read(LogReads reads, ReadRequest.Builder request)
+      throws Exception {
+    PacedSink<ReadResponse> sink = PacedSink.eager();
+    reads.read(request.build(), sink, deadline());
+    assertThat(sink.end()).isEqualTo(Error.getDefaultInstance());
+    List<RecordedEvent> events = new ArrayList<>();
+    while (sink.waiting() > 0) {
+      events.addAll(sink.next().getEventsList());
+    }
+    return events;
+  }
+
+  private static long deadline() {
+    return System.nanoTime() + Eventually.TIMEOUT.toNanos();
+  }
+
+  private static NewEvent event(String source, String tag) {
+    return NewEvent.newBuilder()
+        .setSource(source)
+        .setType("T")
+        .addTags(tag)
+        .setData(ByteString.copyFromUtf8("payload"))
+        .build();
+  }
+
+  private void append(String log, String source, String tag, int events) {
+    if (events > 0) {
+      Append.Builder append =
+          Append.newBuilder().addAllEvents(Collections.nCopies(events, event(source, tag)));
+      apply(CommandFactory.append(log, append, Instant.EPOCH));
+    }
+  }
+
+  private void erase(String log, long position) {
+    Erase.Builder erase = Erase.newBuilder().setLog(log).addPositions(position);
+    apply(Command.newBuilder().setErase(erase.setStamped(CommandFactory.at(Instant.EPOCH))));
+  }
+
+  private void expire(String log, long position) {
+    LogReader reader = raft.readerOf(log).orElseThrow();
+    if (reader.event(position) instanceof StoredEvent) {
+      Expire.Builder expire =
+          Expire.newBuilder().setLog(log).addAllStretches(reader.stretches(List.of(position), 1));
+      apply(Command.newBuilder().setExpire(expire));
+    }
+  }
+
+  private void apply(Command.Builder command) {
+    raft.replicate(command.setFormat(Capability.NEWEST_LEVEL).build()).join();
+  }
+}
