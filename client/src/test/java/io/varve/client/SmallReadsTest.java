@@ -1,17 +1,20 @@
 package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.stub.StreamObserver;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
-import io.varve.proto.v1.RecordedEvent;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.testing.Eventually;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Small reads go in batches to nodes that take them, and alone whenever a batch does not help. */
@@ -89,23 +92,60 @@ class SmallReadsTest extends ScriptedClusterTest {
     assertThat(failure(waiting)).isInstanceOf(ClientClosedException.class);
   }
 
-  @Test
-  void eventsWithAGapAreNotHandedOn() {
-    announce();
+  /** Answers each read with the events at these positions, of a log whose head is 3. */
+  private void answerWith(boolean more, long... positions) {
     node.batches =
         (request, to) -> {
           ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
-          response
-              .addAnswersBuilder()
-              .getEventsBuilder()
-              .setHead(3)
-              .addEvents(RecordedEvent.newBuilder().setPosition(1))
-              .addEvents(RecordedEvent.newBuilder().setPosition(3));
+          ReadResponse.Builder page =
+              response.addAnswersBuilder().setMore(more).getEventsBuilder().setHead(3);
+          LongStream.of(positions).forEach(at -> page.addEventsBuilder().setPosition(at));
           to.onNext(response.build());
           to.onCompleted();
         };
+  }
+
+  private List<Long> readAll() {
+    try (EventStream events = client.read(ReadOptions.builder().build())) {
+      return events.stream().map(Event::position).toList();
+    }
+  }
+
+  @Test
+  void eventsWithAGapAreNotHandedOn() {
+    announce();
+    answerWith(false, 1, 3);
 
     assertThat(failure(client.readAsync(ReadOptions.builder().limit(2).build())))
         .hasMessageContaining("position 3 after 1");
+    assertThatThrownBy(this::readAll).hasMessageContaining("position 3 after 1");
+  }
+
+  @Test
+  void readThatFitsItsFirstPageOpensNoStream() {
+    announce();
+    answerWith(false, 1, 2, 3);
+
+    assertThat(readAll()).containsExactly(1L, 2L, 3L);
+    assertThat(node.reads).hasValue(0);
+  }
+
+  @Test
+  void longerReadStreamsTheRestUpToTheHeadOfItsFirstPage() {
+    announce();
+    for (int i = 0; i < 3; i++) {
+      appended(client.appendAsync(AppendRequest.of(List.of(event("a", "1")), List.of())));
+    }
+    answerWith(true, 1);
+
+    assertThat(readAll()).containsExactly(1L, 2L, 3L);
+    assertThat(node.readRequests).map(ReadRequest::getFromPosition).containsExactly(2L);
+  }
+
+  @Test
+  void readWithoutAFirstPageIsStreamedWhole() {
+    announce();
+
+    assertThat(readAll()).containsExactly(1L);
   }
 }

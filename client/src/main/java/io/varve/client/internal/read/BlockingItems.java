@@ -54,9 +54,14 @@ final class BlockingItems implements Sink {
 
   // ---- the consumer ----
 
+  /** Whether the response being consumed has items left. */
+  boolean hasCurrent() {
+    return current != null && current.hasNext();
+  }
+
   /** Waits up to the timeout and returns whether an item is available. */
   boolean await(long timeoutNanos) {
-    if (current != null && current.hasNext()) {
+    if (hasCurrent()) {
       return true;
     }
     requireMayWait();

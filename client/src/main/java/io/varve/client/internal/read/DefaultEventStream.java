@@ -77,6 +77,9 @@ final class DefaultEventStream implements EventStream {
 
   private boolean awaitMore() {
     requireOpen();
+    if (items.hasCurrent()) {
+      return true;
+    }
     long progress = call.progress();
     // Wait in thirds of the deadline, leaving time to fail over from an unresponsive node.
     for (int third = 0; third < 3; third++) {

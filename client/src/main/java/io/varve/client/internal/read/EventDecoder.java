@@ -5,7 +5,6 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.WireFormat;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
-import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.RecordedEvent;
 import java.io.IOException;
 import java.time.Instant;
@@ -119,9 +118,24 @@ final class EventDecoder {
 
   private Instant time(int field) throws IOException {
     if (!skipsRepeated(field)) {
-      keep(field, Convert.instant(Timestamp.parseFrom(in.readByteArray())));
+      keep(field, readTime());
     }
     return (Instant) values[field];
+  }
+
+  private Instant readTime() throws IOException {
+    long seconds = 0;
+    int nanos = 0;
+    int end = in.readRawVarint32() + in.getTotalBytesRead();
+    while (in.getTotalBytesRead() < end) {
+      int tag = in.readRawVarint32();
+      switch (tag) {
+        case Timestamp.SECONDS_FIELD_NUMBER << 3 | NUMBER -> seconds = in.readInt64();
+        case Timestamp.NANOS_FIELD_NUMBER << 3 | NUMBER -> nanos = in.readInt32();
+        default -> in.skipField(tag);
+      }
+    }
+    return Instant.ofEpochSecond(seconds, nanos);
   }
 
   /** Skips a value equal to the field's previous one; otherwise records its start offset. */

@@ -37,7 +37,6 @@ import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
-import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallRead;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,9 +52,6 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class PointCalls {
-
-  /** The maximum number of events that a node sends in one message. */
-  private static final int SMALL_READ = 256;
 
   private final Unary unary;
   private final ReadBatches batches;
@@ -153,7 +149,7 @@ public final class PointCalls {
         SmallRead.newBuilder().setSource(request.get()).build(),
         consistency,
         deadline,
-        answer -> convert.apply(answer.getSource()),
+        answer -> convert.apply(answer.envelope().getSource()),
         left ->
             unary.call(
                 LogServiceGrpc.getGetSourceMethod(),
@@ -164,31 +160,31 @@ public final class PointCalls {
   }
 
   /**
-   * Reads a page of events, in a batch if it is small and unfiltered.
+   * Reads a small page of events in a batch.
    *
    * @param streamed the fallback, a streaming read with the given timeout
    */
   CompletableFuture<EventsPage> events(
-      ReadOptions options, Function<Duration, CompletableFuture<EventsPage>> streamed) {
-    Duration time = options.deadline().orElse(deadline);
-    if (options.limit() > SMALL_READ || options.filter().isPresent()) {
-      return streamed.apply(time);
-    }
+      ReadOptions options,
+      Duration time,
+      Function<Duration, CompletableFuture<EventsPage>> streamed) {
     return batches.read(
         unary.route(),
         SmallRead.newBuilder().setEvents(ReadCall.whole(log, options)).build(),
         options.consistency(),
         time,
         answer -> {
-          ReadResponse response = answer.getEvents();
-          ReadCall.checkOrder(options, ReadCall.NONE, response.getEventsList());
-          log.learn(response.getLogIdentity(), response.getHead());
-          return CollectedRead.page(
-              options,
-              response.getEventsList().stream().map(Convert::event).toList(),
-              response.getHead());
+          ReadMessage page = answer.page().orElseThrow();
+          ReadCall.checkOrder(options, ReadCall.NONE, page.events());
+          log.learn(page.envelope().getLogIdentity(), page.envelope().getHead());
+          return CollectedRead.page(options, page.events(), page.envelope().getHead());
         },
         streamed);
+  }
+
+  /** Starts a read whose first page shares a batch. */
+  void start(ReadCall call, Duration time) {
+    call.start(batches, time);
   }
 
   /** A page of the newest events of a source's keys. */

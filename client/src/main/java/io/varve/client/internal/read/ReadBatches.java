@@ -12,10 +12,7 @@ import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.client.internal.transport.UnaryCall;
-import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadBatchRequest;
-import io.varve.proto.v1.ReadBatchResponse;
-import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +28,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Batches small reads into one RPC. A read never waits for a timer or an earlier batch: reads
- * accumulate only while the sending thread is busy.
+ * Batches small reads, and the first pages of others, into one RPC. No read waits for a timer:
+ * reads accumulate while the sending thread is busy, and pages also while the node has several
+ * batches of them.
  *
  * <p>A batch is attempted once. Any read that it leaves unanswered is repeated individually, with
  * the usual retries and errors. Thread-safe.
@@ -43,15 +42,25 @@ public final class ReadBatches {
   /** Half of a node's limit, so that node and client overlap their work on a few hundred reads. */
   private static final int MAX_READS = 128;
 
+  /** First pages per batch. A node serves a batch on one thread, and stops at about 1 MiB. */
+  private static final int MAX_PAGES = 16;
+
+  /** While this many batches of pages are under way, the next one starts only when it is full. */
+  private static final int PAGE_BATCHES = 4;
+
   /** A batch fails over after this long, or after a third of a read's remaining time if less. */
   private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Network network;
   private final Completions completions;
   private final TaskThread thread;
-  private final Queue<Read<?>> arrivals = new ConcurrentLinkedQueue<>();
+  private final Queue<Read> arrivals = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean active = new AtomicBoolean();
   private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
+
+  /** The batches that have not started. Confined to the sending thread. */
+  private final Map<Way, Batch> filling = new HashMap<>();
+
   private volatile boolean closed;
 
   public ReadBatches(Network network, Completions completions) {
@@ -61,8 +70,19 @@ public final class ReadBatches {
     this.thread = network.networkThread();
   }
 
+  /** Receives the outcome of a read: one call, which must not block. */
+  interface Reply {
+    /** May throw, which fails the read. */
+    void answered(BatchAnswer answer);
+
+    /** The read must be repeated individually, within the time that is left. May throw. */
+    void unanswered(Duration left);
+
+    void failed(RuntimeException error);
+  }
+
   /**
-   * Submits a read.
+   * Submits a read whose result is a future.
    *
    * @param convert maps the response to the result; an exception fails the future
    * @param alone performs the read individually within the remaining time
@@ -72,100 +92,128 @@ public final class ReadBatches {
       SmallRead request,
       ReadConsistency consistency,
       Duration deadline,
-      Function<SmallAnswer, T> convert,
+      Function<BatchAnswer, T> convert,
       Function<Duration, CompletableFuture<T>> alone) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    submit(
+        route,
+        request,
+        consistency,
+        deadline,
+        new Reply() {
+          @Override
+          public void answered(BatchAnswer answer) {
+            completions.complete(result, convert.apply(answer));
+          }
+
+          @Override
+          public void unanswered(Duration left) {
+            if (result.isDone()) {
+              return;
+            }
+            var unused =
+                alone
+                    .apply(left)
+                    .whenComplete(
+                        (value, failure) -> {
+                          if (failure == null) {
+                            result.complete(value);
+                          } else {
+                            result.completeExceptionally(failure);
+                          }
+                        });
+          }
+
+          @Override
+          public void failed(RuntimeException error) {
+            completions.fail(result, error);
+          }
+        });
+    return result;
+  }
+
+  /** Submits a read. If no node is known to take batches, it is unanswered before this returns. */
+  void submit(
+      Route route, SmallRead request, ReadConsistency consistency, Duration deadline, Reply reply) {
+    boolean local = consistency.answersLocally();
     Nodes nodes = route.known().orElse(null);
-    if (nodes == null) {
-      return alone.apply(deadline);
+    Address node = nodes == null ? null : local ? nodes.any() : nodes.leaderOrAny();
+    if (node == null || !nodes.takesBatches(node)) {
+      reply.unanswered(deadline);
+      return;
     }
-    Address node = consistency.answersLocally() ? nodes.any() : nodes.leaderOrAny();
-    if (!nodes.takesBatches(node)) {
-      return alone.apply(deadline);
-    }
-    Read<T> read =
-        new Read<>(
-            new Way(nodes, node, consistency.answersLocally()),
-            request,
-            network.clock().nanoTime() + deadline.toNanos(),
-            convert,
-            alone,
-            new CompletableFuture<>());
-    arrivals.add(read);
+    Way way = new Way(nodes, node, local, request.getFirstPage());
+    arrivals.add(new Read(way, request, network.clock().nanoTime() + deadline.toNanos(), reply));
     if (closed || (active.compareAndSet(false, true) && !thread.execute(this::send))) {
       close();
     }
-    return read.result;
   }
 
-  /** The batching key. Local reads are kept apart so that they do not wait for a read index. */
-  private record Way(Nodes nodes, Address node, boolean local) {}
+  /**
+   * The batching key. Local reads are kept apart so that they do not wait for a read index, and
+   * small ones so that they do not wait for whole pages.
+   */
+  private record Way(Nodes nodes, Address node, boolean local, boolean pages) {}
 
-  private record Read<T>(
-      Way way,
-      SmallRead request,
-      long deadlineNanos,
-      Function<SmallAnswer, T> convert,
-      Function<Duration, CompletableFuture<T>> alone,
-      CompletableFuture<T> result) {}
+  private record Read(Way way, SmallRead request, long deadlineNanos, Reply reply) {}
 
   private void send() {
     active.set(false);
-    Map<Way, Batch> filling = new HashMap<>();
-    for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
+    for (Read read = arrivals.poll(); read != null; read = arrivals.poll()) {
       Batch batch = filling.computeIfAbsent(read.way, Batch::new);
       batch.reads.add(read);
-      if (batch.reads.size() == MAX_READS) {
+      if (batch.reads.size() == (read.way.pages ? MAX_PAGES : MAX_READS)) {
         filling.remove(read.way).start();
       }
     }
-    filling.values().forEach(Batch::start);
-  }
-
-  private <T> void settle(Read<T> read, SmallAnswer answer) {
-    if (read.result.isDone()) {
-      return;
-    }
-    try {
-      if (answer.hasEvents() || answer.hasSource()) {
-        completions.complete(read.result, read.convert.apply(answer));
-        return;
+    for (Way way : List.copyOf(filling.keySet())) {
+      if (!way.pages || countUnderWay(way) < PAGE_BATCHES) {
+        filling.remove(way).start();
       }
-      CompletableFuture<T> alone =
-          read.alone.apply(
-              Duration.ofNanos(Math.max(1, read.deadlineNanos - network.clock().nanoTime())));
-      var unused =
-          alone.whenComplete(
-              (result, failure) -> {
-                if (failure == null) {
-                  read.result.complete(result);
-                } else {
-                  read.result.completeExceptionally(failure);
-                }
-              });
-    } catch (RuntimeException refused) {
-      completions.fail(read.result, refused);
     }
   }
 
-  /** Fails current and future reads directly, because the thread may be gone. */
+  private long countUnderWay(Way way) {
+    return underWay.stream().filter(batch -> batch.way.equals(way)).count();
+  }
+
+  private void settle(Read read, @Nullable BatchAnswer answer) {
+    try {
+      if (answer != null && answer.isAnswered()) {
+        read.reply.answered(answer);
+      } else {
+        read.reply.unanswered(
+            Duration.ofNanos(Math.max(1, read.deadlineNanos - network.clock().nanoTime())));
+      }
+    } catch (RuntimeException refused) {
+      read.reply.failed(refused);
+    }
+  }
+
+  /**
+   * Fails current and future reads directly, because the thread may be gone. Pages that wait for a
+   * batch are closed with their {@link OpenReads}.
+   */
   public void close() {
     closed = true;
-    for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
+    for (Read read = arrivals.poll(); read != null; read = arrivals.poll()) {
       failClosed(read);
     }
-    underWay.forEach(batch -> batch.reads.forEach(this::failClosed));
+    underWay.forEach(batch -> batch.reads.forEach(ReadBatches::failClosed));
   }
 
-  private void failClosed(Read<?> read) {
-    completions.fail(read.result, new ClientClosedException("the client is closed"));
+  private static void failClosed(Read read) {
+    read.reply.failed(new ClientClosedException("the client is closed"));
   }
 
-  private final class Batch implements UnaryCall.Callback<ReadBatchResponse> {
+  private final class Batch implements UnaryCall.Callback<List<BatchAnswer>> {
+    private final Way way;
     private final Nodes nodes;
     private final Address node;
-    private final List<Read<?>> reads = new ArrayList<>();
+    private final List<Read> reads = new ArrayList<>();
 
     Batch(Way way) {
+      this.way = way;
       this.nodes = way.nodes;
       this.node = way.node;
     }
@@ -179,28 +227,26 @@ public final class ReadBatches {
       ReadBatchRequest.Builder request = ReadBatchRequest.newBuilder();
       long now = network.clock().nanoTime();
       long attempt = MAX_ATTEMPT_NANOS;
-      for (Read<?> read : reads) {
+      for (Read read : reads) {
         request.addReads(read.request);
         attempt = Math.min(attempt, (read.deadlineNanos - now) / 3);
       }
-      UnaryCall.start(
-          nodes, node, LogServiceGrpc.getReadBatchMethod(), request.build(), attempt, this);
+      UnaryCall.start(nodes, node, BatchAnswer.METHOD, request.build(), attempt, this);
     }
 
     @Override
-    public void answered(ReadBatchResponse response, Optional<Address> leader) {
+    public void answered(List<BatchAnswer> answers, Optional<Address> leader) {
       // Complete on the sending thread, so that follow-up reads batch up. Dropped after close.
       boolean unused =
           thread.execute(
               () -> {
                 for (int i = 0; i < reads.size(); i++) {
-                  settle(
-                      reads.get(i),
-                      i < response.getAnswersCount()
-                          ? response.getAnswers(i)
-                          : SmallAnswer.getDefaultInstance());
+                  settle(reads.get(i), i < answers.size() ? answers.get(i) : null);
                 }
                 underWay.remove(this);
+                if (filling.containsKey(way)) {
+                  send();
+                }
               });
     }
 
@@ -212,7 +258,7 @@ public final class ReadBatches {
       } else if (failure.blamesNode()) {
         nodes.failed(node);
       }
-      answered(ReadBatchResponse.getDefaultInstance(), leader);
+      answered(List.of(), leader);
     }
   }
 }

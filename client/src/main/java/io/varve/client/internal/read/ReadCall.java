@@ -1,5 +1,6 @@
 package io.varve.client.internal.read;
 
+import io.varve.client.Event;
 import io.varve.client.InternalException;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
@@ -7,12 +8,11 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
-import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
-import io.varve.proto.v1.RecordedEvent;
-import io.varve.sources.SystemType;
+import io.varve.proto.v1.SmallRead;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
  * A finite read that resumes across nodes. Ends at the given head, or at the head in its first
  * response.
  */
-final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
+final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
 
   /** No position. */
   static final long NONE = -1;
 
+  private final Route route;
   private final LogState log;
   private final ReadOptions options;
   private final Sink sink;
@@ -52,7 +53,8 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
       ReadOptions options,
       long head,
       Sink sink) {
-    super(route, log, thread, policy, LogServiceGrpc.getReadMethod());
+    super(route, log, thread, policy, ReadMessage.METHOD);
+    this.route = route;
     this.log = log;
     this.options = options;
     this.head = head;
@@ -65,6 +67,35 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
   /** The head that bounds the read, once known. */
   CompletableFuture<Long> head() {
     return headFuture;
+  }
+
+  /**
+   * Starts the read in a batch, which saves most reads a call of their own. Only what its first
+   * page lacks is streamed.
+   */
+  void start(ReadBatches batches, Duration deadline) {
+    batches.submit(
+        route,
+        SmallRead.newBuilder().setEvents(request()).setFirstPage(true).build(),
+        options.consistency(),
+        // The batch must give up well before the consumer's first failover, at a third.
+        deadline.dividedBy(2),
+        new ReadBatches.Reply() {
+          @Override
+          public void answered(BatchAnswer answer) {
+            startAfter(answer.page().orElseThrow(), answer.envelope().getMore());
+          }
+
+          @Override
+          public void unanswered(Duration left) {
+            start();
+          }
+
+          @Override
+          public void failed(RuntimeException error) {
+            fail(error);
+          }
+        });
   }
 
   /** Builds the request for the complete read. */
@@ -112,22 +143,23 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
   }
 
   @Override
-  boolean accept(ReadResponse response) {
+  boolean accept(ReadMessage message) {
+    ReadResponse response = message.envelope();
     log.learn(response.getLogIdentity(), response.getHead());
     if (head == NONE) {
       head = response.getHead();
       headFuture.complete(head);
     }
-    List<RecordedEvent> events = response.getEventsList();
+    List<Event> events = message.events();
     boolean pastHead = false;
     if (!options.backward()) {
       // After a failover, the new node may send events beyond the read's head.
       int within = events.size();
-      while (within > 0 && events.get(within - 1).getPosition() > head) {
+      while (within > 0 && events.get(within - 1).position() > head) {
         within--;
       }
       pastHead = within < events.size();
-      if (pastHead && isMissing(events.get(within))) {
+      if (pastHead && events.get(within).isMissing()) {
         within++; // The gap may begin before the head.
       }
       events = events.subList(0, within);
@@ -135,9 +167,9 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     boolean buffered = false;
     if (!events.isEmpty()) {
       checkOrder(options, lastPosition, events);
-      RecordedEvent last = events.get(events.size() - 1);
-      lastPosition = last.getPosition();
-      lastVersion = last.getVersion();
+      Event last = events.get(events.size() - 1);
+      lastPosition = last.position();
+      lastVersion = last.version();
       received += events.size();
       buffered = sink.take(ResponseItems.of(events));
     }
@@ -152,24 +184,20 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
   }
 
   /** Verifies event order, so that a node's bug does not reach the application. */
-  static void checkOrder(ReadOptions options, long lastPosition, List<RecordedEvent> events) {
+  static void checkOrder(ReadOptions options, long lastPosition, List<Event> events) {
     boolean gapless = options.source().isEmpty() && options.filter().isEmpty();
     long before = lastPosition;
-    for (RecordedEvent event : events) {
-      long position = event.getPosition();
+    for (Event event : events) {
+      long position = event.position();
       if (before != NONE) {
         long step = options.backward() ? before - position : position - before;
-        if (step < 1 || (gapless && step != 1 && !isMissing(event))) {
+        if (step < 1 || (gapless && step != 1 && !event.isMissing())) {
           throw new InternalException(
               "the node sent position " + position + " after " + before, null);
         }
       }
       before = position;
     }
-  }
-
-  static boolean isMissing(RecordedEvent event) {
-    return event.getType().equals(SystemType.MISSING.type());
   }
 
   /** Increases whenever a node reports scan progress. */

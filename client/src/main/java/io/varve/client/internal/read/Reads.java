@@ -24,6 +24,9 @@ public final class Reads {
   /** How many events {@link #page} holds in memory. */
   private static final long MAX_COLLECTED = 10_000;
 
+  /** The maximum number of events that a node sends in one message. */
+  private static final int SMALL_READ = 256;
+
   private final ClientSettings settings;
   private final Transport transport;
   private final Route route;
@@ -72,11 +75,11 @@ public final class Reads {
     BlockingItems items = new BlockingItems(transport);
     ReadCall call = readCall(options, head, items);
     items.of(call);
+    Duration deadline = options.deadline().orElse(settings.deadline());
     DefaultEventStream stream =
-        new DefaultEventStream(
-            call, items, options.deadline().orElse(settings.deadline()).toNanos(), open::remove);
+        new DefaultEventStream(call, items, deadline.toNanos(), open::remove);
     open.add(stream);
-    call.start();
+    calls.start(call, deadline);
     return stream;
   }
 
@@ -105,16 +108,18 @@ public final class Reads {
           "a read into memory needs a limit of 1 to " + MAX_COLLECTED + ": " + options.limit());
     }
     open.requireClientOpen();
-    return isWide(options)
-        ? MergedPage.read(
-            options,
-            headOfWide(options),
-            (part, head) -> readPage(part, head, part.deadline().orElse(settings.deadline())))
-        : calls.events(options, left -> readPage(options, ReadCall.NONE, left));
+    Duration deadline = options.deadline().orElse(settings.deadline());
+    if (isWide(options)) {
+      return MergedPage.read(
+          options, headOfWide(options), (part, head) -> readPage(part, head, deadline, true));
+    }
+    return options.limit() > SMALL_READ || options.filter().isPresent()
+        ? readPage(options, ReadCall.NONE, deadline, true)
+        : calls.events(options, deadline, left -> readPage(options, ReadCall.NONE, left, false));
   }
 
   private CompletableFuture<EventsPage> readPage(
-      ReadOptions options, long head, Duration deadline) {
+      ReadOptions options, long head, Duration deadline, boolean batched) {
     CollectedRead collected = new CollectedRead(completions, options);
     CompletableFuture<EventsPage> future = collected.future();
     ReadCall call = readCall(options, head, collected);
@@ -123,7 +128,11 @@ public final class Reads {
     AutoCloseable closeable =
         () -> completions.fail(future, new ClientClosedException("the client was closed"));
     open.add(closeable);
-    call.start();
+    if (batched) {
+      calls.start(call, deadline);
+    } else {
+      call.start();
+    }
     return future.whenComplete(
         (page, error) -> {
           open.remove(closeable);

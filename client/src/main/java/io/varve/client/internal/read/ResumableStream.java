@@ -101,6 +101,22 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
+  /**
+   * Like {@link #start}, for a stream whose first response came by another call.
+   *
+   * @throws VarveException if the response is unacceptable
+   */
+  final synchronized void startAfter(R first, boolean more) {
+    if (!over && accept(first)) {
+      buffered++;
+    }
+    if (more) {
+      open();
+    } else {
+      finish();
+    }
+  }
+
   /** Marks a queued response as consumed and requests one more. */
   final synchronized void consumed() {
     buffered--;
@@ -187,7 +203,7 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
-  private void fail(Throwable error) {
+  final synchronized void fail(Throwable error) {
     if (!over) {
       over = true;
       drop("failed", false);

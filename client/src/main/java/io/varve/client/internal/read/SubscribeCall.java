@@ -169,7 +169,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
         if (options.source().isPresent()) {
           afterVersion = last.version();
         }
-        return sink.take(ResponseItems.ofItems(events));
+        return sink.take(ResponseItems.of(events));
       }
       case CAUGHT_UP -> {
         long position = response.getCaughtUp().getPosition();

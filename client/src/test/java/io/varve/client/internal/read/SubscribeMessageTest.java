@@ -69,7 +69,9 @@ class SubscribeMessageTest {
       EventBatch.Builder batch =
           EventBatch.newBuilder().addAllEvents(events).setUnknownFields(UNKNOWN);
 
-      assertThat(SubscribeMessage.parse(envelope.toBuilder().setBatch(batch).build().toByteArray()))
+      assertThat(
+              SubscribeMessage.parse(
+                  new EventResponses(envelope.toBuilder().setBatch(batch).build().toByteArray())))
           .isEqualTo(new SubscribeMessage(envelope, events.stream().map(Convert::event).toList()));
     }
   }
@@ -79,7 +81,7 @@ class SubscribeMessageTest {
     SubscribeResponse.Builder notice = SubscribeResponse.newBuilder();
     notice.getCaughtUpBuilder().setPosition(7);
 
-    assertThat(SubscribeMessage.parse(notice.build().toByteArray()))
+    assertThat(SubscribeMessage.parse(new EventResponses(notice.build().toByteArray())))
         .isEqualTo(new SubscribeMessage(notice.build(), List.of()));
   }
 
