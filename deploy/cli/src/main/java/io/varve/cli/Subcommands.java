@@ -12,6 +12,7 @@ import io.varve.cli.backup.LogRestoreCommand;
 import io.varve.cli.backup.RestoreCommand;
 import io.varve.cli.bench.BenchAppendCommand;
 import io.varve.cli.bench.BenchCommand;
+import io.varve.cli.bench.BenchCommandCommand;
 import io.varve.cli.bench.BenchDrainCommand;
 import io.varve.cli.bench.BenchGatewayCommand;
 import io.varve.cli.bench.BenchReadCommand;
@@ -231,6 +232,7 @@ final class Subcommands {
           new CommandLine(new BenchCommand())
               .addSubcommand(new BenchAppendCommand(globals, console))
               .addSubcommand(new BenchReadCommand(globals, console))
+              .addSubcommand(new BenchCommandCommand(globals, console))
               .addSubcommand(new BenchSubscribeCommand(globals, console))
               .addSubcommand(new BenchDrainCommand(globals, console))
               .addSubcommand(new BenchGatewayCommand(globals, console));

@@ -170,6 +170,7 @@ class DocumentationTest {
             "token list",
             "bench append",
             "bench read",
+            "bench command",
             "bench subscribe",
             "bench gateway")) {
       existing.addAll(options((command + " --help").split(" ")));

@@ -36,6 +36,7 @@ class UsageTest {
         "bench --help",
         "bench append --help",
         "bench read --help",
+        "bench command --help",
         "bench subscribe --help",
         "--json head -h"
       })
