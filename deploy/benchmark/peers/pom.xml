@@ -12,14 +12,14 @@
   </parent>
 
   <artifactId>varve-benchmark-peers</artifactId>
-  <name>Varve: load for etcd and Kafka</name>
+  <name>Varve: load for etcd, Kafka and PostgreSQL</name>
   <description>The load client that deploy/benchmark/peers.py builds and runs. Never published.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- peers.py compiles it against the client of each build that it measures. -->
-    <peers.excluded>**/VarveWrites.java</peers.excluded>
+    <!-- peers.py compiles these against the client of each build that it measures. -->
+    <peers.excluded>**/Varve*.java</peers.excluded>
   </properties>
 
   <dependencies>
@@ -51,6 +51,10 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the scripts of deploy/benchmark at a tiny size. Leaves out the peers, and the part "disk",
+ * Runs the scripts of deploy/benchmark at a tiny size. Leaves out etcd, Kafka, and the part "disk",
  * which needs an idle machine.
  */
 @Tag("system")
@@ -48,6 +48,19 @@ class BenchmarkScriptsIT {
         "acknowledged to delivered, p50 ms",
         "pushes, per s",
         "subscribers 100");
+  }
+
+  @Test
+  void commandsWithBaseline() {
+    assertFigures(
+        run("commands --sources 100 --operations 50 --rounds 1 --baseline", LAUNCHER),
+        "load a hot source: Varve ÷ PostgreSQL",
+        "load any source: Varve ÷ baseline",
+        "load by tag: baseline ÷ PostgreSQL",
+        "load and append: Varve ÷ PostgreSQL",
+        "data on disk, MiB: Varve ÷ PostgreSQL",
+        "long source ÷ catch-up: Varve",
+        "Commands on three nodes: Varve ÷ PostgreSQL");
   }
 
   @Test

@@ -19,13 +19,17 @@ final class Driver {
 
   private Driver() {}
 
-  static void serve(Factory factory) throws Exception {
-    // The client libraries' threads would keep a failed process alive.
+  /** The client libraries' threads would keep a failed process alive. */
+  static void haltOnUncaughtException() {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> {
           failure.printStackTrace();
           Runtime.getRuntime().halt(1);
         });
+  }
+
+  static void serve(Factory factory) throws Exception {
+    haltOnUncaughtException();
     Map<Shape, Workload> workloads = new HashMap<>();
     Scanner in = new Scanner(System.in, UTF_8);
     while (in.hasNext()) {

@@ -1,6 +1,7 @@
 /**
- * A load generator for etcd and Kafka, which {@code deploy/benchmark/compare} compares with Varve.
- * {@code deploy/benchmark/peers.py} builds it, starts the servers and runs it.
+ * Load generators that compare Varve with etcd and Kafka ({@code deploy/benchmark/compare}) and
+ * with PostgreSQL ({@code deploy/benchmark/commands}). {@code deploy/benchmark/peers.py} builds
+ * them.
  */
 @NullMarked
 package io.varve.peers;

@@ -1,0 +1,180 @@
+package io.varve.peers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Scanner;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The loads of {@code deploy/benchmark/commands}. Answers each line "LOAD COUNT SEED" of standard
+ * input with a rate per second, as JSON. Equal requests choose the same sources in every store.
+ */
+final class CommandDriver {
+  static final int THREADS = 32;
+
+  private static final int FILL_BATCH = 1_000;
+  private static final int EVENTS_PER_SOURCE = 50;
+  private static final int HOT_SOURCES = 100;
+  private static final int BUSY_SOURCES = 5_000;
+
+  record Row(String source, int version, String tag) {}
+
+  /** A store under test. {@code thread} is the caller's number, below {@link #THREADS}. */
+  interface Store {
+    /** Bulk-loads one event per row. May return before they are stored. */
+    void fill(List<Row> rows) throws Exception;
+
+    /** Waits until all rows are stored and indexed. */
+    void finishFill() throws Exception;
+
+    /** Reads a source's events in order, and returns their number. */
+    int loadSource(int thread, String source) throws Exception;
+
+    /** Reads the events with a tag in order, and returns their number. */
+    int loadTag(int thread, String tag) throws Exception;
+
+    /** Loads a source and appends an event at its version. Returns false after a conflict. */
+    boolean loadAndAppend(int thread, String source, String tag) throws Exception;
+
+    /** Runs a load that only this store has, and returns its rate. */
+    default double measureOther(String load, int count) throws Exception {
+      throw new IllegalArgumentException("unknown load: " + load);
+    }
+  }
+
+  private interface Operation {
+    void run(int thread, int key) throws Exception;
+  }
+
+  private final Store store;
+  private final int sources;
+  private final Random random = new Random();
+
+  CommandDriver(Store store, int sources) {
+    this.store = store;
+    this.sources = sources;
+  }
+
+  void serve() throws Exception {
+    Driver.haltOnUncaughtException();
+    Scanner in = new Scanner(System.in, UTF_8);
+    while (in.hasNext()) {
+      String load = in.next();
+      int count = in.nextInt();
+      random.setSeed(in.nextLong());
+      System.out.println("{\"per_s\":" + measure(load, count) + "}");
+    }
+    System.exit(0);
+  }
+
+  private double measure(String load, int count) throws Exception {
+    Operation loadSource = (thread, key) -> requireHistory(store.loadSource(thread, source(key)));
+    return switch (load) {
+      case "fill" -> fill(count);
+      case "hot" -> run(random.ints(count, 0, Math.min(HOT_SOURCES, sources)), loadSource);
+      case "any" -> run(random.ints(count, 0, sources), loadSource);
+      case "tags" ->
+          run(skewed(count), (thread, key) -> requireHistory(store.loadTag(thread, tag(key))));
+      case "append" -> run(skewed(count), this::appendWithRetries);
+      default -> store.measureOther(load, count);
+    };
+  }
+
+  /**
+   * Each pass gives every source and every tag one event, paired and ordered at random. Then adds
+   * the events that {@code commands} commands would have appended.
+   */
+  private double fill(int commands) throws Exception {
+    long began = System.nanoTime();
+    int[] versions = new int[sources];
+    List<Integer> order =
+        IntStream.range(0, sources).boxed().collect(Collectors.toCollection(ArrayList::new));
+    List<Integer> tags = new ArrayList<>(order);
+    for (int pass = 0; pass < EVENTS_PER_SOURCE; pass++) {
+      Collections.shuffle(order, random);
+      Collections.shuffle(tags, random);
+      fill(order, tags, versions);
+    }
+    fill(
+        skewed(commands).boxed().toList(),
+        random.ints(commands, 0, sources).boxed().toList(),
+        versions);
+    store.finishFill();
+    return perSecond((long) sources * EVENTS_PER_SOURCE + commands, began);
+  }
+
+  private void fill(List<Integer> keys, List<Integer> tags, int[] versions) throws Exception {
+    for (int from = 0; from < keys.size(); from += FILL_BATCH) {
+      List<Row> rows = new ArrayList<>();
+      for (int i = from; i < Math.min(from + FILL_BATCH, keys.size()); i++) {
+        int key = keys.get(i);
+        rows.add(new Row(source(key), ++versions[key], tag(tags.get(i))));
+      }
+      store.fill(rows);
+    }
+  }
+
+  /** Nine in ten keys are busy ones; the tenth is any key. */
+  private IntStream skewed(int count) {
+    int busy = Math.min(BUSY_SOURCES, sources);
+    return IntStream.range(0, count).map(i -> random.nextInt(i % 10 < 9 ? busy : sources));
+  }
+
+  /** Every command adds exactly one event, so that the stores grow alike. */
+  private void appendWithRetries(int thread, int key) throws Exception {
+    String tag = tag(random.nextInt(sources));
+    boolean appended;
+    do {
+      appended = store.loadAndAppend(thread, source(key), tag);
+    } while (!appended);
+  }
+
+  private static double run(IntStream chosen, Operation operation) throws InterruptedException {
+    int[] keys = chosen.toArray();
+    AtomicInteger next = new AtomicInteger();
+    List<Thread> threads =
+        IntStream.range(0, THREADS)
+            .mapToObj(thread -> new Thread(() -> work(thread, keys, next, operation)))
+            .toList();
+    long began = System.nanoTime();
+    threads.forEach(Thread::start);
+    for (Thread thread : threads) {
+      thread.join();
+    }
+    return perSecond(keys.length, began);
+  }
+
+  private static void work(int thread, int[] keys, AtomicInteger next, Operation operation) {
+    for (int i = next.getAndIncrement(); i < keys.length; i = next.getAndIncrement()) {
+      try {
+        operation.run(thread, keys[i]);
+      } catch (Exception e) {
+        throw new IllegalStateException("the operation on key " + keys[i] + " failed", e);
+      }
+    }
+  }
+
+  static double perSecond(long count, long beganNanos) {
+    return count * 1e9 / (System.nanoTime() - beganNanos);
+  }
+
+  static void requireHistory(int events) {
+    if (events < EVENTS_PER_SOURCE) {
+      throw new IllegalStateException("loaded only " + events + " events");
+    }
+  }
+
+  private static String source(int key) {
+    return "account-" + key;
+  }
+
+  private static String tag(int key) {
+    return "card:" + key;
+  }
+}

@@ -1,0 +1,196 @@
+package io.varve.peers;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.ExpectedVersion;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.SubscribeOptions;
+import io.varve.client.Subscription;
+import io.varve.client.SubscriptionListener;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.CommandResult;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventSourceType;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventWith;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Varve under a {@link CommandDriver}, with one client for all threads. It is compiled against the
+ * client of each measured build, so it may use only released API.
+ */
+public final class VarveCommands implements CommandDriver.Store {
+  private static final int FILL_IN_FLIGHT = 8;
+  private static final String LONG_SOURCE = "account-long";
+  private static final int LONG_SOURCE_BATCH = 1_000;
+
+  private final VarveClient client;
+  private final Commands commands;
+  private final boolean throughCommands;
+  private final Deque<CompletableFuture<AppendResult>> pending = new ArrayDeque<>();
+  private long beforeLongSource;
+  private long longSourceEvents;
+
+  private VarveCommands(String targets, boolean throughCommands) {
+    this.client =
+        VarveClient.builder()
+            .targets(List.of(targets.split(",", -1)))
+            .deadline(Duration.ofMinutes(5))
+            .build();
+    this.commands = Commands.of(client);
+    this.throughCommands = throughCommands;
+  }
+
+  /** Arguments: the nodes' addresses, the number of sources, and "client" or "commands". */
+  public static void main(String[] args) throws Exception {
+    VarveCommands store = new VarveCommands(args[0], args[2].equals("commands"));
+    new CommandDriver(store, Integer.parseInt(args[1])).serve();
+  }
+
+  @Override
+  public void fill(List<CommandDriver.Row> rows) {
+    append(rows.stream().map(row -> event(row.source(), row.tag())).toList());
+  }
+
+  private void append(List<NewEvent> events) {
+    if (pending.size() == FILL_IN_FLIGHT) {
+      pending.remove().join();
+    }
+    pending.add(client.appendAsync(AppendRequest.of(events, List.of())));
+  }
+
+  @Override
+  public void finishFill() {
+    pending.forEach(CompletableFuture::join);
+    pending.clear();
+  }
+
+  @Override
+  public int loadSource(int thread, String source) {
+    return load(ReadOptions.ofSource(source));
+  }
+
+  @Override
+  public int loadTag(int thread, String tag) {
+    return load(ReadOptions.matching(Filter.tags(tag)));
+  }
+
+  @Override
+  public boolean loadAndAppend(int thread, String source, String tag) {
+    if (throughCommands) {
+      return commands.execute(new Pay(EventSourceId.of(source), tag))
+          instanceof CommandResult.Appended;
+    }
+    int version = loadSource(thread, source);
+    return client.append(event(source, tag), ExpectedVersion.exactly(source, version))
+        instanceof AppendResult.Appended;
+  }
+
+  /** Loading the long source and catching up read the same events. All rates are of events. */
+  @Override
+  public double measureOther(String load, int count) {
+    long began = System.nanoTime();
+    if (load.equals("fill_long")) {
+      fillLongSource(count);
+      return CommandDriver.perSecond(count, began);
+    }
+    for (int i = 0; i < count; i++) {
+      long events =
+          switch (load) {
+            case "long" -> load(ReadOptions.ofSource(LONG_SOURCE));
+            case "catch_up" -> catchUp();
+            default -> throw new IllegalArgumentException("unknown load: " + load);
+          };
+      if (events != longSourceEvents) {
+        throw new IllegalStateException(
+            load + " read " + events + " of " + longSourceEvents + " events");
+      }
+    }
+    return CommandDriver.perSecond(count * longSourceEvents, began);
+  }
+
+  private void fillLongSource(int events) {
+    beforeLongSource = client.head().position();
+    longSourceEvents = events;
+    for (int left = events; left > 0; left -= LONG_SOURCE_BATCH) {
+      append(
+          IntStream.range(0, Math.min(left, LONG_SOURCE_BATCH))
+              .mapToObj(i -> event(LONG_SOURCE, "card:long"))
+              .toList());
+    }
+    finishFill();
+  }
+
+  private long catchUp() {
+    CompletableFuture<Long> caughtUp = new CompletableFuture<>();
+    SubscriptionListener listener =
+        new SubscriptionListener() {
+          private long events;
+
+          @Override
+          public void onEvent(Event event) {
+            events += isPayment(event) ? 1 : 0;
+          }
+
+          @Override
+          public void onCaughtUp(long position) {
+            caughtUp.complete(events);
+          }
+        };
+    SubscribeOptions options = SubscribeOptions.builder().afterPosition(beforeLongSource).build();
+    try (Subscription subscription = client.subscribe(options, listener)) {
+      // A failed subscription ends the wait too.
+      return caughtUp
+          .applyToEither(subscription.done().thenApply(done -> 0L), events -> events)
+          .join();
+    }
+  }
+
+  private int load(ReadOptions options) {
+    int events = 0;
+    try (EventStream stream = client.read(options)) {
+      for (Event event : stream) {
+        events += isPayment(event) ? 1 : 0;
+      }
+    }
+    return events;
+  }
+
+  private static boolean isPayment(Event event) {
+    return event.type().equals(Payment.TYPE) && !event.data().isEmpty();
+  }
+
+  private static NewEvent event(String source, String tag) {
+    return NewEvent.builder(source, Payment.TYPE)
+        .sourceType(Payment.SOURCE_TYPE)
+        .tag(tag)
+        .data(Payment.random().json())
+        .build();
+  }
+
+  /** {@link Payment} is also compiled without the client, so it cannot have the annotation. */
+  @EventType(Payment.TYPE)
+  record Paid(Payment payment) {}
+
+  /** No event type is registered, so payloads are not parsed, as with PostgreSQL. */
+  @Command
+  @EventSourceType(Payment.SOURCE_TYPE)
+  record Pay(EventSourceId account, String tag) {
+    EventWith handle(Decision decision) {
+      CommandDriver.requireHistory(decision.events(account).size());
+      return EventWith.of(new Paid(Payment.random())).tags(tag);
+    }
+  }
+}
