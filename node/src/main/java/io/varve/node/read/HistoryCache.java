@@ -21,15 +21,16 @@ final class HistoryCache {
   /** A history may take this fraction of the cache, so that a long one cannot evict the others. */
   private static final int MAX_SHARE = 32;
 
-  /** The heap of an entry without events, beside three times its filter's encoded size. */
+  /** The heap of an entry without events, beside its encoded filter. */
   private static final int ENTRY_OVERHEAD = 512;
 
   /**
    * Identifies a history.
    *
    * @param log the log's number, which is not reused after a drop or a move
+   * @param filter encoded, because the size of the parsed form is unknown
    */
-  record Key(int log, ByteString logIdentity, Filter filter) {}
+  record Key(int log, ByteString logIdentity, ByteString filter) {}
 
   private final Cache<Key, History> histories;
   private final long maxHistoryBytes;
@@ -47,7 +48,7 @@ final class HistoryCache {
   }
 
   private static int bytes(Key key, History history) {
-    return (int) history.bytes() + ENTRY_OVERHEAD + 3 * key.filter().getSerializedSize();
+    return (int) history.bytes() + ENTRY_OVERHEAD + key.filter().size();
   }
 
   void measure(Metrics metrics) {
@@ -74,11 +75,11 @@ final class HistoryCache {
    * Whether the store still has a history's events unchanged; if not, evicts it. Any erasure in the
    * log outdates a history, and expiry does if it may have removed one of its events.
    */
-  boolean isCurrent(Key key, History history, LogReader reader) {
+  boolean isCurrent(Key key, Filter filter, History history, LogReader reader) {
     RemovalTotals gone = reader.gone();
     boolean current =
         gone.erased() == history.erased()
-            && (gone.expired() == 0 || reader.newestExpired(key.filter()) == 0);
+            && (gone.expired() == 0 || reader.newestExpired(filter) == 0);
     if (!current) {
       histories.invalidate(key);
     }

@@ -2,6 +2,7 @@ package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.wire.Events;
+import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.GapMarkers;
@@ -34,7 +35,8 @@ final class ReadPages {
   private final HistoryCache cache;
   private final ReadLimits options;
 
-  /** Null if this read bypasses the cache. */
+  // Both are null if this read bypasses the cache.
+  private final @Nullable Filter filter;
   private final HistoryCache.@Nullable Key key;
 
   /** The history that the open cursor continues; null if what it reads is not cached. */
@@ -56,13 +58,12 @@ final class ReadPages {
     this.reader = log.reader();
     this.cache = cache;
     this.options = options;
+    this.filter =
+        range.direction() == Direction.FORWARD ? range.selection().asFilter().orElse(null) : null;
     this.key =
-        range
-            .selection()
-            .asFilter()
-            .filter(filter -> range.direction() == Direction.FORWARD)
-            .map(filter -> new HistoryCache.Key(log.number(), log.identity().get(), filter))
-            .orElse(null);
+        filter == null
+            ? null
+            : new HistoryCache.Key(log.number(), log.identity().get(), filter.toByteString());
     this.left = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
   }
 
@@ -135,7 +136,7 @@ final class ReadPages {
       owner.hold(range.after(cached).open(reader));
     }
     // Checked after the cursor took its snapshot, so that the page shows one state of the log.
-    if (!cache.isCurrent(key, cached, reader)) {
+    if (!cache.isCurrent(key, filter, cached, reader)) {
       owner.closeCursor();
       return -1;
     }

@@ -48,7 +48,10 @@ public final class ReadBatches {
   /** While this many batches of pages are under way, the next one starts only when it is full. */
   private static final int PAGE_BATCHES = 4;
 
-  /** A batch fails over after this long, or after a third of a read's remaining time if less. */
+  /**
+   * A batch fails over after this long, or after a third of a read's timeout if less. The time that
+   * a read has waited does not count, or a healthy node would be blamed for it.
+   */
   private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Network network;
@@ -143,7 +146,7 @@ public final class ReadBatches {
       return;
     }
     Way way = new Way(nodes, node, local, request.getFirstPage());
-    arrivals.add(new Read(way, request, network.clock().nanoTime() + deadline.toNanos(), reply));
+    arrivals.add(new Read(way, request, network.clock().nanoTime(), deadline.toNanos(), reply));
     if (closed || (active.compareAndSet(false, true) && !thread.execute(this::send))) {
       close();
     }
@@ -155,7 +158,8 @@ public final class ReadBatches {
    */
   private record Way(Nodes nodes, Address node, boolean local, boolean pages) {}
 
-  private record Read(Way way, SmallRead request, long deadlineNanos, Reply reply) {}
+  private record Read(
+      Way way, SmallRead request, long beganNanos, long timeoutNanos, Reply reply) {}
 
   private void send() {
     active.set(false);
@@ -182,8 +186,8 @@ public final class ReadBatches {
       if (answer != null && answer.isAnswered()) {
         read.reply.answered(answer);
       } else {
-        read.reply.unanswered(
-            Duration.ofNanos(Math.max(1, read.deadlineNanos - network.clock().nanoTime())));
+        long elapsed = network.clock().nanoTime() - read.beganNanos;
+        read.reply.unanswered(Duration.ofNanos(Math.max(1, read.timeoutNanos - elapsed)));
       }
     } catch (RuntimeException refused) {
       read.reply.failed(refused);
@@ -225,11 +229,10 @@ public final class ReadBatches {
         return;
       }
       ReadBatchRequest.Builder request = ReadBatchRequest.newBuilder();
-      long now = network.clock().nanoTime();
       long attempt = MAX_ATTEMPT_NANOS;
       for (Read read : reads) {
         request.addReads(read.request);
-        attempt = Math.min(attempt, (read.deadlineNanos - now) / 3);
+        attempt = Math.min(attempt, read.timeoutNanos / 3);
       }
       UnaryCall.start(nodes, node, BatchAnswer.METHOD, request.build(), attempt, this);
     }
