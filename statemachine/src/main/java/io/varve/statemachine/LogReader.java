@@ -1,7 +1,6 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
-import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Reaction;
@@ -33,7 +32,7 @@ public interface LogReader {
   /** The log identity, 16 bytes; empty while the log is not founded. */
   ByteString logIdentity();
 
-  /** The number of the active {@link Capability}. */
+  /** The active format level. */
   int formatLevel();
 
   /** The source's version; 0 = it does not exist. */

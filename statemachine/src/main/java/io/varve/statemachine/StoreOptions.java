@@ -11,8 +11,8 @@ import io.varve.proto.features.Capability;
  * @param nameCacheBytes the heap for the writer's cache of sources and labels
  * @param flushOnClose whether closing flushes. If not, the store reopens at an older index, as
  *     after a crash, and the Raft log is replayed from there
- * @param formatLevel the highest supported {@link Capability}; the node stops at a higher one.
- *     Lower it to emulate an older release
+ * @param formatLevel the highest supported format level; the node stops at a higher one. Lower it
+ *     to emulate an older release
  */
 public record StoreOptions(
     long blockCacheBytes,

@@ -7,8 +7,7 @@ import io.varve.proto.peer.v1.JoinRequest;
 import io.varve.proto.peer.v1.ProbeResponse;
 
 /**
- * The highest {@link Capability} that a node supports. Early releases report none and support the
- * first.
+ * The highest format level that a node supports. Early releases report none and support the first.
  */
 public final class FormatLevels {
 

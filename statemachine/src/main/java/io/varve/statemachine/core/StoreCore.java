@@ -53,7 +53,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class StoreCore implements AutoCloseable {
 
-  /** The format of commands that need no higher {@link Capability}: every release knows them. */
+  /** The format of commands that need no higher format level: every release knows them. */
   public static final int COMMAND_FORMAT = Capability.FIRST_LEVEL;
 
   /** A buffer that has grown beyond this size is not reused. */

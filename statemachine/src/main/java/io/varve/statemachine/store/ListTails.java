@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * Decides when the in-memory index tails are written to the store, and rebuilds unwritten tails
  * from the events after a crash. Writer thread only.
  *
- * <p>From {@link Capability#BLOCKS} on, tails accumulate over many entries, so that a row holds
- * many positions. At lower levels every entry writes one row per position.
+ * <p>From {@link Capability#INDEX_BLOCKS} on, tails accumulate over many entries, so that a row
+ * holds many positions. At lower levels every entry writes one row per position.
  */
 public final class ListTails {
   /** Limited because a lookup decodes the whole row. */

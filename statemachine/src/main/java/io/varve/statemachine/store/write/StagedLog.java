@@ -92,7 +92,7 @@ public final class StagedLog implements LogView {
     log.meta().putSettings(batch, founded);
   }
 
-  /** The number of the active {@link Capability}. */
+  /** The active format level. */
   public int formatLevel() {
     return staged.formatLevel();
   }

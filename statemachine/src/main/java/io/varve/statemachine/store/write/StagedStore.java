@@ -177,7 +177,7 @@ public final class StagedStore implements AutoCloseable {
     return salts;
   }
 
-  /** The number of the active {@link Capability}. */
+  /** The active format level. */
   public int formatLevel() {
     return formatLevel;
   }
