@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 record ActiveLevel(LogReader defaultLog, BooleanSupplier caughtUp) {
 
   /**
-   * Returns why a level's features are refused; empty if it is active, which it then is for all
-   * later Raft entries.
+   * Returns why a capability is refused; empty if it is active, which it then is for all later Raft
+   * entries.
    *
    * @throws ErrorException UNAVAILABLE if this node may not have applied the activation yet
    */

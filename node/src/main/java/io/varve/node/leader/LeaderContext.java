@@ -79,7 +79,7 @@ public final class LeaderContext {
     await(raft.readBarrier());
   }
 
-  /** Throws FAILED_PRECONDITION unless a format level is active in the cluster. */
+  /** Throws FAILED_PRECONDITION unless the cluster has a capability. */
   public void requireLevel(Capability capability) {
     if (!capability.isIn(defaultLog.formatLevel())) {
       catchUp();
@@ -173,7 +173,7 @@ public final class LeaderContext {
     return replicate(command, Capability.LOGS);
   }
 
-  /** Replicates a command of the given format level, which must be active. */
+  /** Replicates a command at a capability's format level, which must be active. */
   public List<AppendOutcome> replicate(Command.Builder command, Capability capability) {
     // A command of an inactive level would halt every node.
     requireLevel(capability);

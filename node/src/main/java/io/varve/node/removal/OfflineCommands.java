@@ -16,7 +16,7 @@ public final class OfflineCommands {
     this.core = core;
   }
 
-  /** Raises the store's format level, if it is lower. */
+  /** Raises the store's format level to a capability's, if it is lower. */
   public void activate(Capability capability) {
     if (!capability.isIn(core.reader().formatLevel())) {
       apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), capability);
