@@ -28,8 +28,8 @@ const OLDER = [
   'client/local/src/tabs.js',
   'client/local/src/varve.js',
   'client/local/src/waiting.js',
-  'client/local/copy-sources.mjs',
-  'client/local/varve-local.js', // there while the package is being packed
+  'client/local/npm/copy-sources.mjs',
+  'client/local/npm/varve-local.js', // there while the package is being packed
   'gateway-http/src/main/resources/io/varve/gateway/static/canvas/{board,canvas,cells,palette,people,presence,sw,theme}.js',
   'gateway-http/src/main/resources/io/varve/gateway/static/console/{api,dom,events,filter,json,keys,live,main,moments,plot,problems,sse,stats,theme}.js',
   'gateway-http/src/main/resources/io/varve/gateway/static/console/views/{access,append,event,log,overview,source,sources,tail}.js',

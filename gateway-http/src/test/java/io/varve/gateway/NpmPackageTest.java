@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Packs {@code varve-local.js} for npm, installs it in an application, and uses it there. */
 @Tag("system")
 class NpmPackageTest {
-  private static final Path PACKAGE = Checkout.file("client/local");
+  private static final Path LOCAL = Checkout.file("client/local");
+  private static final Path PACKAGE = LOCAL.resolve("npm");
   private static final Path SERVED =
       Path.of("target/classes/io/varve/gateway/static").toAbsolutePath();
   private static final Path TOOLS = Path.of("src/test/node/application-tools").toAbsolutePath();
@@ -76,9 +77,7 @@ class NpmPackageTest {
     Path checkout = Path.of("..").toAbsolutePath().normalize();
     Path repository = Files.createDirectory(directory.resolve("repository"));
     List<Path> sources = new ArrayList<>(List.of(checkout.resolve("package.json")));
-    // npm applies nested package and ignore files, too.
-    sources.addAll(List.of(PACKAGE.resolve("package.json"), PACKAGE.resolve(".gitignore")));
-    try (Stream<Path> modules = Files.list(PACKAGE.resolve("src"))) {
+    try (Stream<Path> modules = Files.list(LOCAL.resolve("src"))) {
       modules.forEach(sources::add);
     }
     for (Path source : sources) {
@@ -165,7 +164,7 @@ class NpmPackageTest {
     Files.writeString(
         application.resolve("page.jsx"), example.substring(0, example.indexOf("```")));
     for (String file : List.of("react.mjs", "fake-gateway.mjs")) {
-      Files.copy(PACKAGE.resolve("test").resolve(file), application.resolve(file));
+      Files.copy(LOCAL.resolve("test").resolve(file), application.resolve(file));
     }
     ProgramRun built =
         run(
@@ -206,7 +205,7 @@ class NpmPackageTest {
 
   @Test
   void theTypesSayWhatAnApplicationNeeds() throws IOException, InterruptedException {
-    Files.copy(PACKAGE.resolve("test/types.ts"), application.resolve("types.mts"));
+    Files.copy(LOCAL.resolve("test/types.ts"), application.resolve("types.mts"));
 
     ProgramRun run =
         run(

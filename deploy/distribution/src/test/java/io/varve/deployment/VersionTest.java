@@ -24,7 +24,7 @@ class VersionTest {
       textBlock =
           """
       package.json;                           "version": "(.*)"
-      client/local/package.json;              "version": "(.*)"
+      client/local/npm/package.json;          "version": "(.*)"
       client/typescript/package.json;         "version": "(.*)"
       client/typescript/package-lock.json;    client",\\s+"version": "(.*)"
       k8s/chart/Chart.yaml;                   (?m)^version: (.*)

@@ -1,8 +1,8 @@
 // The build makes the module, where the gateway serves it from. It is copied here while it is packed, and only then.
 import { copyFileSync, existsSync, rmSync } from 'node:fs';
 
-const served = new URL('target/', import.meta.url);
-const modules = new URL('src/', import.meta.url);
+const served = new URL('../target/', import.meta.url);
+const modules = new URL('../src/', import.meta.url);
 for (const [name, from] of [['varve-local.js', served], ['varve-local.d.ts', modules], ['react.js', modules], ['react.d.ts', modules]]) {
   const copy = new URL(name, import.meta.url);
   if (process.argv.includes('--remove')) rmSync(copy, { force: true });
