@@ -106,7 +106,9 @@ final class BatchReads {
     PageCursor cursor = new PageCursor();
     try {
       ReadResponse page = pages.next(cursor).orElseThrow();
-      if (pages.isExhausted() || read.getFirstPage()) {
+      // A filter's gap marker covers later gaps too, which a second call would report again.
+      boolean resumable = !(read.getEvents().hasFilter() && pages.sentGapMarker());
+      if (pages.isExhausted() || (read.getFirstPage() && resumable)) {
         answer.setEvents(page).setMore(!pages.isExhausted());
       }
       return page.getSerializedSize();

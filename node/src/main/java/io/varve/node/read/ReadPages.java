@@ -45,6 +45,7 @@ final class ReadPages {
   private long left;
   private boolean begun;
   private boolean exhausted;
+  private boolean sentGapMarker;
 
   /** The head at the start of the read. */
   private long head;
@@ -70,6 +71,10 @@ final class ReadPages {
   /** Whether the last page has been built. */
   boolean isExhausted() {
     return exhausted;
+  }
+
+  boolean sentGapMarker() {
+    return sentGapMarker;
   }
 
   /** Builds the next response. Empty if it would say nothing, which the first one always does. */
@@ -178,12 +183,13 @@ final class ReadPages {
       }
     }
     batch.events().forEach(event -> page.add(event.message()));
+    sentGapMarker |= batch.events().stream().anyMatch(StoredEvent::isMissing);
     extendHistory(batch.events());
     return leftOut > 0 || searching;
   }
 
   private void extendHistory(List<StoredEvent> events) {
-    if (history == null || events.stream().anyMatch(StoredEvent::isMissing)) {
+    if (history == null || sentGapMarker) {
       history = null;
       return;
     }

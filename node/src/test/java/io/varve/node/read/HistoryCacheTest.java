@@ -14,9 +14,11 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.proto.v1.SmallAnswer;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.validation.AppendLimits;
@@ -138,6 +140,22 @@ class HistoryCacheTest {
     expire("", 1);
 
     assertThat(eventsFromStore(source("a"))).isZero();
+  }
+
+  @Test
+  void filteredReadWithAGapMarkerIsNotSplitBetweenTwoCalls() {
+    append("", "a", "t", 2 * PAGE_EVENTS);
+    expire("", 1);
+    ReadRequest.Builder tagged = ReadRequest.newBuilder().setTellMissing(true);
+    tagged.getFilterBuilder().addAnyOfBuilder().addTags("t");
+    ReadBatchRequest.Builder batch = ReadBatchRequest.newBuilder();
+    for (ReadRequest.Builder request : List.of(tagged, source("a").setTellMissing(true))) {
+      batch.addReadsBuilder().setEvents(request).setFirstPage(true);
+    }
+
+    assertThat(cached.batch(batch.build(), (log, id) -> true, deadline()).join().getAnswersList())
+        .map(SmallAnswer::hasEvents)
+        .containsExactly(false, true);
   }
 
   @Test
