@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ class HistoryCacheTest {
         ReadLimits.defaults().withSizes(PAGE_EVENTS, 1, 1_000).withHistoryCacheBytes(cacheBytes));
   }
 
+  @Tag("integration")
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
   void cachedReadsEqualUncachedOnes(long seed) throws Exception {
