@@ -60,7 +60,7 @@ final class SourceCursor extends StoreCursor {
       // Finding the newest version first would cost two more seeks.
       version = Math.max(1, version);
       ListBlock block = versions.scanTo(source, version);
-      if (block == null || block.gap() == null) {
+      if (block == null || (block.gap() == null && block.start() <= version)) {
         long position = block == null ? 0 : block.get((int) (version - block.start()));
         if (position != 0 && position <= head()) {
           version++;
