@@ -20,6 +20,9 @@ import java.util.Optional;
 public final class Http1Sse implements SseClient {
   private static final int TIMEOUT_MILLIS = 60_000;
 
+  /** Two loopback segments. With less, TCP can stall and send only a few bytes per window probe. */
+  private static final int SMALL_BUFFER_BYTES = 128 << 10;
+
   private final Socket socket = new Socket();
   private final InputStream in;
   private final Deque<Said> heard = new ArrayDeque<>();
@@ -35,14 +38,18 @@ public final class Http1Sse implements SseClient {
    * @param lines further header lines
    */
   public Http1Sse(int port, String query, String... lines) {
-    this(port, query, 0, lines);
+    this(port, query, false, lines);
   }
 
-  /** One whose system takes few bytes in advance. */
-  Http1Sse(int port, String query, int receiveBuffer, String... lines) {
+  /** A client whose receive buffer does not grow. */
+  static Http1Sse slow(int port, String query) {
+    return new Http1Sse(port, query, true);
+  }
+
+  private Http1Sse(int port, String query, boolean slow, String... lines) {
     try {
-      if (receiveBuffer > 0) {
-        socket.setReceiveBufferSize(receiveBuffer);
+      if (slow) {
+        socket.setReceiveBufferSize(SMALL_BUFFER_BYTES);
       }
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -54,7 +61,7 @@ public final class Http1Sse implements SseClient {
       socket
           .getOutputStream()
           .write(request.append("\r\n").toString().getBytes(StandardCharsets.UTF_8));
-      in = new BufferedInputStream(socket.getInputStream(), receiveBuffer > 0 ? 1024 : 64 << 10);
+      in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
       status = Integer.parseInt(line().substring("HTTP/1.1 ".length()).substring(0, 3));
       for (String line = line(); !line.isEmpty(); line = line()) {
         String[] parts = line.split(": ?", 2);

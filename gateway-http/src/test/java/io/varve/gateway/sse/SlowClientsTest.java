@@ -58,7 +58,7 @@ class SlowClientsTest {
             TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {
       List<SseClient> slow = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
-        slow.add(new Http1Sse(gateway.port(), "?source=a&after=head", 1024));
+        slow.add(Http1Sse.slow(gateway.port(), "?source=a&after=head"));
         slow.get(i).next("caught-up");
       }
       List<Http2Sse> paused = new ArrayList<>();
@@ -100,7 +100,7 @@ class SlowClientsTest {
     StreamOptions options = StreamOptions.defaults().withBufferBytes(1 << 20, 64 << 10);
     try (TestGateway gateway =
             TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options);
-        Http1Sse client = new Http1Sse(gateway.port(), "?source=b&after=head", 1024);
+        Http1Sse client = Http1Sse.slow(gateway.port(), "?source=b&after=head");
         Http1Sse fast = new Http1Sse(gateway.port(), "?source=b&after=head")) {
       client.next("caught-up");
       fast.next("caught-up");
@@ -127,7 +127,7 @@ class SlowClientsTest {
     try (TestGateway gateway =
         TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {
       long from;
-      try (Http1Sse client = new Http1Sse(gateway.port(), "?source=c&after=head", 1024)) {
+      try (Http1Sse client = Http1Sse.slow(gateway.port(), "?source=c&after=head")) {
         from = client.next("caught-up").position();
         while (gateway.gauge("varve_gateway_streams_open") == 1) {
           append("c");

@@ -203,7 +203,7 @@ class StreamResumeTest {
       return http1 ? new Http1Sse(port, query) : new Http2Sse(factory, port, query);
     }
     return http1
-        ? new Http1Sse(port, query, random.nextBoolean() ? 0 : 1024, "Last-Event-ID: " + last)
+        ? new Http1Sse(port, query, "Last-Event-ID: " + last)
         : new Http2Sse(factory, port, query, "last-event-id", last);
   }
 

@@ -521,7 +521,7 @@ class StreamServiceTest {
   void shutdownDoesNotWaitForWhoTakesNothing() {
     String source = fresh();
     try (TestGateway gateway = gateway(StreamOptions.defaults().withDrain(Duration.ofMillis(200)));
-        Http1Sse client = new Http1Sse(gateway.port(), "?source=" + source, 1024)) {
+        Http1Sse client = Http1Sse.slow(gateway.port(), "?source=" + source)) {
       client.next("caught-up");
       Bytes large = Bytes.utf8("\"" + "x".repeat(500_000) + "\"");
       for (int i = 0; i < 20; i++) {
