@@ -68,6 +68,7 @@ public final class TestLogFile implements TestExecutionListener {
     if (redirected) {
       System.out.println("== " + result.getStatus() + " " + name(test));
       if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+        result.getThrowable().ifPresent(failure -> failure.printStackTrace(System.out));
         console.println(name(test) + " failed; its log is " + file);
       }
     }

@@ -37,7 +37,7 @@ class TestLogFileTest {
     assertThat(Path.of(console.strip().split(" its log is ", 2)[1]))
         .content()
         .contains("printed line")
-        .containsSubsequence("Sample.fails()", "logged line", "== FAILED");
+        .containsSubsequence("Sample.fails()", "logged line", "== FAILED", "\tat ");
   }
 
   @Test
