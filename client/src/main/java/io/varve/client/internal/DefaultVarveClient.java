@@ -126,6 +126,7 @@ public final class DefaultVarveClient implements VarveClient {
             route,
             log,
             calls,
+            shared.batches,
             shared.completions,
             deadlines,
             shared.open,

@@ -11,11 +11,9 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogGoneException;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Serves the reads in a batch that local state can answer without waiting. */
 final class BatchReads {
@@ -103,8 +101,7 @@ final class BatchReads {
   private int read(SmallRead read, ServedLog log, SmallAnswer.Builder answer) {
     ReadRange range = ReadRange.of(read.getEvents(), selections, log.reader());
     ReadPages pages = new ReadPages(range, log, histories, options);
-    PageCursor cursor = new PageCursor();
-    try {
+    try (CursorSlot cursor = new CursorSlot()) {
       ReadResponse page = pages.next(cursor).orElseThrow();
       // A filter's gap marker covers later gaps too, which a second call would report again.
       boolean resumable = !(read.getEvents().hasFilter() && pages.sentGapMarker());
@@ -112,32 +109,6 @@ final class BatchReads {
         answer.setEvents(page).setMore(!pages.isExhausted());
       }
       return page.getSerializedSize();
-    } finally {
-      cursor.closeCursor();
-    }
-  }
-
-  /** Owns a cursor for a single page. */
-  private static final class PageCursor implements ReadPages.CursorOwner {
-    private @Nullable EventCursor cursor;
-
-    @Override
-    public @Nullable EventCursor cursor() {
-      return cursor;
-    }
-
-    @Override
-    public EventCursor hold(EventCursor opened) {
-      cursor = opened;
-      return opened;
-    }
-
-    @Override
-    public void closeCursor() {
-      if (cursor != null) {
-        cursor.close();
-        cursor = null;
-      }
     }
   }
 }

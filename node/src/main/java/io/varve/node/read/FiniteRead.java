@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Streams the events that exist when the read starts. */
-final class FiniteRead extends ServerStream<ReadResponse> implements ReadPages.CursorOwner {
+final class FiniteRead extends ServerStream<ReadResponse> {
 
   private final ReadPages pages;
 
@@ -27,7 +27,7 @@ final class FiniteRead extends ServerStream<ReadResponse> implements ReadPages.C
 
   @Override
   boolean step() {
-    pages.next(this).ifPresent(sent.andThen(sink()::next));
+    pages.next(cursor()).ifPresent(sent.andThen(sink()::next));
     if (pages.isExhausted()) {
       complete();
     }

@@ -20,15 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadPages {
 
-  /** Owns the read's cursor, and may close it between pages. */
-  interface CursorOwner {
-    @Nullable EventCursor cursor();
-
-    EventCursor hold(EventCursor opened);
-
-    void closeCursor();
-  }
-
   private final ReadRange range;
   private final ServedLog log;
   private final LogReader reader;
@@ -77,13 +68,20 @@ final class ReadPages {
     return sentGapMarker;
   }
 
-  /** Builds the next response. Empty if it would say nothing, which the first one always does. */
-  Optional<ReadResponse> next(CursorOwner owner) {
+  /**
+   * Builds the next response. Empty if it would say nothing, which the first one always does.
+   *
+   * @param slot holds the read's cursor; the caller may close it between pages
+   */
+  Optional<ReadResponse> next(CursorSlot slot) {
     boolean first = !begun;
     List<ByteString> events = new ArrayList<>();
-    int cachedBytes = owner.cursor() == null ? start(owner, events) : 0;
-    EventCursor cursor = owner.cursor();
-    boolean skipped = cursor != null && scan(cursor, events, options.batchBytes() - cachedBytes);
+    if (slot.get() == null) {
+      start(slot, events);
+    }
+    begun = true;
+    EventCursor cursor = slot.get();
+    boolean skipped = cursor != null && scan(cursor, events);
     exhausted |= left == 0;
     if (!first && events.isEmpty() && !skipped) {
       return Optional.empty();
@@ -99,36 +97,35 @@ final class ReadPages {
 
   /**
    * Starts or resumes the read: adds what the cache has to a page, and opens a cursor if the rest
-   * must come from the store. Returns the bytes added.
+   * must come from the store.
    */
-  private int start(CursorOwner owner, List<ByteString> page) {
-    boolean first = !begun;
-    begun = true;
+  private void start(CursorSlot slot, List<ByteString> page) {
     ReadRange rest =
-        first
-            ? range
-            : range.fromPosition(lookedAt + (range.direction() == Direction.FORWARD ? 1 : -1));
+        begun
+            ? range.fromPosition(lookedAt + (range.direction() == Direction.FORWARD ? 1 : -1))
+            : range;
     history = null;
-    if (key != null) {
-      History cached = cache.get(key);
-      int from = cached == null ? -1 : rest.indexIn(cached);
-      head = first && from >= 0 ? reader.head() : head;
-      int bytes = from < 0 ? -1 : take(cached, from, owner, page);
-      if (rest.from() <= 1) {
-        cache.countRead(bytes >= 0);
-        history = bytes >= 0 ? history : History.empty(reader.gone().erased());
-      }
-      if (bytes >= 0) {
-        return bytes;
+    boolean hit = key != null && takeCached(rest, slot, page);
+    if (key != null && rest.from() <= 1) {
+      cache.countRead(hit);
+      if (!hit) {
+        history = History.empty(reader.gone().erased());
       }
     }
-    EventCursor cursor = owner.hold(rest.open(reader));
-    head = first ? cursor.head() : head;
-    return 0;
+    if (!hit) {
+      EventCursor cursor = slot.hold(rest.open(reader));
+      head = begun ? head : cursor.head();
+    }
   }
 
-  /** Adds cached events to a page, and returns their size; negative if they are outdated. */
-  private int take(History cached, int from, CursorOwner owner, List<ByteString> page) {
+  /** Adds cached events to a page. Returns false if the cache has no current history for it. */
+  private boolean takeCached(ReadRange rest, CursorSlot slot, List<ByteString> page) {
+    History cached = cache.get(key);
+    if (cached == null || !rest.startsWithin(cached)) {
+      return false;
+    }
+    head = begun ? head : reader.head();
+    int from = rest.indexIn(cached);
     int end = Math.max(from, cached.countBelow(head + 1));
     int to = from;
     int bytes = 0;
@@ -138,12 +135,12 @@ final class ReadPages {
     }
     boolean continuesInStore = to == end && to - from < left && cached.upTo() < head;
     if (continuesInStore) {
-      owner.hold(range.after(cached).open(reader));
+      slot.hold(range.after(cached).open(reader));
     }
     // Checked after the cursor took its snapshot, so that the page shows one state of the log.
     if (!cache.isCurrent(key, filter, cached, reader)) {
-      owner.closeCursor();
-      return -1;
+      slot.close();
+      return false;
     }
     for (int index = from; index < to; index++) {
       page.add(cached.event(index));
@@ -155,11 +152,15 @@ final class ReadPages {
       history = cached;
       lookedAt = Math.max(lookedAt, cached.upTo());
     }
-    return bytes;
+    return true;
   }
 
   /** Fills a page from the store. Returns whether it passed positions without sending an event. */
-  private boolean scan(EventCursor cursor, List<ByteString> page, int maxBytes) {
+  private boolean scan(EventCursor cursor, List<ByteString> page) {
+    int maxBytes = options.batchBytes();
+    for (ByteString cached : page) {
+      maxBytes -= cached.size();
+    }
     ServerStream.Batch batch =
         new ServerStream.Batch(options.batchEvents() - page.size(), maxBytes, range.tellsMissing());
     boolean searching = false;

@@ -54,12 +54,14 @@ record ReadRange(
         : fromPosition(history.upTo() + 1);
   }
 
-  /** The index in its history at which a forward read starts; negative if that is beyond it. */
+  /** Whether a forward read starts in its history, or right after it. */
+  boolean startsWithin(History history) {
+    return from - 1 <= (byVersion ? history.size() : history.upTo());
+  }
+
+  /** The index in its history at which a forward read starts. */
   int indexIn(History history) {
-    if (byVersion) {
-      return from - 1 <= history.size() ? (int) Math.max(0, from - 1) : -1;
-    }
-    return from - 1 <= history.upTo() ? history.countBelow(from) : -1;
+    return byVersion ? (int) Math.max(0, from - 1) : history.countBelow(from);
   }
 
   EventCursor open(LogReader reader) {

@@ -4,7 +4,6 @@ import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
@@ -40,12 +39,10 @@ abstract class ServerStream<T> extends SerialTask {
   private volatile boolean shallRest;
 
   // Written by the current worker, read by any thread.
-  private volatile boolean holdsCursor;
+  private final CursorSlot cursor = new CursorSlot();
   private volatile long lastSentNanos = System.nanoTime();
 
   // Confined to the current worker.
-  private @Nullable EventCursor cursor;
-  private long cursorOpenedNanos;
   private long erased;
   private boolean over;
 
@@ -84,7 +81,7 @@ abstract class ServerStream<T> extends SerialTask {
   }
 
   final boolean holdsCursor() {
-    return holdsCursor;
+    return cursor.get() != null;
   }
 
   /**
@@ -92,7 +89,7 @@ abstract class ServerStream<T> extends SerialTask {
    * reopens at the same position when the caller is ready.
    */
   final void restIfIdle(long idleNanos) {
-    if (holdsCursor && System.nanoTime() - lastSentNanos > idleNanos) {
+    if (holdsCursor() && System.nanoTime() - lastSentNanos > idleNanos) {
       shallRest = true;
       schedule();
     }
@@ -109,25 +106,8 @@ abstract class ServerStream<T> extends SerialTask {
     return sink;
   }
 
-  public final @Nullable EventCursor cursor() {
+  final CursorSlot cursor() {
     return cursor;
-  }
-
-  /** Takes ownership of a cursor. */
-  public final EventCursor hold(EventCursor opened) {
-    cursor = opened;
-    cursorOpenedNanos = System.nanoTime();
-    holdsCursor = true;
-    return opened;
-  }
-
-  public final void closeCursor() {
-    EventCursor open = cursor;
-    if (open != null) {
-      cursor = null;
-      holdsCursor = false;
-      open.close();
-    }
   }
 
   /** Ends the stream successfully. */
@@ -179,8 +159,8 @@ abstract class ServerStream<T> extends SerialTask {
   /** An open cursor would still return events erased since it was opened. */
   private void closeStaleCursor() {
     long erasedNow = reader.gone().erased();
-    if (erasedNow != erased || System.nanoTime() - cursorOpenedNanos > CURSOR_LIFE_NANOS) {
-      closeCursor();
+    if (erasedNow != erased || cursor.ageNanos() > CURSOR_LIFE_NANOS) {
+      cursor.close();
     }
     erased = erasedNow;
   }
@@ -198,7 +178,7 @@ abstract class ServerStream<T> extends SerialTask {
   private void rest() {
     if (shallRest) {
       shallRest = false;
-      closeCursor();
+      cursor.close();
     }
   }
 
@@ -207,7 +187,7 @@ abstract class ServerStream<T> extends SerialTask {
       return false;
     }
     over = true;
-    closeCursor();
+    cursor.close();
     whenOver.run();
     return true;
   }

@@ -101,7 +101,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   }
 
   private boolean advance() {
-    EventCursor cursor = cursor();
+    EventCursor cursor = cursor().get();
     if (cursor != null) {
       catchUp(cursor);
       return true;
@@ -109,7 +109,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
     Optional<List<StoredEvent>> recent = window.after(upTo, options.batchEvents());
     if (recent.isEmpty()) {
       toldCaughtUp = false;
-      hold(selection.open(reader, upTo + 1, Direction.FORWARD));
+      cursor().hold(selection.open(reader, upTo + 1, Direction.FORWARD));
       return true;
     }
     if (recent.get().isEmpty()) {
@@ -142,7 +142,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
     if (exhausted) {
       // The cursor's filter matched nothing between its last event and its head.
       upTo = Math.max(upTo, cursor.head());
-      closeCursor();
+      cursor().close();
     }
     send(batch);
   }

@@ -182,11 +182,6 @@ public final class PointCalls {
         streamed);
   }
 
-  /** Starts a read whose first page shares a batch. */
-  void start(ReadCall call, Duration time) {
-    call.start(batches, time);
-  }
-
   /** A page of the newest events of a source's keys. */
   public CompletableFuture<LatestPage> latest(LatestOptions options) {
     Objects.requireNonNull(options, "options");

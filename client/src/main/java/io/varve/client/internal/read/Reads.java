@@ -32,6 +32,7 @@ public final class Reads {
   private final Route route;
   private final LogState log;
   private final PointCalls calls;
+  private final ReadBatches batches;
   private final Completions completions;
   private final OpenReads open;
   private final Function<ReadConsistency, CompletableFuture<Head>> readHead;
@@ -43,6 +44,7 @@ public final class Reads {
       Route route,
       LogState log,
       PointCalls calls,
+      ReadBatches batches,
       Completions completions,
       Deadlines deadlines,
       OpenReads open,
@@ -52,6 +54,7 @@ public final class Reads {
     this.route = route;
     this.log = log;
     this.calls = calls;
+    this.batches = batches;
     this.completions = completions;
     this.open = open;
     this.readHead = readHead;
@@ -79,7 +82,7 @@ public final class Reads {
     DefaultEventStream stream =
         new DefaultEventStream(call, items, deadline.toNanos(), open::remove);
     open.add(stream);
-    calls.start(call, deadline);
+    call.start(batches, deadline);
     return stream;
   }
 
@@ -129,7 +132,7 @@ public final class Reads {
         () -> completions.fail(future, new ClientClosedException("the client was closed"));
     open.add(closeable);
     if (batched) {
-      calls.start(call, deadline);
+      call.start(batches, deadline);
     } else {
       call.start();
     }
