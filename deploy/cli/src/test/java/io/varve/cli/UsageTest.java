@@ -116,6 +116,15 @@ class UsageTest {
         mistake("--in-flight must be 1 to 65536: 0", "bench", "append", "--in-flight", "0"),
         mistake("--sources must be 256", "bench", "append", "--sources", "255"),
         mistake("--seconds must be more than 0", "bench", "append", "--seconds", "0"),
+        mistake("--warmup must be 0 or more, or auto: x", "bench", "command", "--warmup", "x"),
+        mistake(
+            "--work-directory is not a directory",
+            "log",
+            "restore",
+            "b",
+            "--from=a",
+            "--as=b",
+            "--work-directory=none"),
         mistake("--tls-cert and --tls-key go together", "head", "--tls-cert", "x"));
   }
 

@@ -42,6 +42,7 @@ import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestoredStore;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,6 +114,9 @@ public final class LogRestoreCommand extends ClientCommand {
   protected void check() {
     if (from.isEmpty() || as.isEmpty()) {
       throw new UsageException("name the log in the backup with --from, and the new one with --as");
+    }
+    if (!Files.isDirectory(work)) {
+      throw new UsageException("--work-directory is not a directory: " + work);
     }
     if (LogNames.isDefault(as)) {
       throw new UsageException("--as must name a new log, not default");

@@ -58,8 +58,11 @@ final class LoadTimes {
     BenchLoadCommand.range("--runs", runs, 1, MAX_RUNS);
     boolean detected = warmup.equals("auto");
     Double given = Doubles.tryParse(warmup);
-    if (!(seconds > 0) || !(detected || (given != null && given >= 0))) {
-      throw new UsageException("--seconds must be more than 0, and --warmup 0 or more, or auto");
+    if (!(seconds > 0)) {
+      throw new UsageException("--seconds must be more than 0: " + seconds);
+    }
+    if (!detected && !(given != null && given >= 0)) {
+      throw new UsageException("--warmup must be 0 or more, or auto: " + warmup);
     }
     if (!(rate >= 0)) {
       throw new UsageException("--rate must be 0 or more: " + rate);
