@@ -4,6 +4,7 @@ import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.rocksdb.Column;
+import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
@@ -20,6 +21,10 @@ final class EventScan implements AutoCloseable {
 
   private final EventsColumn events;
   private final ReadOptions options;
+
+  /** Copying a small record from here costs less than having JNI allocate its array. */
+  private final byte[] buffer = new byte[1 << 10];
+
   private RocksIterator rows;
   private boolean readsAhead;
   private int run;
@@ -53,7 +58,9 @@ final class EventScan implements AutoCloseable {
     if (!Column.isValid(rows)) {
       throw new StoreException("there is no event at position " + position);
     }
-    return StoredEvent.at(position, rows.value());
+    int length = rows.value(buffer);
+    return StoredEvent.at(
+        position, length <= buffer.length ? Arrays.copyOf(buffer, length) : rows.value());
   }
 
   @Override
