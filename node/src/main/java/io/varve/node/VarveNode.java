@@ -29,6 +29,7 @@ import io.varve.node.purge.Purge;
 import io.varve.node.purge.PurgeStatus;
 import io.varve.node.read.LogReads;
 import io.varve.node.removal.RetentionJob;
+import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.rpc.ClusterAdministration;
@@ -75,6 +76,7 @@ public final class VarveNode implements AutoCloseable {
   private final AppendPipeline pipeline;
   private final AppendRouter router;
   private final AuditLog audit;
+  private final RuleChanges rules;
   private final LogReads reads;
   private final GroupManager groups;
   private final HealthMonitor health;
@@ -100,7 +102,10 @@ public final class VarveNode implements AutoCloseable {
     leader = new LeaderContext(cluster, cluster.reader(), cluster.logs(), cluster.clock());
 
     open(startScrub()).measure(metrics);
-    open(RetentionJob.start(leader, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
+    rules = new RuleChanges(leader);
+    open(
+        RetentionJob.start(
+            leader, rules, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
     LogQuota quota = config.pipeline().logQuota();
     Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
@@ -211,7 +216,8 @@ public final class VarveNode implements AutoCloseable {
             gates,
             router,
             reads,
-            RpcHandlers.of(leader, administration, purgeStatus::get, groups, schemas, validator),
+            RpcHandlers.of(
+                leader, administration, purgeStatus::get, rules, groups, schemas, validator),
             new ClusterHeaders(router, cluster, addresses),
             List.of(cluster.peerService(), new BackupService(gates, router, copies)),
             health.service());

@@ -13,12 +13,14 @@ import io.varve.node.groups.GroupManager;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.Administration;
 import io.varve.node.membership.MembershipChanges;
+import io.varve.node.membership.NodeChannels;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.monitoring.HealthMonitor;
 import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.LogReads;
 import io.varve.node.read.ReadLimits;
+import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
@@ -135,6 +137,7 @@ public final class LocalNode implements AutoCloseable {
                     leader,
                     cluster,
                     request -> GetErasureStatusResponse.getDefaultInstance(),
+                    new RuleChanges(leader),
                     groups,
                     schemas,
                     validator),
@@ -188,11 +191,11 @@ public final class LocalNode implements AutoCloseable {
 
   /** A new connection to an address. */
   public static ManagedChannel connect(String address) {
-    return NettyChannelBuilder.forTarget(address)
-        .usePlaintext()
-        .disableRetry()
-        .maxInboundMessageSize(64 << 20)
-        .build();
+    return NodeChannels.open(
+        NettyChannelBuilder.forTarget(address)
+            .usePlaintext()
+            .disableRetry()
+            .maxInboundMessageSize(64 << 20));
   }
 
   public String address() {

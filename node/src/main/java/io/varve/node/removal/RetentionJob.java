@@ -54,12 +54,19 @@ public final class RetentionJob implements AutoCloseable {
 
   private static final long STINT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Aborts a round, for example because the rules or the leader have changed. */
+  /** After expiring for this long, a log with a backlog lets the others take their turn. */
+  private static final long MIN_TURN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Each turn scans again, so it lasts at least this multiple of its scan. */
+  private static final int TURN_PER_SCAN = 4;
+
+  /** Aborts a round, for example because the leader has changed. */
   private static final class Outdated extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
   private final LeaderContext leader;
+  private final RuleChanges changes;
   private final List<Rule> groupRules;
   private final Supplier<Optional<Instant>> agreedTime;
   private final Counter expired;
@@ -80,14 +87,22 @@ public final class RetentionJob implements AutoCloseable {
   /** By log, its head when the last round began. */
   private final Map<String, Long> heads = new HashMap<>();
 
+  /** By log, the rules of its last complete pass. Cleared when all logs are due again. */
+  private final Map<String, List<Rule>> enforced = new HashMap<>();
+
+  /** Whether the last round left a pass incomplete. */
+  private boolean unfinished;
+
   private RetentionJob(
       LeaderContext leader,
+      RuleChanges changes,
       List<Rule> groupRules,
       Supplier<Optional<Instant>> agreedTime,
       Scheduler scheduler,
       Metrics metrics) {
     this.groupRules = groupRules;
     this.leader = leader;
+    this.changes = changes;
     this.job = scheduler.job("expiry");
     this.agreedTime = agreedTime;
     this.dueNanos = job.nanoTime();
@@ -109,19 +124,24 @@ public final class RetentionJob implements AutoCloseable {
    */
   public static RetentionJob start(
       LeaderContext leader,
+      RuleChanges changes,
       List<Rule> groupRules,
       Supplier<Optional<Instant>> agreedTime,
       Scheduler scheduler,
       Metrics metrics) {
-    RetentionJob expiry = new RetentionJob(leader, groupRules, agreedTime, scheduler, metrics);
+    RetentionJob expiry =
+        new RetentionJob(leader, changes, groupRules, agreedTime, scheduler, metrics);
     expiry.job.every(MIN_PAUSE, expiry::run);
     return expiry;
   }
 
   private void run() {
-    if (job.nanoTime() - dueNanos >= 0 || haveRulesChanged()) {
-      Duration pause = tryRound();
-      dueNanos = job.nanoTime() + pause.toNanos();
+    boolean due = job.nanoTime() - dueNanos >= 0;
+    if (due) {
+      enforced.clear();
+    }
+    if (due || unfinished || haveRulesChanged()) {
+      tryRound(due).ifPresent(pause -> dueNanos = job.nanoTime() + pause.toNanos());
     }
   }
 
@@ -133,8 +153,11 @@ public final class RetentionJob implements AutoCloseable {
     }
   }
 
-  /** Runs a round and returns the delay until the next. */
-  private Duration tryRound() {
+  /**
+   * Runs a round, and returns the delay until all logs are due again; empty if that stays as it is.
+   */
+  private Optional<Duration> tryRound(boolean due) {
+    unfinished = false;
     try {
       rulesVersion = RuleRecords.RULES.version(leader.defaultLog());
       Duration looking = Duration.ZERO;
@@ -142,15 +165,17 @@ public final class RetentionJob implements AutoCloseable {
         behindSince = OptionalLong.of(behindSince.orElse(job.nanoTime()));
         looking = round(agreedTime.get().orElseThrow(Outdated::new));
       }
-      behindSince = OptionalLong.empty();
-      return Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(SCAN_SHARE)));
+      behindSince = unfinished ? behindSince : OptionalLong.empty();
+      return Optional.of(Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(SCAN_SHARE))))
+          .filter(pause -> due);
     } catch (Outdated | CancellationException | StatusRuntimeException | LogClosedException e) {
       LOG.debug("retention round aborted; will retry", e);
     } catch (RuntimeException e) {
       LOG.error("events cannot expire; will retry", e);
-      return Duration.ofMinutes(1);
+      unfinished = false;
+      return Optional.of(Duration.ofMinutes(1));
     }
-    return MIN_PAUSE;
+    return Optional.of(MIN_PAUSE);
   }
 
   /** Returns the time spent scanning, less the time spent expiring. */
@@ -161,15 +186,13 @@ public final class RetentionJob implements AutoCloseable {
     Map<String, List<Rule>> rules = new LinkedHashMap<>(RuleRecords.all(leader.defaultLog()));
     rules.put(LogNames.GROUPS, groupRules);
     BooleanSupplier ahead = startPacing(rules.keySet());
+    enforced.keySet().retainAll(rules.keySet());
+    rules.entrySet().removeAll(enforced.entrySet());
     long applyingNanos =
         sumOver(
             rules.keySet(),
             (log, reader) ->
-                follow(
-                    log,
-                    new ExpiryPass(
-                        reader, Objects.requireNonNull(rules.get(log)), now, () -> rest(ahead)),
-                    ahead));
+                enforce(log, reader, Objects.requireNonNull(rules.get(log)), now, ahead));
     long scanningNanos = workedNanos - applyingNanos;
     return Duration.ofNanos(scanningNanos - applyingNanos);
   }
@@ -206,27 +229,40 @@ public final class RetentionJob implements AutoCloseable {
     return sum;
   }
 
-  /** Returns how long the commands took. */
-  private long follow(String log, ExpiryPass pass, BooleanSupplier ahead) {
+  /** Gives a log its turn, and returns how long the commands took. */
+  private long enforce(
+      String log, LogReader reader, List<Rule> rules, Instant now, BooleanSupplier ahead) {
+    ExpiryPass pass = new ExpiryPass(reader, rules, now, () -> rest(ahead));
+    long scanBegan = job.nanoTime();
+    List<Stretch> next = pass.next();
+    long turnEnds =
+        job.nanoTime() + Math.max(MIN_TURN_NANOS, TURN_PER_SCAN * (job.nanoTime() - scanBegan));
     long nanos = 0;
-    for (List<Stretch> next = pass.next();
+    for (;
         !next.isEmpty() && leader.logs().find(log).filter(CatalogEntry::isMoving).isEmpty();
         next = pass.next()) {
       long began = job.nanoTime();
-      leader.replicate(
-          Command.newBuilder()
-              .setExpire(
-                  Expire.newBuilder()
-                      .setLog(log)
-                      .addAllStretches(next)
-                      .setRulesVersion(rulesVersion)));
+      if (began - turnEnds > 0 || !expire(log, rules, next)) {
+        unfinished = true;
+        return nanos;
+      }
       nanos += job.nanoTime() - began;
       seenIndex++;
       requireCurrent();
       expired.inc(ExpiryPass.size(next));
       rest(ahead);
     }
+    enforced.put(log, rules);
     return nanos;
+  }
+
+  private boolean expire(String log, List<Rule> rules, List<Stretch> stretches) {
+    Expire.Builder expire = Expire.newBuilder().setLog(log).addAllStretches(stretches);
+    if (log.equals(LogNames.GROUPS)) {
+      leader.replicate(Command.newBuilder().setExpire(expire));
+      return true;
+    }
+    return changes.expire(expire, rules);
   }
 
   private void rest(BooleanSupplier aheadOfAppends) {
@@ -244,7 +280,7 @@ public final class RetentionJob implements AutoCloseable {
   }
 
   private void requireCurrent() {
-    if (!leader.leads() || haveRulesChanged() || job.isStopped()) {
+    if (!leader.leads() || job.isStopped()) {
       throw new Outdated();
     }
   }

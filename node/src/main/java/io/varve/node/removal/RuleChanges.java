@@ -26,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /** Sets and lists rules, and trims sources. Thread-safe; blocks its caller. */
@@ -35,6 +37,12 @@ public final class RuleChanges {
   private static final long MAX_AGE_SECONDS = Duration.ofDays(36_500).toSeconds();
 
   private final LeaderContext leader;
+
+  /**
+   * Orders rule changes and the expiries that they fence. It is fair, so that one log's rule
+   * changes cannot hold up another log's expiries.
+   */
+  private final Lock writing = new ReentrantLock(true);
 
   public RuleChanges(LeaderContext leader) {
     this.leader = leader;
@@ -109,11 +117,31 @@ public final class RuleChanges {
     leader.requireLead();
     LogReader unused = leader.log(request.getLog());
 
-    write(request);
+    writing.lock();
+    try {
+      write(request);
+    } finally {
+      writing.unlock();
+    }
     return SetRuleResponse.getDefaultInstance();
   }
 
-  private synchronized void write(SetRuleRequest request) {
+  /** Replicates an expiry that a log's rules ask for. Returns false if they may have changed. */
+  boolean expire(Expire.Builder expire, List<Rule> rules) {
+    writing.lock();
+    try {
+      long version = RuleRecords.RULES.version(leader.defaultLog());
+      if (!RuleRecords.of(expire.getLog(), leader.defaultLog()).equals(rules)) {
+        return false;
+      }
+      leader.replicate(Command.newBuilder().setExpire(expire.setRulesVersion(version)));
+      return RuleRecords.RULES.version(leader.defaultLog()) == version;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void write(SetRuleRequest request) {
     long version = RuleRecords.RULES.version(leader.defaultLog());
     if (!Set.copyOf(rulesAfter(request))
         .equals(Set.copyOf(RuleRecords.of(request.getLog(), leader.defaultLog())))) {

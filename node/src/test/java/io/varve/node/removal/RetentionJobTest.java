@@ -6,17 +6,21 @@ import io.varve.node.LocalReplicator;
 import io.varve.node.Requests;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.ManualClock;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Rule;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.store.write.ExpireOperation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +33,7 @@ class RetentionJobTest {
   private final LeaderContext leader;
   private final RetentionJob retention;
   private volatile boolean clocksAgree = true;
+  private volatile Runnable whileExpiring = () -> {};
 
   /** Makes expiring take a millisecond an event, during which somebody else appends. */
   private final class BusyClock implements Scheduler.Clock {
@@ -39,6 +44,7 @@ class RetentionJobTest {
       if (raft.reader().gone().expired() > expired + 1_000) {
         expired = raft.reader().gone().expired();
         leader.append(Requests.event("other", "Seen"));
+        whileExpiring.run();
       }
       return clock.nanoTime() + expired * 1_000_000;
     }
@@ -60,6 +66,7 @@ class RetentionJobTest {
     retention =
         RetentionJob.start(
             leader,
+            new RuleChanges(leader),
             List.of(),
             () -> Optional.of(clock.instant()).filter(time -> clocksAgree),
             new Scheduler(new BusyClock()),
@@ -145,5 +152,55 @@ class RetentionJobTest {
     clocksAgree = true;
 
     assertThat(expiredAfter(3)).isEqualTo(ExpireOperation.MAX_POSITIONS);
+  }
+
+  private LogReader tenantWithOneDueEvent() {
+    leader.replicate(CommandFactory.create(List.of("tenant"), clock.instant()));
+    leader.replicate(
+        CommandFactory.append(
+            "tenant",
+            Append.newBuilder()
+                .addEvents(Requests.event("a", "Seen"))
+                .addEvents(Requests.event("a", "Seen")),
+            clock.instant()));
+    return leader.log("tenant");
+  }
+
+  @Test
+  void ruleChangesInAnotherLogDoNotInterruptAPass() {
+    appendBeats();
+    assertThat(expiredAfter(599)).isZero();
+    appendBeats();
+    AtomicInteger changes = new AtomicInteger();
+    whileExpiring =
+        () ->
+            leader.append(
+                RuleRecords.set(
+                    "tenant", Rule.newBuilder().setMaxCount(changes.incrementAndGet()).build()));
+
+    assertThat(expiredAfter(2)).isEqualTo(10_001);
+    assertThat(changes).hasValueGreaterThan(1);
+  }
+
+  @Test
+  void removingARuleEndsItsRunningPass() {
+    appendBeats();
+    whileExpiring = () -> leader.append(RuleRecords.remove("", "beat"));
+
+    assertThat(expiredAfter(700)).isEqualTo(ExpireOperation.MAX_POSITIONS);
+  }
+
+  @Test
+  void aBacklogLetsOtherLogsTakeTheirTurn() {
+    LogReader tenant = tenantWithOneDueEvent();
+    for (int i = 0; i < 5; i++) {
+      appendBeats();
+    }
+    assertThat(expiredAfter(602)).isPositive();
+    leader.append(RuleRecords.set("tenant", Rule.newBuilder().setMaxCount(1).build()));
+
+    assertThat(expiredAfter(80)).isLessThan(50_000);
+    assertThat(tenant.gone().expired()).isOne();
+    assertThat(expiredAfter(400)).isEqualTo(50_001);
   }
 }
