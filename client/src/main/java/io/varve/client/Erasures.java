@@ -61,6 +61,9 @@ public interface Erasures {
    * @param blockedGroups the consumer groups, sorted by name, that get a notice of this erasure
    *     only after a parked source is resumed or skipped; empty in a preview. An erasure of more
    *     than 4,096 events may also name a group that its later steps have unblocked
+   * @param relatedLogs the log's original and exact copies that may still have these events, sorted
+   *     by name. Repeat the erasure there. A log that the token is not for appears as "(another
+   *     log)"
    */
   record Report(
       long events,
@@ -68,7 +71,19 @@ public interface Erasures {
       long sources,
       List<String> examples,
       Expired expired,
-      List<String> blockedGroups) {
+      List<String> blockedGroups,
+      List<String> relatedLogs) {
+    /** A report without related logs. */
+    public Report(
+        long events,
+        long unprovable,
+        long sources,
+        List<String> examples,
+        Expired expired,
+        List<String> blockedGroups) {
+      this(events, unprovable, sources, examples, expired, blockedGroups, List.of());
+    }
+
     /** A report without blocked groups. */
     public Report(
         long events, long unprovable, long sources, List<String> examples, Expired expired) {
@@ -83,6 +98,7 @@ public interface Erasures {
     public Report {
       examples = List.copyOf(examples);
       blockedGroups = List.copyOf(blockedGroups);
+      relatedLogs = List.copyOf(relatedLogs);
     }
   }
 
@@ -114,6 +130,9 @@ public interface Erasures {
    * @param mayMatchExpired whether any erasure had {@link Expired#UNIDENTIFIED} events
    * @param formerClusters where the accessible logs were before; at most 1,000, those with a copy
    *     first
+   * @param copies human-readable descriptions of the accessible logs' other copies that erasures
+   *     and drops do not reach, each with its remedy; at most 1,000. They do not affect {@link
+   *     #gone}
    */
   record Status(
       Optional<Instant> newest,
@@ -121,7 +140,19 @@ public interface Erasures {
       List<String> removedMembers,
       boolean backedUp,
       boolean mayMatchExpired,
-      List<FormerCluster> formerClusters) {
+      List<FormerCluster> formerClusters,
+      List<String> copies) {
+    /** The status of a cluster that knows of no further copies. */
+    public Status(
+        Optional<Instant> newest,
+        List<Pending> pending,
+        List<String> removedMembers,
+        boolean backedUp,
+        boolean mayMatchExpired,
+        List<FormerCluster> formerClusters) {
+      this(newest, pending, removedMembers, backedUp, mayMatchExpired, formerClusters, List.of());
+    }
+
     /** The status of a cluster that no log has moved to. */
     public Status(
         Optional<Instant> newest,
@@ -145,6 +176,7 @@ public interface Erasures {
       pending = List.copyOf(pending);
       removedMembers = List.copyOf(removedMembers);
       formerClusters = List.copyOf(formerClusters);
+      copies = List.copyOf(copies);
     }
 
     /**

@@ -2,7 +2,8 @@ package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.ImageSummary;
-import java.util.Set;
+import io.varve.proto.v1.Reaction;
+import java.util.List;
 
 /** A log's rows with keys that are independent of its number, so that any store can take them. */
 public interface LogImage {
@@ -41,6 +42,6 @@ public interface LogImage {
   /** The number of event records that the head and the totals imply. */
   long events();
 
-  /** The names of the logs to whose events this log has reactions. */
-  Set<String> logsReactedTo();
+  /** One mark of each group and consumed log that this log has reactions of. */
+  List<Reaction> reactions();
 }

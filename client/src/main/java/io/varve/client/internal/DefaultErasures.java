@@ -91,6 +91,7 @@ final class DefaultErasures implements Erasures {
         status.getMayMatchExpired(),
         status.getFormerClustersList().stream()
             .map(one -> new FormerCluster(one.getLog(), one.getClusterId(), one.getHasCopy()))
-            .toList());
+            .toList(),
+        status.getCopiesList());
   }
 }

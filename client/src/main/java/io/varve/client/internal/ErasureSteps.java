@@ -23,6 +23,7 @@ final class ErasureSteps {
   private final Function<EraseRequest.Builder, EraseResponse> call;
   private final SourceCount sources = new SourceCount();
   private final Set<String> blockedGroups = new TreeSet<>();
+  private final Set<String> relatedLogs = new TreeSet<>();
   private final boolean coversExpired;
   private EraseRequest.Builder next;
   private long nextBytes;
@@ -79,6 +80,7 @@ final class ErasureSteps {
       erased += answer.getErased();
       unprovable += answer.getUnprovable();
       blockedGroups.addAll(answer.getBlockedGroupsList());
+      relatedLogs.addAll(answer.getRelatedLogsList());
       next = template.toBuilder();
       nextBytes = 0;
     }
@@ -96,6 +98,7 @@ final class ErasureSteps {
         sources.count(),
         sources.first(),
         coversExpired || expired == Expired.NONE ? expired : Expired.NOT_COVERED,
-        List.copyOf(blockedGroups));
+        List.copyOf(blockedGroups),
+        List.copyOf(relatedLogs));
   }
 }

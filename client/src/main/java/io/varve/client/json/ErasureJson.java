@@ -24,6 +24,9 @@ public final class ErasureJson {
     if (!report.blockedGroups().isEmpty()) {
       Json.writeTexts(out, "blockedGroups", report.blockedGroups());
     }
+    if (!report.relatedLogs().isEmpty()) {
+      Json.writeTexts(out, "relatedLogs", report.relatedLogs());
+    }
   }
 
   /** Writes a status's fields into the current object. */
@@ -45,6 +48,9 @@ public final class ErasureJson {
     out.writeBooleanField("backedUp", status.backedUp());
     if (status.mayMatchExpired()) {
       out.writeBooleanField("mayMatchExpired", true);
+    }
+    if (!status.copies().isEmpty()) {
+      Json.writeTexts(out, "copies", status.copies());
     }
     if (!status.formerClusters().isEmpty()) {
       out.writeArrayFieldStart("formerClusters");

@@ -1,8 +1,8 @@
 package io.varve.node.api;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.restore.RestoreRecords;
-import io.varve.node.restore.RestoreRecords.Restored;
+import io.varve.node.records.RestoreRecords;
+import io.varve.node.records.RestoreRecords.Restored;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;

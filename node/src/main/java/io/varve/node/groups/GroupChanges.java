@@ -2,6 +2,7 @@ package io.varve.node.groups;
 
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
+import io.varve.node.records.MoveRecord;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Timestamps;
@@ -219,14 +220,19 @@ final class GroupChanges {
     return SkipEventsResponse.newBuilder().setSkipped(last > 0).setUpToVersion(last).build();
   }
 
-  /** Durably applies {@code change} to each selected lane and sums the results. */
+  /**
+   * Durably applies {@code change} to each selected lane and sums the results. A change to all logs
+   * of a prefix omits the sealed ones, whose progress is final.
+   */
   private long change(GroupTarget reach, ToLongFunction<Lane> change) {
     RunningGroup group = coordinator.group(reach.key());
-    requireLog(reach);
+    if (reach.only().isPresent()) {
+      requireLog(reach);
+    }
     long sum = 0;
     for (String log : coordinator.journal().records().logs(reach).toList()) {
       Optional<Lane> lane = group.lanes().lane(log);
-      if (lane.isPresent()) {
+      if (lane.isPresent() && leader.logs().find(log).filter(CatalogEntry::isMoving).isEmpty()) {
         lane.get().moved();
         sum += change.applyAsLong(lane.get());
         group.lanes().touch(lane.get());
@@ -246,11 +252,17 @@ final class GroupChanges {
 
   DeleteGroupResponse delete(GroupKey key) {
     Optional<Group> group = coordinator.find(key);
-    group.ifPresent(this::delete);
+    // A moved log's group in the other cluster has the same marks, and may react into this one.
+    boolean shared =
+        key.isPrefix()
+            && MoveRecord.ALL
+                .all(leader.defaultLog(), key.logs())
+                .anyMatch(MoveRecord::involvesAnotherCluster);
+    group.ifPresent(found -> delete(found, !shared));
     return DeleteGroupResponse.newBuilder().setDeleted(group.isPresent()).build();
   }
 
-  private void delete(Group group) {
+  private void delete(Group group, boolean withMarks) {
     GroupKey key = GroupKey.of(group.getName());
     GroupJournal journal = coordinator.journal();
     coordinator.stop(key, CHANGED);
@@ -260,7 +272,7 @@ final class GroupChanges {
     Stream.concat(
             Stream.of(group.getId()),
             records.sources(GroupRecords.progressPrefix(group)).map(records::markId))
-        .filter(id -> !id.isEmpty())
+        .filter(id -> withMarks && !id.isEmpty())
         .distinct()
         .forEach(
             id ->
@@ -281,7 +293,9 @@ final class GroupChanges {
       return;
     }
     GroupRecords records = coordinator.journal().records();
-    records.ofLog(log).toList().forEach(this::delete);
+    // Unless the log was dropped, its groups continue in another cluster, and need their marks.
+    boolean dropped = leader.logs().find(log).filter(CatalogEntry::dropped).isPresent();
+    records.ofLog(log).toList().forEach(group -> delete(group, dropped));
     coordinator.running().forEach(group -> group.reload(Set.of(log)));
     records
         .ofPrefixesOf(log)

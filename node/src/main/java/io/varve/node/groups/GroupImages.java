@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.v1.Group;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import java.util.Comparator;
@@ -34,13 +35,40 @@ public final class GroupImages {
     return GroupRecords.of(defaultLog, logs)
         .flatMap(
             records ->
-                Stream.concat(records.ofLog(log), records.ofPrefixesOf(log))
-                    .filter(
-                        group ->
-                            as.startsWith(group.getName().getLogPrefix())
-                                && key(group).compareTo(after) > 0)
+                groups(records, log, as)
+                    .filter(group -> key(group).compareTo(after) > 0)
                     .min(Comparator.comparing(GroupImages::key))
                     .map(group -> image(records, group, log, as)));
+  }
+
+  /** The names of the groups whose progress a copy of a log keeps, if it is named {@code as}. */
+  public static List<String> names(LogReader defaultLog, LogCatalog logs, String log, String as) {
+    return GroupRecords.of(defaultLog, logs).stream()
+        .flatMap(records -> groups(records, log, as))
+        .map(group -> group.getName().getName())
+        .toList();
+  }
+
+  /** The name of the group that has set a mark; none if it is deleted or in another cluster. */
+  public static List<String> namesOfMark(LogReader defaultLog, LogCatalog logs, Reaction mark) {
+    String log = mark.getLog();
+    return GroupRecords.of(defaultLog, logs).stream()
+        .flatMap(
+            records ->
+                groups(records, log, log)
+                    .filter(
+                        group ->
+                            mark.getGroupId().equals(group.getId())
+                                || mark.getGroupId()
+                                    .equals(
+                                        records.markId(GroupRecords.progressPrefix(group) + log))))
+        .map(group -> group.getName().getName())
+        .toList();
+  }
+
+  private static Stream<Group> groups(GroupRecords records, String log, String as) {
+    return Stream.concat(records.ofLog(log), records.ofPrefixesOf(log))
+        .filter(group -> as.startsWith(group.getName().getLogPrefix()));
   }
 
   /** Identifies a group among those of one log. */

@@ -1,5 +1,6 @@
 package io.varve.node.moves;
 
+import com.google.common.collect.Iterables;
 import io.varve.node.backup.BackupRecords;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.leader.LeaderContext;
@@ -7,14 +8,17 @@ import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
 import io.varve.node.records.MoveRecord;
+import io.varve.node.removal.RelatedLogs;
 import io.varve.node.schemas.SchemaChanges;
 import io.varve.proto.v1.DescribeMoveRequest;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.ListMovesResponse;
+import io.varve.proto.v1.LogContext;
 import io.varve.proto.v1.LogMove;
 import io.varve.proto.v1.LogMoveOrBuilder;
 import io.varve.proto.v1.MoveState;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogImage;
@@ -23,9 +27,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Reports moves. Works on any node. Thread-safe; blocks its caller. */
 public final class MoveStatus {
@@ -41,11 +46,13 @@ public final class MoveStatus {
   private final SchemaChanges schemas;
   private final Supplier<List<MoveRecord>> unfinished;
   private final FormerClusters formerClusters;
+  private final KnownCopies copies;
 
-  public MoveStatus(LeaderContext leader, SchemaChanges schemas) {
+  public MoveStatus(LeaderContext leader, SchemaChanges schemas, RelatedLogs related) {
     this.leader = leader;
     this.schemas = schemas;
     this.formerClusters = new FormerClusters(leader.defaultLog());
+    this.copies = new KnownCopies(leader.defaultLog(), related);
     this.unfinished =
         MoveRecord.ALL.follow(
             leader.defaultLog(),
@@ -68,6 +75,13 @@ public final class MoveStatus {
       case MOVE_STATE_ARRIVING -> "arriving";
       case MOVE_STATE_UNSPECIFIED, UNRECOGNIZED -> move.getMovedTo().isEmpty() ? "absent" : "moved";
     };
+  }
+
+  /** Whether the last move was aborted or undone, and its target may still have a copy. */
+  public static boolean isAborted(LogMoveOrBuilder move) {
+    return move.getState() == MoveState.MOVE_STATE_OPEN
+        && move.getNumber() > move.getArrival()
+        && !move.getPeer().isEmpty();
   }
 
   public static Instant since(LogMove move) {
@@ -125,33 +139,39 @@ public final class MoveStatus {
       response
           .getContextBuilder()
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
-          .addAllPrefixSchemas(schemas.inherited(name))
-          .addAllLinkedLogs(
-              log.filter(CatalogEntry::isReadable).map(this::linkedLogs).orElse(List.of()));
+          .addAllPrefixSchemas(schemas.inherited(name));
+      if (log.filter(CatalogEntry::isReadable).isPresent()) {
+        addLinks(name, response.getContextBuilder());
+      }
     }
     return response.build();
   }
 
-  private List<String> linkedLogs(CatalogEntry log) {
+  /** Adds the logs that reactions link with this one, and their groups. */
+  private void addLinks(String name, LogContext.Builder context) {
     LogCatalog logs = leader.logs();
-    Stream<String> reacting =
-        Stream.concat(
-                Stream.of(CatalogEntry.DEFAULT), logs.list("", "", Integer.MAX_VALUE).stream())
-            .filter(other -> logs.readImage(other, LogImage::logsReactedTo).contains(log.name()))
-            .map(CatalogEntry::name);
-    return Stream.concat(logs.readImage(log, LogImage::logsReactedTo).stream(), reacting)
-        .filter(
-            name ->
-                !name.equals(log.name()) && logs.find(name).filter(CatalogEntry::dropped).isEmpty())
-        .distinct()
-        .limit(MAX_LINKED)
-        .sorted()
-        .toList();
+    Set<String> linked = new TreeSet<>();
+    Set<String> groups = new TreeSet<>();
+    for (CatalogEntry holder :
+        Iterables.concat(List.of(CatalogEntry.DEFAULT), logs.list("", "", Integer.MAX_VALUE))) {
+      for (Reaction mark : logs.readImage(holder, LogImage::reactions)) {
+        boolean heldHere = holder.name().equals(name);
+        if (heldHere != mark.getLog().equals(name)
+            && linked.size() < MAX_LINKED
+            && logs.find(mark.getLog()).filter(CatalogEntry::dropped).isEmpty()) {
+          linked.add(heldHere ? mark.getLog() : holder.name());
+          groups.addAll(GroupImages.namesOfMark(leader.defaultLog(), logs, mark));
+        }
+      }
+    }
+    context.addAllLinkedLogs(linked).addAllLinkedGroups(groups);
   }
 
-  /** Adds the clusters that had the caller's logs before, which this cluster cannot purge. */
-  public GetErasureStatusResponse withFormerClusters(
+  /** Adds the copies of the caller's logs that a purge does not reach. */
+  public GetErasureStatusResponse withCopies(
       GetErasureStatusResponse status, Predicate<String> visible) {
-    return formerClusters.addTo(status, visible);
+    return formerClusters.addTo(status, visible).toBuilder()
+        .addAllCopies(copies.describe(visible))
+        .build();
   }
 }

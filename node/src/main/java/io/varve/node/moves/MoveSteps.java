@@ -12,8 +12,8 @@ import io.varve.node.groups.GroupManager;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
+import io.varve.node.records.RestoreRecords;
 import io.varve.node.removal.ErasureRecord;
-import io.varve.node.restore.RestoreRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
 import io.varve.node.wire.Timestamps;
@@ -46,7 +46,9 @@ public final class MoveSteps {
       Set.of(
           MoveStep.MOVE_STEP_FINISH,
           MoveStep.MOVE_STEP_CONFIRM_FINISH,
-          MoveStep.MOVE_STEP_CONFIRM_DROP);
+          MoveStep.MOVE_STEP_CONFIRM_DROP,
+          MoveStep.MOVE_STEP_ABORT,
+          MoveStep.MOVE_STEP_CONFIRM_DISCARD);
 
   private final LeaderContext leader;
   private final GroupManager groups;
@@ -80,6 +82,7 @@ public final class MoveSteps {
       case MOVE_STEP_CONFIRM_DROP -> drop(request, current);
       case MOVE_STEP_ABORT -> abort(request, next);
       case MOVE_STEP_DISCARD -> discard(request, next);
+      case MOVE_STEP_CONFIRM_DISCARD -> confirmDiscard(request, next);
       case MOVE_STEP_REOPEN -> reopen(request, next);
       case MOVE_STEP_UNSPECIFIED, UNRECOGNIZED -> throw Fields.invalid("step", "is required");
     }
@@ -99,9 +102,29 @@ public final class MoveSteps {
         move.getState() == MOVE_STATE_UNSPECIFIED && request.getNumber() > move.getNumber(),
         request,
         move);
+    requireSameLog(request);
     leader.requireCapacity();
     groups.forget(request.getLog());
     move.setState(MOVE_STATE_ARRIVING).setNumber(request.getNumber()).setPeer(request.getPeer());
+  }
+
+  /** A log keeps its creation time through moves and restores, which change its identity. */
+  private void requireSameLog(AdvanceMoveRequest request) {
+    if (request.hasCreated()
+        && !request.getReuseName()
+        && leader
+            .logs()
+            .find(request.getLog())
+            .filter(
+                former ->
+                    former.hasMoved()
+                        && former.createdMicros() != Timestamps.toMicros(request.getCreated()))
+            .isPresent()) {
+      throw refused(
+          "the name \""
+              + request.getLog()
+              + "\" belongs to another log, which has moved away from this cluster");
+    }
   }
 
   private void seal(AdvanceMoveRequest request, LogMove.Builder move) {
@@ -186,7 +209,10 @@ public final class MoveSteps {
         move.getNumber() == request.getNumber() && move.getPeer().equals(request.getPeer());
     if (move.getState() == MOVE_STATE_OPEN
         || (move.getState() == MOVE_STATE_SEALED && isThisMove)) {
-      move.setState(MOVE_STATE_OPEN).setNumber(Math.max(move.getNumber(), request.getNumber()));
+      if (request.getNumber() > move.getNumber()) {
+        move.setNumber(request.getNumber()).setPeer(request.getPeer());
+      }
+      move.setState(MOVE_STATE_OPEN);
     } else {
       // Another move has fenced this one.
       require(!isThisMove && move.getNumber() >= request.getNumber(), request, move);
@@ -201,6 +227,12 @@ public final class MoveSteps {
           move.getNumber() >= request.getNumber() && move.getArrival() != request.getNumber(),
           request,
           move);
+    }
+  }
+
+  private static void confirmDiscard(AdvanceMoveRequest request, LogMove.Builder move) {
+    if (move.getNumber() == request.getNumber() && MoveStatus.isAborted(move)) {
+      move.clearPeer();
     }
   }
 
@@ -231,7 +263,8 @@ public final class MoveSteps {
         step.setRestoreRecord(
             RestoreRecords.event(
                 new RestoreRecords.Restored(
-                    NodeIdentity.uuid(copy.getLogIdentity()), copy.getHead(), 0)));
+                    NodeIdentity.uuid(copy.getLogIdentity()), copy.getHead(), 0),
+                NodeIdentity.uuid(copy.getLogIdentity())));
       }
       default -> {}
     }

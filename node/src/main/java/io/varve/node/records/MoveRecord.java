@@ -5,6 +5,7 @@ import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.replicated.v1.Stamped;
 import io.varve.proto.v1.LogMove;
+import io.varve.proto.v1.MoveState;
 import io.varve.sources.SystemSource;
 import java.time.Instant;
 import java.util.Optional;
@@ -26,6 +27,13 @@ public record MoveRecord(String log, LogMove move, long position) {
                       new MoveRecord(
                           event.key(), LogMove.parseFrom(event.data()), event.position()))
                   : Optional.empty());
+
+  /** Whether the log is leaving or has left for another cluster, or has come from one. */
+  public boolean involvesAnotherCluster() {
+    return move.getState() == MoveState.MOVE_STATE_SEALED
+        || !move.getMovedTo().isEmpty()
+        || move.getFormerClustersCount() > 0;
+  }
 
   /** Builds the step from one state to the next, with its record. */
   public static MoveLog.Builder step(

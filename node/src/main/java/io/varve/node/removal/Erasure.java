@@ -3,6 +3,7 @@ package io.varve.node.removal;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
+import io.varve.node.records.RestoreRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -20,8 +21,10 @@ import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Handles erase requests on the leader. Thread-safe; blocks its caller. */
 public final class Erasure {
@@ -30,9 +33,11 @@ public final class Erasure {
   private static final int IDENTITY_BYTES = 16;
 
   private final LeaderContext leader;
+  private final RelatedLogs related;
 
-  public Erasure(LeaderContext leader) {
+  public Erasure(LeaderContext leader, RelatedLogs related) {
     this.leader = leader;
+    this.related = related;
   }
 
   /** Refuses a malformed request. */
@@ -60,7 +65,8 @@ public final class Erasure {
     }
   }
 
-  public EraseResponse erase(EraseRequest request) {
+  /** Names a related log in the response only if it is {@code visible} to the caller. */
+  public EraseResponse erase(EraseRequest request, Predicate<String> visible) {
     leader.requireLead();
     LogReader log = leader.log(request.getLog());
 
@@ -80,17 +86,32 @@ public final class Erasure {
 
     ErasurePlanner.Plan plan = ErasurePlanner.plan(log, request.getPositionsList());
     boolean coversExpired = Capability.ERASURE_OF_EXPIRED.isIn(leader.defaultLog().formatLevel());
-    if (!request.getDryRun()) {
-      replicate(request, log, plan, coversExpired);
+    ErasureRecord record = complete(request, log, plan, coversExpired);
+    if (!request.getDryRun() && (!record.events().isEmpty() || record.coversExpired())) {
+      leader.replicate(
+          Command.newBuilder()
+              .setErase(
+                  plan.command()
+                      .setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
+          coversExpired ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE);
     }
+    List<String> relatives =
+        related.of(request.getLog()).stream()
+            .filter(
+                name ->
+                    record.coversExpired()
+                        || leader.readable(name).filter(record::isPendingIn).isPresent())
+            .toList();
     return EraseResponse.newBuilder()
         .setErased(plan.command().getPositionsCount())
         .setUnprovable(plan.command().getUnprovableCount())
         .setCoversExpired(coversExpired)
+        .addAllRelatedLogs(RelatedLogs.shown(relatives, visible))
         .build();
   }
 
-  private void replicate(
+  /** Completes the plan's command, and returns its record. */
+  private ErasureRecord complete(
       EraseRequest request, LogReader log, ErasurePlanner.Plan plan, boolean coversExpired) {
     String name = LogNames.isDefault(request.getLog()) ? LogNames.DEFAULT : request.getLog();
     Erase.Builder erase =
@@ -106,24 +127,17 @@ public final class Erasure {
         }
       }
     }
-    ErasureRecord record =
-        new ErasureRecord(
-            name,
-            false,
-            plan.recordedMicros(),
-            expired,
-            log.recordedMicros(),
-            plan.origins(),
-            coversExpired && request.getMayMatchExpired() ? request.getReason() : "",
-            log.gone().expired() == 0 ? List.of() : newestOfKeys(log, erase.getPositionsList()),
-            expired.isEmpty() ? Map.of() : ErasureRecord.restoresOf(log));
-    if (!record.events().isEmpty() || record.coversExpired()) {
-      leader.replicate(
-          Command.newBuilder()
-              .setErase(
-                  erase.setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
-          coversExpired ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE);
-    }
+    return new ErasureRecord(
+        name,
+        false,
+        plan.recordedMicros(),
+        expired,
+        log.recordedMicros(),
+        plan.origins(),
+        coversExpired && request.getMayMatchExpired() ? request.getReason() : "",
+        log.gone().expired() == 0 ? List.of() : newestOfKeys(log, erase.getPositionsList()),
+        expired.isEmpty() ? Map.of() : ErasureRecord.restoresOf(log),
+        Optional.of(RestoreRecords.lineage(log)));
   }
 
   private static List<Long> newestOfKeys(LogReader log, List<Long> positions) {

@@ -7,12 +7,14 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
+import io.varve.node.records.RestoreRecords;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
@@ -20,11 +22,14 @@ import io.varve.statemachine.StoredEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * An event in {@link SystemSource#ERASURES}: the data that a purge must remove and a restore must
@@ -43,6 +48,7 @@ import java.util.TreeMap;
  * @param newestOfKeys the erased positions that were the newest of their keys, in a log with
  *     expired events
  * @param restores by position, when the log's restores were recorded; only with {@code sources}
+ * @param lineage the log's {@linkplain RestoreRecords#lineage lineage}; empty before version 0.5
  */
 public record ErasureRecord(
     String log,
@@ -53,10 +59,14 @@ public record ErasureRecord(
     List<Origin> origins,
     String repeatReason,
     List<Long> newestOfKeys,
-    Map<Long, Long> restores) {
+    Map<Long, Long> restores,
+    Optional<UUID> lineage) {
 
   /** The tag of a drop that a restore did not repeat. */
   public static final String SPARED = "spared";
+
+  /** The tag with which a restore receives a drop from a fork of the restored history. */
+  public static final String OTHER_BRANCH = "other-branch";
 
   /** The tag of the records that have a {@link #repeatReason}. */
   public static final String MAY_MATCH_EXPIRED = "may-match-expired";
@@ -87,8 +97,31 @@ public record ErasureRecord(
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {
     return new ErasureRecord(
-            log, true, new TreeMap<>(), Map.of(), 0, List.of(), "", List.of(), Map.of())
+            log,
+            true,
+            new TreeMap<>(),
+            Map.of(),
+            0,
+            List.of(),
+            "",
+            List.of(),
+            Map.of(),
+            Optional.empty())
         .event();
+  }
+
+  /** A record that only lists erased events, and the buffers that sent them. */
+  static NewEvent ofEvents(String log, SortedMap<Long, Long> events, List<Origin> origins) {
+    return new ErasureRecord(
+            log, false, events, Map.of(), 0, origins, "", List.of(), Map.of(), Optional.empty())
+        .event();
+  }
+
+  /** Tags a drop as {@link #OTHER_BRANCH}; returns other events unchanged. */
+  public static RecordedEvent inOtherBranch(RecordedEvent event) {
+    return event.getType().equals(DROPPED)
+        ? event.toBuilder().addTags(OTHER_BRANCH).build()
+        : event;
   }
 
   /** The event that has a move's deleted copy purged. A restore erases nothing for it. */
@@ -114,17 +147,7 @@ public record ErasureRecord(
             record ->
                 log.equals(as)
                     ? record.event().toBuilder().clearTags().addAllTags(event.tags())
-                    : new ErasureRecord(
-                            as,
-                            false,
-                            record.events,
-                            Map.of(),
-                            0,
-                            record.origins,
-                            "",
-                            List.of(),
-                            Map.of())
-                        .event().toBuilder())
+                    : ofEvents(as, record.events, record.origins).toBuilder())
         .map(
             copy ->
                 copy.setKey(as + " " + Hashing.sha256().hashBytes(copy.getData().toByteArray()))
@@ -158,7 +181,8 @@ public record ErasureRecord(
             origins,
             json.path("repeatReason").asText(),
             json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList(),
-            times(json.path("restores"))));
+            times(json.path("restores")),
+            Optional.ofNullable(json.get("lineage")).map(id -> UUID.fromString(id.asText()))));
   }
 
   /** Records written by version 0.3 have only the highest sequence number. */
@@ -184,6 +208,7 @@ public record ErasureRecord(
 
   NewEvent event() {
     ObjectNode json = RecordJson.object().put("log", log);
+    lineage.ifPresent(id -> json.put("lineage", id.toString()));
     if (!events.isEmpty()) {
       json.putPOJO("events", events);
     }
@@ -225,9 +250,30 @@ public record ErasureRecord(
    * the erasing log's fork at the first restore that only one of them has.
    */
   long sharedUpTo(LogReader restored) {
+    // Forks may each have created a log of this name.
+    if (restores.isEmpty()
+        && lineage.filter(id -> !id.equals(RestoreRecords.lineage(restored))).isPresent()) {
+      return 0;
+    }
     return Sets.symmetricDifference(restores.entrySet(), restoresOf(restored).entrySet()).stream()
         .mapToLong(restore -> restore.getKey() - 1)
         .reduce(restored.positionAt(recordedUpTo), Math::min);
+  }
+
+  /** Those of the positions whose events a log has, and not other events in their place. */
+  Stream<StoredEvent> eventsIn(LogReader log, Collection<Long> positions) {
+    return positions.stream()
+        .flatMap(
+            position ->
+                log.event(position) instanceof StoredEvent event
+                        && Long.valueOf(event.recordedMicros()).equals(events.get(position))
+                    ? Stream.of(event)
+                    : Stream.empty());
+  }
+
+  /** Whether a log still has some of the erased events. */
+  boolean isPendingIn(LogReader log) {
+    return eventsIn(log, events.keySet()).anyMatch(event -> !event.isErased());
   }
 
   static Map<Long, Long> restoresOf(LogReader log) {

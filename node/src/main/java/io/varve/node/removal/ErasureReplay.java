@@ -1,9 +1,11 @@
 package io.varve.node.removal;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Table;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
+import io.varve.node.records.RestoreRecords;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
@@ -24,15 +26,16 @@ import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Replays erasures and drops in a restored store before it is served. Not thread-safe. */
 public final class ErasureReplay {
@@ -50,9 +53,13 @@ public final class ErasureReplay {
   private final OfflineCommands commands;
   private final Set<ToRepeat> toRepeat = new LinkedHashSet<>();
   private final List<String> dropped = new ArrayList<>();
+  private final Set<String> droppedInFork = new TreeSet<>();
+
+  /** A restored log, and the name under which a record's source digests were made. */
+  private record DigestScope(String log, String recordedAs) {}
 
   /** By log and source digest, up to which position a source is still to be erased. */
-  private final Table<String, String, Long> wholeSources = HashBasedTable.create();
+  private final Table<DigestScope, String, Long> wholeSources = HashBasedTable.create();
 
   /** The logs in which events were erased, each with its head before the first notice. */
   private final Map<String, Long> erasedLogs = new HashMap<>();
@@ -78,6 +85,11 @@ public final class ErasureReplay {
   /** The logs that were dropped. */
   public List<String> dropped() {
     return List.copyOf(dropped);
+  }
+
+  /** The logs that were kept, because only a fork of the restored history has dropped them. */
+  public List<String> droppedInFork() {
+    return List.copyOf(droppedInFork);
   }
 
   /**
@@ -124,12 +136,14 @@ public final class ErasureReplay {
     ErasureRecord record = parsed.get();
     Optional<LogReader> log = find(record.log());
     if (!record.dropped()) {
-      log.ifPresent(reader -> erase(record, reader));
+      log.ifPresent(reader -> erase(record, record.log(), reader));
       boolean needsTag =
           log.isPresent()
               && !record.repeatReason().isEmpty()
               && !event.getTagsList().contains(ErasureRecord.TO_REPEAT);
       append(needsTag ? event.toBuilder().addTags(ErasureRecord.TO_REPEAT).build() : event);
+    } else if (event.getTagsList().contains(ErasureRecord.OTHER_BRANCH)) {
+      droppedInFork.add(record.log());
     } else if (spared.test(record.log())) {
       // Record the drop, so that restoring a later backup does not replay it.
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
@@ -141,24 +155,27 @@ public final class ErasureReplay {
     }
   }
 
-  private void erase(ErasureRecord record, LogReader log) {
-    stored(record, record.newestOfKeys(), log)
+  private void erase(ErasureRecord record, String name, LogReader log) {
+    record
+        .eventsIn(log, record.newestOfKeys())
         .filter(event -> !event.isErased())
         .forEach(
             event ->
                 erasedKeys
-                    .row(new LogSource(record.log(), event.source()))
+                    .row(new LogSource(name, event.source()))
                     .merge(event.key(), event.position(), Math::max));
     erase(
-        record.log(),
+        name,
         log,
-        stored(record, record.events().keySet(), log).map(StoredEvent::position).toList());
+        record.eventsIn(log, record.events().keySet()).map(StoredEvent::position).toList());
     long shared = record.sources().isEmpty() ? 0 : record.sharedUpTo(log);
     record
         .sources()
         .forEach(
             (digest, upTo) ->
-                wholeSources.row(record.log()).merge(digest, Math.min(upTo, shared), Math::max));
+                wholeSources
+                    .row(new DigestScope(name, record.log()))
+                    .merge(digest, Math.min(upTo, shared), Math::max));
     if (erasedKeys.size() >= KEYS_PER_SCAN) {
       eraseOlderOfKeys();
     }
@@ -171,8 +188,14 @@ public final class ErasureReplay {
    * Completes the erasures. Nothing may be appended to the erased logs until the store is reopened.
    */
   public void finish() {
+    droppedInFork.removeIf(name -> find(name).isEmpty());
+    Set<String> related = eraseInRelatedLogs();
     eraseOlderOfKeys();
     eraseWholeSources();
+    // Without a record under its own name, a log that moves on would store retries of erased data.
+    related.stream()
+        .filter(erasedLogs::containsKey)
+        .forEach(name -> append(ErasureRecord.ofEvents(name, new TreeMap<>(), List.of())));
     erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
     // Scan all records: a point-in-time restore may have cut the voids of an earlier restore.
     ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::voidErasedNumbers);
@@ -187,17 +210,32 @@ public final class ErasureReplay {
     }
   }
 
-  /** The erased events at these positions that the backup has. */
-  private static Stream<StoredEvent> stored(
-      ErasureRecord record, Collection<Long> positions, LogReader log) {
-    return positions.stream()
-        .flatMap(
-            position ->
-                log.event(position) instanceof StoredEvent event
-                        && Long.valueOf(event.recordedMicros())
-                            .equals(record.events().get(position))
-                    ? Stream.of(event)
-                    : Stream.empty());
+  /**
+   * Applies each erasure to the history that its log shares with its original and exact copies.
+   * This includes erasures that the backup already has, since a running cluster does not do it.
+   *
+   * @return the logs to which some erasure was applied
+   */
+  private Set<String> eraseInRelatedLogs() {
+    ListMultimap<UUID, String> byLineage = RelatedLogs.byLineage(core.logs());
+    Set<String> reached = new TreeSet<>();
+    ErasureRecord.ALL.forEachAfter(
+        core.reader(),
+        0,
+        record -> {
+          Optional<UUID> lineage =
+              record.lineage().or(() -> find(record.log()).map(RestoreRecords::lineage));
+          for (String name : lineage.map(byLineage::get).orElse(List.of())) {
+            if (!name.equals(record.log())) {
+              reached.add(name);
+              erase(record, name, find(name).orElseThrow());
+              if (!record.repeatReason().isEmpty()) {
+                toRepeat.add(new ToRepeat(name, record.repeatReason()));
+              }
+            }
+          }
+        });
+    return reached;
   }
 
   /**
@@ -253,20 +291,21 @@ public final class ErasureReplay {
     wholeSources
         .rowMap()
         .forEach(
-            (name, digests) -> find(name).ifPresent(log -> eraseWholeSources(name, log, digests)));
+            (scope, digests) ->
+                find(scope.log()).ifPresent(log -> eraseWholeSources(scope, log, digests)));
     wholeSources.clear();
   }
 
-  private void eraseWholeSources(String name, LogReader log, Map<String, Long> digests) {
+  private void eraseWholeSources(DigestScope scope, LogReader log, Map<String, Long> digests) {
     String after = "";
     SourcePage page;
     do {
       page = log.sources("", after, PAGE);
       for (ListedSource source : page.sources()) {
         after = source.source();
-        Long upTo = digests.get(ErasureRecord.digest(name, after));
+        Long upTo = digests.get(ErasureRecord.digest(scope.recordedAs(), after));
         if (upTo != null) {
-          eraseSource(name, log, after, upTo);
+          eraseSource(scope.log(), log, after, upTo);
         }
       }
     } while (page.more());

@@ -12,10 +12,11 @@ import io.varve.node.membership.RosterRecords;
 import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
+import io.varve.node.records.RestoreRecords;
+import io.varve.node.records.RestoreRecords.Restored;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.removal.OfflineCommands;
-import io.varve.node.restore.RestoreRecords.Restored;
 import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
@@ -43,12 +44,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Founds a new cluster from a copy of another cluster's store, under a new log identity. The
@@ -106,6 +110,7 @@ public final class Restoration {
    * @param members the ids of the cluster's members
    * @param erasedAgain the number of restored events that were erased again
    * @param droppedAgain the restored logs that were dropped again
+   * @param droppedInFork the logs that were kept although a fork of this history has dropped them
    * @param toRepeat the erasures that only the operator can repeat
    * @param moved the restored logs that are not served, because they have moved or were sealed
    */
@@ -119,6 +124,7 @@ public final class Restoration {
       List<String> members,
       long erasedAgain,
       List<String> droppedAgain,
+      List<String> droppedInFork,
       List<ErasureReplay.ToRepeat> toRepeat,
       List<String> moved) {
 
@@ -204,6 +210,7 @@ public final class Restoration {
     Files.createDirectories(store);
     copy.into(store);
     FileTrees.delete(DataLayout.purgedFile(store));
+    Map<String, UUID> lineages = lineages(store);
     Map<String, RestoreResult> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
     RestoreResult taken = logs.get(LogNames.DEFAULT);
@@ -222,12 +229,12 @@ public final class Restoration {
     List<String> moved;
     long head;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
-      note(core, logs, revoked);
+      note(core, logs, lineages, revoked);
       replay = replayErasures(core, logs, revocations);
       MoveReplay moves = new MoveReplay(core);
       laterMoves.forEach(moves::add);
       moved = moves.finish();
-      purge(core);
+      purge(core, logs.values());
       head = core.reader().head();
       beginRaftLog(core);
     }
@@ -247,8 +254,25 @@ public final class Restoration {
         config.memberIds(),
         replay.erased(),
         replay.dropped(),
+        replay.droppedInFork(),
         replay.toRepeat(),
         moved);
+  }
+
+  /** Read before the logs are cut and get new identities. */
+  private Map<String, UUID> lineages(Path store) {
+    RestoredStore.endMoves(store);
+    Map<String, UUID> lineages = new HashMap<>();
+    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
+      if (!core.reader().logIdentity().isEmpty()) {
+        lineages.put(LogNames.DEFAULT, RestoreRecords.lineage(core.reader()));
+      }
+      core.logs()
+          .list("", "", Integer.MAX_VALUE)
+          .forEach(
+              log -> lineages.put(log.name(), RestoreRecords.lineage(core.logs().reader(log))));
+    }
+    return lineages;
   }
 
   private ErasureReplay replayErasures(
@@ -273,9 +297,14 @@ public final class Restoration {
     return replay;
   }
 
-  /** Even if nothing was replayed: the backed-up node may not have purged its files yet. */
-  private static void purge(StoreCore core) {
-    if (ErasureRecord.ALL.version(core.reader()) > 0 || MoveRecord.ALL.version(core.reader()) > 0) {
+  /**
+   * Removes erased, deleted and cut events from the files. The backed-up node may not have purged
+   * its files yet, and no later erasure could select a cut event.
+   */
+  private static void purge(StoreCore core, Collection<RestoreResult> logs) {
+    if (logs.stream().anyMatch(log -> log.position() < log.head())
+        || ErasureRecord.ALL.version(core.reader()) > 0
+        || MoveRecord.ALL.version(core.reader()) > 0) {
       try (StoreRewriter files = core.rewriting()) {
         files.everything();
         files.manifest();
@@ -313,12 +342,12 @@ public final class Restoration {
    * groups and notices.
    */
   public static void noteInLog(
-      StoreCore core, String name, RestoreResult log, ErasureReplay replay) {
+      StoreCore core, String name, RestoreResult log, UUID lineage, ErasureReplay replay) {
     OfflineCommands commands = new OfflineCommands(core);
     commands.apply(
         CommandFactory.append(
             name,
-            Append.newBuilder().addEvents(RestoreRecords.event(restored(log))),
+            Append.newBuilder().addEvents(RestoreRecords.event(restored(log), lineage)),
             Instant.now()));
     RestoredGroups.cutBack(core, Map.of(name, log.position()), commands::apply);
     replay.replaceCutNotices(name, log.firstUnnoticed(), log.position());
@@ -332,11 +361,15 @@ public final class Restoration {
   }
 
   /** Applies the new cluster's first entry, which records the restore in each log. */
-  private void note(StoreCore core, Map<String, RestoreResult> logs, List<NewEvent> revocations) {
+  private void note(
+      StoreCore core,
+      Map<String, RestoreResult> logs,
+      Map<String, UUID> lineages,
+      List<NewEvent> revocations) {
+    Function<String, NewEvent> record =
+        name -> RestoreRecords.event(restored(logs.get(name)), lineages.get(name));
     Append.Builder append =
-        Append.newBuilder()
-            .addEvents(RestoreRecords.event(restored(logs.get(LogNames.DEFAULT))))
-            .addAllEvents(revocations);
+        Append.newBuilder().addEvents(record.apply(LogNames.DEFAULT)).addAllEvents(revocations);
     membership(RosterRecords.read(core.reader()), append);
     Command.Builder command = CommandFactory.append(append, Instant.now());
     if (logs.size() > 1) {
@@ -345,9 +378,9 @@ public final class Restoration {
               .setFormat(Capability.LOGS.level())
               .getAppendBatchBuilder()
               .addAllLogs(logs.keySet());
-      logs.values().stream()
+      logs.keySet().stream()
           .skip(1)
-          .forEach(log -> batch.addAppendsBuilder().addEvents(RestoreRecords.event(restored(log))));
+          .forEach(name -> batch.addAppendsBuilder().addEvents(record.apply(name)));
     }
     for (AppendOutcome outcome : core.apply(TERM, 0, command.build().toByteString()).outcomes()) {
       if (!(outcome instanceof AppendOutcome.Appended)) {

@@ -2,6 +2,7 @@ package io.varve.node.restore;
 
 import io.varve.node.membership.Members;
 import io.varve.node.raft.RaftMember;
+import io.varve.node.records.RestoreRecords;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;

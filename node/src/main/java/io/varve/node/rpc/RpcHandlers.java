@@ -8,6 +8,7 @@ import io.varve.node.moves.MoveStatus;
 import io.varve.node.moves.MoveSteps;
 import io.varve.node.removal.Erasure;
 import io.varve.node.removal.LogChanges;
+import io.varve.node.removal.RelatedLogs;
 import io.varve.node.removal.RuleChanges;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaChanges;
@@ -38,23 +39,25 @@ public record RpcHandlers(
       LeaderContext leader,
       ClusterAdministration cluster,
       Function<GetErasureStatusRequest, GetErasureStatusResponse> erasureStatus,
+      RuleChanges rules,
       GroupManager groups,
       SchemaCatalog schemas,
       AppendValidator validator) {
+    RelatedLogs related = new RelatedLogs(leader);
     SchemaChanges schemaChanges = new SchemaChanges(leader);
     return new RpcHandlers(
         leader,
         cluster,
         new LogChanges(leader, groups::forget),
-        new Erasure(leader),
+        new Erasure(leader, related),
         erasureStatus,
-        new RuleChanges(leader),
+        rules,
         groups,
         new GroupRequests(validator),
         schemaChanges,
         new StoredEventValidator(leader, schemas),
         new MoveSteps(leader, groups, cluster::clusterId),
         new ImageTransfer(leader, groups),
-        new MoveStatus(leader, schemaChanges));
+        new MoveStatus(leader, schemaChanges, related));
   }
 }

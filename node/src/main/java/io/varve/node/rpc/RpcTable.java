@@ -161,14 +161,14 @@ public final class RpcTable {
         .attribute(Erasure::attributed)
         .audit(r -> EraseRequest.newBuilder().setLog(r.getLog()).build())
         .run(
-            LEADER, (node, r, logs) -> node.groups().withBlockedGroups(r, node.erasure().erase(r)));
+            LEADER,
+            (node, r, logs) -> node.groups().withBlockedGroups(r, node.erasure().erase(r, logs)));
     row(ClusterServiceGrpc.getGetErasureStatusMethod())
         .right(Right.ERASE)
         .privileged()
         .run(
             LEADER,
-            (node, r, logs) ->
-                node.moveStatus().withFormerClusters(node.erasureStatus().apply(r), logs));
+            (node, r, logs) -> node.moveStatus().withCopies(node.erasureStatus().apply(r), logs));
     row(ClusterServiceGrpc.getSetRuleMethod())
         .changes(r -> r.getLog())
         .log(r -> r.getLog())

@@ -3,6 +3,7 @@ package io.varve.statemachine.store;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.proto.v1.ImageSummary;
+import io.varve.proto.v1.Reaction;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.ByteReader;
@@ -15,10 +16,9 @@ import io.varve.statemachine.store.index.ListColumn;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.RowIterator;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -122,17 +122,20 @@ public final class StoredImage implements LogImage {
   }
 
   @Override
-  public Set<String> logsReactedTo() {
-    Set<String> names = new HashSet<>();
+  public List<Reaction> reactions() {
+    List<Reaction> marks = new ArrayList<>();
     log.marks()
         .forEachConsumedLog(
             log.store().scanReads(),
             mark -> {
               if (!Intents.isVerdict(mark)) {
-                names.add(mark.getLog().isEmpty() ? LogNames.DEFAULT : mark.getLog());
+                marks.add(
+                    mark.getLog().isEmpty()
+                        ? mark.toBuilder().setLog(LogNames.DEFAULT).build()
+                        : mark);
               }
             });
-    return names;
+    return marks;
   }
 
   private static byte[] shifted(LogSection section, byte[] key, long lists) {

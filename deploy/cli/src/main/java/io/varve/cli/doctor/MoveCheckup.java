@@ -4,6 +4,7 @@ import io.varve.cli.moves.Moves;
 import io.varve.cli.text.Counts;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.node.moves.KnownCopies;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.LogMove;
 import io.varve.proto.v1.MoveState;
@@ -62,7 +63,11 @@ final class MoveCheckup {
   }
 
   private static Finding judge(String log, LogMove move, Instant now) {
-    String seen = log + " is " + Moves.text(move, now);
+    String seen =
+        log
+            + " is "
+            + Moves.text(move, now)
+            + KnownCopies.describe(log, move).map(copy -> "; " + copy).orElse("");
     boolean released = move.getState() == MoveState.MOVE_STATE_RELEASED;
     if (!MoveStatus.since(move).plus(released ? UNFINISHED : STUCK).isBefore(now)) {
       return Finding.ok(CHECK, "", seen);
@@ -71,13 +76,13 @@ final class MoveCheckup {
       return Finding.warning(
           CHECK,
           "",
-          seen + ", and erasures there do not reach the copy here",
-          "run 'varve log move' with --finish; " + RUNBOOK);
+          seen,
+          "finish the move, since erasures there do not reach this copy; " + RUNBOOK);
     }
     String todo = "unless its command still runs, repeat or abort it; " + RUNBOOK;
     // No writer waits for a log that arrives from a backup.
     return move.getPeer().isEmpty()
         ? Finding.warning(CHECK, "", seen, todo)
-        : Finding.problem(CHECK, "", seen + ", and takes no appends here", todo);
+        : Finding.problem(CHECK, "", seen, "it takes no appends here: " + todo);
   }
 }

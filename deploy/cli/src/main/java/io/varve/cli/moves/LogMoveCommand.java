@@ -2,6 +2,7 @@ package io.varve.cli.moves;
 
 import static io.varve.cli.moves.MoveSide.step;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_OPEN;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
@@ -21,6 +22,7 @@ import io.varve.cli.text.Sizes;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.json.Json;
+import io.varve.node.moves.KnownCopies;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.LogMove;
 import io.varve.sources.LogNames;
@@ -136,6 +138,15 @@ public final class LogMoveCommand extends ClientCommand {
   }
 
   private void run(LogMover mover, Output output) {
+    LogMove last = mover.source().state();
+    if (!abort
+        && MoveStatus.isAborted(last)
+        && !last.getPeer().equals(mover.target().clusterId())) {
+      output.remark(
+          "Warning: "
+              + KnownCopies.describe(name, last).orElseThrow()
+              + ". After this move, the erasure status no longer reports it.");
+    }
     if (yes) {
       move(mover, output);
       remindOfConsumers(mover, output);
@@ -180,6 +191,7 @@ public final class LogMoveCommand extends ClientCommand {
     if (!force) {
       plan.requireNoRisks();
     }
+    warnOfRisks(plan, output);
     List<String> groups = plan.groupsToCreate().stream().map(MovePlan::name).toList();
     output.result(
         out -> {
@@ -200,7 +212,14 @@ public final class LogMoveCommand extends ClientCommand {
                     : " The target would get " + String.join(", ", groups) + "."));
   }
 
+  private static void warnOfRisks(MovePlan plan, Output output) {
+    plan.risks().forEach(risk -> output.remark("Warning: " + risk + "."));
+  }
+
   private void move(LogMover mover, Output output) {
+    if (force && mover.source().state().getState() == MOVE_STATE_OPEN) {
+      warnOfRisks(MovePlan.of(mover.source(), mover.target()), output);
+    }
     double head = Math.max(1, mover.source().info().getHead());
     ProgressBar bar = new ProgressBar(output).alsoInLogs();
     AtomicBoolean copying = new AtomicBoolean();
@@ -252,9 +271,15 @@ public final class LogMoveCommand extends ClientCommand {
       side.advance(step(MOVE_STEP_DISCARD, move.getNumber()));
       reportAbort(true, "", output);
     } else if (move.getMovedTo().isEmpty()) {
+      boolean unsealed = LogMover.unseal(side);
+      if (force) {
+        LogMover.confirmDiscard(side, side.state());
+      }
       reportAbort(
-          LogMover.unseal(side),
-          ". The target keeps its partial copy until you repeat this with --to",
+          unsealed,
+          force
+              ? ". The target's partial copy now counts as deleted. Destroy its disks"
+              : ". The target keeps its partial copy until you repeat this with --to",
           output);
     } else {
       throw LogMover.tooLate(side);

@@ -4,7 +4,9 @@ import static io.varve.cli.moves.MoveSide.step;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_SEALED;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_UNSPECIFIED;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_ABORT;
+import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_DISCARD;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_DROP;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
@@ -16,6 +18,8 @@ import static io.varve.proto.v1.MoveStep.MOVE_STEP_SEAL;
 
 import io.varve.cli.command.CommandException;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.InvalidArgumentException;
+import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.LogMove;
 import java.util.function.LongConsumer;
@@ -96,7 +100,8 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
     target.advance(
         step(MOVE_STEP_RESERVE, number)
             .setPeer(source.clusterId())
-            .setCreated(plan.log().getCreated()));
+            .setCreated(plan.log().getCreated())
+            .setReuseName(force));
     source.advance(step(MOVE_STEP_SEAL, number).setPeer(target.clusterId()));
     return number;
   }
@@ -123,7 +128,23 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
       source.advance(step(MOVE_STEP_ABORT, there.getNumber()).setPeer(target.clusterId()));
       target.advance(step(MOVE_STEP_DISCARD, there.getNumber()));
     }
+    LogMove here = source.state();
+    if (here.getPeer().equals(target.clusterId())
+        && (isReserved(there) || there.getState() == MOVE_STATE_UNSPECIFIED)) {
+      confirmDiscard(source, here);
+    }
     return unsealed || isReserved(there);
+  }
+
+  /** Ends the source's warning about the copy of an aborted move, if it has one. */
+  static void confirmDiscard(MoveSide source, LogMove move) {
+    try {
+      if (MoveStatus.isAborted(move)) {
+        source.advance(step(MOVE_STEP_CONFIRM_DISCARD, move.getNumber()));
+      }
+    } catch (InvalidArgumentException e) {
+      // A leader before 0.5 knows neither this step nor the warning.
+    }
   }
 
   static CommandException tooLate(MoveSide source) {

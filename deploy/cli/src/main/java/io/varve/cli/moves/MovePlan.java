@@ -45,11 +45,19 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
               + Iterables.getLast(from.getMove().getFormerClustersList())
               + " still has a copy, which the erasure status would no longer report");
     }
+    if (to.getMove().getState() == MoveState.MOVE_STATE_UNSPECIFIED
+        && !to.getMove().getMovedTo().isEmpty()
+        && !target.info().getCreated().equals(log.getCreated())) {
+      risks.add(
+          "another log of this name has moved away from the target. Its tokens would reach this log, and restoring an older backup there would serve it again");
+    }
     if (from.getContext().getLinkedLogsCount() > 0) {
+      List<String> groups = from.getContext().getLinkedGroupsList();
       risks.add(
           "reactions link it with "
               + String.join(", ", from.getContext().getLinkedLogsList())
-              + ". Across clusters their handlers need a client for both, and after a restore or --finish a reaction can be lost or land twice");
+              + (groups.isEmpty() ? "" : ", through the groups " + String.join(", ", groups))
+              + ". Across clusters their handlers need a client for both, and after a restore or --reopen a reaction can be lost or commit twice");
     }
     compareSchemas("the target lacks ", from.getContext(), to.getContext(), risks);
     compareSchemas("only the target has ", to.getContext(), from.getContext(), risks);

@@ -113,6 +113,12 @@ public final class EraseCommand extends EventsCommand {
           .append(String.join(", ", report.blockedGroups()))
           .append(". Their consumers keep their copies until it is resumed or skipped.");
     }
+    if (!report.relatedLogs().isEmpty()) {
+      text.append(
+              "\nThese logs share history with this one through an exact copy, and keep their events until you erase there too: ")
+          .append(String.join(", ", report.relatedLogs()))
+          .append('.');
+    }
     return text.append(aboutExpired(report.expired()))
         .append(
             yes

@@ -93,8 +93,13 @@ public final class EraseStatusCommand extends ClientCommand {
   }
 
   private static String text(Erasures.Status status) {
+    String copies =
+        status.copies().isEmpty()
+            ? ""
+            : "\nExcept in copies that no erasure or drop reaches:\n  "
+                + String.join("\n  ", status.copies());
     if (status.newest().isEmpty()) {
-      return "gone: nothing was ever erased or dropped";
+      return "gone: nothing was ever erased or dropped" + copies;
     }
     List<String> lines = new ArrayList<>();
     String newest = Json.time(status.newest().get());
@@ -103,6 +108,9 @@ public final class EraseStatusCommand extends ClientCommand {
             ? "gone: no member's files have what was erased or dropped up to " + newest
             : "pending: these members may still have what was erased or dropped up to " + newest);
     status.pending().forEach(member -> lines.add("  " + line(member)));
+    if (!copies.isEmpty()) {
+      lines.add(copies.strip());
+    }
     lines.add("Beyond the cluster's reach:");
     lines.add("  older backups and exports, until they are deleted");
     lines.add("  devices and projections, until they catch up");

@@ -5,8 +5,8 @@ import { field, grouped, h, label, replace, time } from '../dom.js';
 const EVERY_MS = 3000;
 const ERASING_MS = 600_000;
 
-/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[]}} Report */
-/** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean, formerClusters?: {clusterId: string}[]}} Status */
+/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[], relatedLogs?: string[]}} Report */
+/** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean, formerClusters?: {clusterId: string}[], copies?: string[]}} Status */
 
 /** @type {Record<string, [string, (text: string) => unknown]>} */
 const SELECTIONS = {
@@ -23,21 +23,24 @@ const SELECTIONS = {
 const button = (text, onclick) => h('button', { type: 'button', class: 'button', onclick }, text);
 
 /** @param {Report} report */
-function inWords({ outcome, events, unprovable, sources, examples, blockedGroups }) {
+function inWords({ outcome, events, unprovable, sources, examples, blockedGroups, relatedLogs }) {
   if (events === 0 && !blockedGroups) return h('p', {}, 'There is no such event, or all are gone already.');
   return [
     h('p', {}, `${outcome === 'erased' ? 'Erased' : 'This would erase'} ${grouped(events)} ${events === 1 ? 'event' : 'events'} of `, label(examples.join(', ')), sources > examples.length && ` and ${grouped(sources - examples.length)} more sources`, '.'),
     unprovable > 0 && h('p', {}, `From before format level 4: ${grouped(unprovable)}. The chain hash proves nothing across them afterwards.`),
     blockedGroups && h('p', {}, 'The notice waits behind a parked event in these groups: ', label(blockedGroups.join(', ')), '. Their consumers keep their copies until it is resumed or skipped.'),
+    relatedLogs && h('p', {}, 'These logs share history with this one, and keep their events until you erase there too: ', label(relatedLogs.join(', ')), '.'),
   ];
 }
 
 /** @param {Status} status */
-function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp, formerClusters }) {
-  if (!newest) return h('p', {}, 'Nothing was ever erased or dropped.');
+function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp, formerClusters, copies }) {
+  const exceptions = copies && [h('p', {}, 'Except in copies that no erasure or drop reaches:'), h('ul', {}, copies.map((copy) => h('li', {}, label(copy))))];
+  if (!newest) return [h('p', {}, 'Nothing was ever erased or dropped.'), ...(exceptions ?? [])];
   return [
     h('p', {}, gone ? 'No member’s files have' : 'Some members’ files may still have', ' what was erased or dropped up to ', time(newest), '.'),
     h('ul', {}, pending.map(({ id, state }) => h('li', {}, label(`${id}: ${state}`)))),
+    ...(exceptions ?? []),
     h('p', { class: 'fine' }, 'Beyond reach: older backups and exports, devices that have not caught up', removedMembers.length > 0 && label(`, the disks of ${removedMembers.join(', ')}`), '. ',
       backedUp ? 'A backup has recorded it, so a restore repeats it.' : 'Until a backup has recorded it, a restore brings it back.'),
     formerClusters && h('p', { class: 'fine' }, 'Also beyond reach: the backups and unpurged files of the clusters that logs moved here from: ', label([...new Set(formerClusters.map(({ clusterId }) => clusterId))].join(', ')), '.'),

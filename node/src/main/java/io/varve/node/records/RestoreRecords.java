@@ -1,11 +1,8 @@
-package io.varve.node.restore;
+package io.varve.node.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.varve.node.records.CommandFactory;
-import io.varve.node.records.RawRecord;
-import io.varve.node.records.RecordJson;
-import io.varve.node.records.SystemRecords;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.NewEvent;
@@ -29,6 +26,10 @@ public final class RestoreRecords {
 
   private static final SystemRecords<Restored> RESTORES =
       new SystemRecords<>(SystemSource.RESTORES.source(), OnMalformed.SKIP, RestoreRecords::decode);
+
+  private static final SystemRecords<UUID> LINEAGES =
+      new SystemRecords<>(
+          SystemSource.RESTORES.source(), OnMalformed.SKIP, RestoreRecords::decodeLineage);
 
   private RestoreRecords() {}
 
@@ -65,23 +66,47 @@ public final class RestoreRecords {
             data.required("appendIdsAfter").asLong()));
   }
 
+  /**
+   * The first identity that a log ever had. Restores and moves keep it, and an exact copy shares it
+   * with its original.
+   */
+  public static UUID lineage(LogReader log) {
+    Optional<UUID> recorded =
+        LINEAGES.version(log) == 0 ? Optional.empty() : LINEAGES.firstAfter(log, 0);
+    return recorded.orElseGet(() -> NodeIdentity.uuid(log.logIdentity()));
+  }
+
+  private static Optional<UUID> decodeLineage(RawRecord event) throws IOException {
+    if (!event.type().equals(RESTORED)) {
+      return Optional.empty();
+    }
+    JsonNode data = RecordJson.read(event.data());
+    return Optional.of(
+        UUID.fromString(data.required(data.has("lineage") ? "lineage" : "logIdentity").asText()));
+  }
+
   /** Whether the log was restored but has not yet reached a majority of the members. */
-  static boolean isIncomplete(LogReader reader) {
+  public static boolean isIncomplete(LogReader reader) {
     return RESTORES.last(reader).isPresent();
   }
 
-  /** The event that records a restore. */
-  public static NewEvent event(Restored restored) {
+  /**
+   * The event that records a restore.
+   *
+   * @param lineage the log's {@link #lineage}, since the restore may cut the records that show it
+   */
+  public static NewEvent event(Restored restored, UUID lineage) {
     return event(
         RESTORED,
         RecordJson.object()
             .put("logIdentity", restored.logIdentity().toString())
             .put("lastPosition", restored.lastPosition())
-            .put("appendIdsAfter", restored.appendIdsAfter()));
+            .put("appendIdsAfter", restored.appendIdsAfter())
+            .put("lineage", lineage.toString()));
   }
 
   /** The command that records that a majority has the log. */
-  static Command completed(LogReader reader, Instant now) {
+  public static Command completed(LogReader reader, Instant now) {
     NewEvent event = event(COMPLETED, RecordJson.object());
     return CommandFactory.append(RESTORES.fenced(RESTORES.version(reader), List.of(event)), now)
         .build();

@@ -1,0 +1,75 @@
+package io.varve.node.removal;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.MoveRecord;
+import io.varve.node.records.RestoreRecords;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogGoneException;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Finds the logs that share history: an original and its exact copies. Thread-safe. */
+public final class RelatedLogs {
+
+  /** Stands for a log that the caller's token is not for. */
+  private static final String HIDDEN = "(another log)";
+
+  private final LeaderContext leader;
+  private final Supplier<List<List<String>>> families;
+
+  public RelatedLogs(LeaderContext leader) {
+    this.leader = leader;
+    // A copy arrives as a moved log does, so no other change adds a relative.
+    this.families =
+        MoveRecord.ALL.follow(
+            leader.defaultLog(),
+            moves -> moves.anyMatch(move -> move.move().getArrival() > 0) ? scan() : List.of());
+  }
+
+  private List<List<String>> scan() {
+    return byLineage(leader.logs()).asMap().values().stream()
+        .filter(names -> names.size() > 1)
+        .map(List::copyOf)
+        .toList();
+  }
+
+  /** The names of all readable logs but the default one, which has no copies. */
+  static ListMultimap<UUID, String> byLineage(LogCatalog logs) {
+    ListMultimap<UUID, String> names = ArrayListMultimap.create();
+    for (CatalogEntry log : logs.list("", "", Integer.MAX_VALUE)) {
+      try {
+        names.put(RestoreRecords.lineage(logs.reader(log)), log.name());
+      } catch (LogGoneException e) {
+        // It was dropped or has moved meanwhile.
+      }
+    }
+    return names;
+  }
+
+  /** Each set of two or more related logs that this cluster serves. */
+  public List<List<String>> families() {
+    return families.get().stream()
+        .map(names -> names.stream().filter(name -> leader.readable(name).isPresent()).toList())
+        .filter(names -> names.size() > 1)
+        .toList();
+  }
+
+  /** A log's relatives. */
+  List<String> of(String log) {
+    return families().stream()
+        .filter(names -> names.contains(log))
+        .flatMap(List::stream)
+        .filter(name -> !name.equals(log))
+        .toList();
+  }
+
+  /** Replaces the names that a caller may not learn. */
+  public static List<String> shown(List<String> names, Predicate<String> visible) {
+    return names.stream().map(name -> visible.test(name) ? name : HIDDEN).toList();
+  }
+}
