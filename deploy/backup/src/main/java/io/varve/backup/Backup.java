@@ -1,6 +1,8 @@
 package io.varve.backup;
 
+import io.varve.proto.v1.StoreSummary;
 import io.varve.sources.LogNames;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -12,7 +14,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A complete backup: one node's store at one position.
+ * A complete backup: one node's store at one Raft entry. The identity, head, chain hash and
+ * recorded time are those of the default log.
  *
  * @param name the manifest's name
  * @param sequence the backup's sequence number in its target, or 0 if it has none
@@ -31,6 +34,7 @@ import java.util.stream.Stream;
  *     committed
  * @param unconfirmedLogs {@code unconfirmedFrom} of each other log that has such events, by name
  * @param bytes the total size of the store's files
+ * @param summary the state of all logs; empty if the backup program or the node predates 0.5
  */
 public record Backup(
     String name,
@@ -48,7 +52,8 @@ public record Backup(
     int storeFormat,
     long unconfirmedFrom,
     Map<String, Long> unconfirmedLogs,
-    long bytes) {
+    long bytes,
+    Optional<StoreSummary> summary) {
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -62,6 +67,33 @@ public record Backup(
     return LogNames.isDefault(logName)
         ? unconfirmedFrom
         : unconfirmedLogs.getOrDefault(logName, 0L);
+  }
+
+  /** The default log's last position that is known to be committed. */
+  long confirmedHead() {
+    return unconfirmedFrom == 0 ? head : unconfirmedFrom - 1;
+  }
+
+  /**
+   * Identifies the branch of history that the default log's unconfirmed events form: the cluster
+   * may have committed other events at their positions.
+   */
+  Optional<UUID> unconfirmedBranch() {
+    return summary
+        .filter(any -> unconfirmedFrom > 0)
+        .map(state -> logIdentity + " " + state.getRaftTerm() + " " + state.getRaftIndex())
+        .map(entry -> UUID.nameUUIDFromBytes(entry.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /**
+   * Whether this backup may have more history than one that the catalog lists after it. Without
+   * Raft entries to compare, only a higher head of the default log, or a later backup of the same
+   * node, rules that out.
+   */
+  boolean mayBeNewerThan(Backup later) {
+    return (summary.isEmpty() || later.summary.isEmpty())
+        && head >= later.confirmedHead()
+        && !node.equals(later.node);
   }
 
   /** Returns the start time according to each available clock; one may be wrong. */

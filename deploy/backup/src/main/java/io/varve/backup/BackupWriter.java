@@ -55,9 +55,11 @@ public final class BackupWriter {
   public Written write(CopiedStore store, BackupCatalog before, Instant taken, LongConsumer onBytes)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
+    long sequence = 1 + before.lastWritten(any -> true).map(Backup::sequence).orElse(0L);
+    Backup backup = describe(copy, sequence, taken);
     List<BackupFile> files = new ArrayList<>();
     // Written first, so that no backup is newer than the target's revocations and lineage.
-    writeKeptBeside(store, Ids.of(copy.getLogIdentity()));
+    writeKeptBeside(store, backup);
     try (TargetLease mark = TargetLease.writing(target);
         ChunkWriter chunks = new ChunkWriter(target)) {
       Map<BackupFile, BackupFile> known = known(copy, before);
@@ -70,27 +72,34 @@ public final class BackupWriter {
           files.add(described(file, copy(store, file, chunks, onBytes)));
         }
       }
-      long sequence = 1 + before.lastWritten(any -> true).map(Backup::sequence).orElse(0L);
-      Backup backup = describe(copy, sequence, taken);
       mark.requireKept();
       target.write(Backups.manifest(backup.name()), new Manifest(backup, files).write());
       return new Written(backup, chunks.written());
     }
   }
 
-  private void writeKeptBeside(CopiedStore store, UUID log) throws IOException {
+  private void writeKeptBeside(CopiedStore store, Backup backup) throws IOException {
+    UUID log = backup.logIdentity();
+    Optional<UUID> branch = backup.unconfirmedBranch();
+    RevocationFiles.Writer confirmed = new RevocationFiles(target, log).writer();
+    RevocationFiles.Writer rest =
+        branch.isEmpty() ? confirmed : new RevocationFiles(target, branch.get()).writer();
+    if (branch.isPresent()) {
+      // The log's own list has one record per position, and must only grow.
+      Lineage.noteFork(target, branch.get(), log, backup.confirmedHead());
+    }
     List<RecordedEvent> restores = new ArrayList<>();
-    RevocationFiles.Writer revocations = new RevocationFiles(target, log).writer();
     store.readKeptBeside(
         event -> {
           if (event.getSource().equals(SystemSource.RESTORES.source())) {
             restores.add(event);
           } else {
-            revocations.add(event);
+            (event.getPosition() > backup.confirmedHead() ? rest : confirmed).add(event);
           }
         });
     Lineage.note(target, log, restores);
-    revocations.finish();
+    confirmed.finish();
+    rest.finish();
   }
 
   private static BackupFile described(StoreFile file, List<String> chunks) {
@@ -174,10 +183,11 @@ public final class BackupWriter {
         copy.getStoreFormat(),
         copy.getUnconfirmedFrom(),
         new TreeMap<>(copy.getUnconfirmedLogsMap()),
-        copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum());
+        copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum(),
+        copy.hasSummary() ? Optional.of(copy.getSummary()) : Optional.empty());
   }
 
-  private static Instant instant(Timestamp time) {
+  static Instant instant(Timestamp time) {
     return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
   }
 }

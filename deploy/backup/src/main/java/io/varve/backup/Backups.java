@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.varve.node.backup.StoreSummaries;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
@@ -87,9 +88,9 @@ public final class Backups {
   }
 
   /**
-   * Downloads a backup's store and verifies its file checksums, head, chain hash and log identity
-   * against the manifest. The files are durable on return. After a failure, {@link #resume}
-   * continues the download.
+   * Downloads a backup's store and verifies its file checksums, and every log's head, chain hash
+   * and identity against the manifest. The files are durable on return. After a failure, {@link
+   * #resume} continues the download.
    *
    * @param directory the destination; created if missing
    * @param onBytes called with each increment of bytes written
@@ -175,6 +176,12 @@ public final class Backups {
       Optional<UUID> identity = store.settings().map(founded -> Ids.of(founded.logIdentity()));
       if (!identity.equals(Optional.of(backup.logIdentity()))) {
         throw broken(backup, "its store is of the log " + identity.map(UUID::toString).orElse("-"));
+      }
+      if (backup
+          .summary()
+          .filter(summary -> !summary.equals(StoreSummaries.of(store)))
+          .isPresent()) {
+        throw broken(backup, "its store's logs differ from the manifest's summary");
       }
     } catch (StoreException e) {
       throw broken(backup, "its store cannot be opened: " + e.getMessage());

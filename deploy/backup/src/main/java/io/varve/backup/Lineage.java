@@ -1,28 +1,35 @@
 package io.varve.backup;
 
-import io.varve.node.restore.RestoreRecords;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import com.google.common.primitives.Longs;
+import io.varve.node.records.RestoreRecords;
 import io.varve.proto.v1.RecordedEvent;
-import io.varve.sources.SystemSource;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Records which logs in a target were restored from which, as one empty file {@code
- * logs/LOG.ANCESTOR} per ancestor. Like revocations, these files outlive both logs' backups.
+ * Records which logs in a target were restored from which, as one file {@code logs/LOG.ANCESTOR}
+ * per ancestor. It holds the last position that they share; versions before 0.5 leave it empty.
+ * Like revocations, these files outlive both logs' backups.
  */
 public final class Lineage {
+
   private static final String FOLDER = "logs";
 
-  private final Map<UUID, Set<UUID>> ancestors = new HashMap<>();
+  /** Stands for an unknown fork position. */
+  private static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** By log and ancestor, the last position that they share. */
+  private final Table<UUID, UUID, Long> forks = HashBasedTable.create();
 
   private Lineage() {}
 
@@ -31,51 +38,77 @@ public final class Lineage {
     for (BackupTarget.Item item : target.list(FOLDER)) {
       String[] logs = item.name().substring(FOLDER.length() + 1).split("\\.", -1);
       if (logs.length == 2 && Ids.isOne(logs[0]) && Ids.isOne(logs[1])) {
-        lineage
-            .ancestors
-            .computeIfAbsent(UUID.fromString(logs[0]), log -> new HashSet<>())
-            .add(UUID.fromString(logs[1]));
+        Long position =
+            item.bytes() == 0 || item.archived()
+                ? null
+                : Longs.tryParse(new String(target.read(item.name()), StandardCharsets.UTF_8));
+        lineage.forks.put(
+            UUID.fromString(logs[0]),
+            UUID.fromString(logs[1]),
+            position == null ? UNLIMITED : position);
       }
     }
     return lineage;
   }
 
   /** Records the ancestors named in a log's restore events. */
-  static void note(BackupTarget target, UUID log, List<RecordedEvent> events) throws IOException {
-    Set<UUID> known = read(target).ancestorsOf(log);
-    for (RecordedEvent event : events) {
-      Optional<UUID> ancestor =
-          RestoreRecords.restored(event.getType(), event.getData())
-              .filter(restored -> event.getSource().equals(SystemSource.RESTORES.source()))
-              .map(RestoreRecords.Restored::logIdentity);
-      if (ancestor.isPresent() && !known.contains(ancestor.get())) {
-        target.write(FOLDER + "/" + log + "." + ancestor.get(), new byte[0]);
+  static void note(BackupTarget target, UUID log, List<RecordedEvent> restores) throws IOException {
+    Map<UUID, Long> known = read(target).forks.row(log);
+    for (RecordedEvent event : restores) {
+      Optional<RestoreRecords.Restored> restore =
+          RestoreRecords.restored(event.getType(), event.getData());
+      if (restore.isPresent()
+          && known.getOrDefault(restore.get().logIdentity(), UNLIMITED) == UNLIMITED) {
+        noteFork(target, log, restore.get().logIdentity(), restore.get().lastPosition());
       }
     }
   }
 
-  /** Follows links transitively: a point-in-time restore can drop records of earlier restores. */
-  private Set<UUID> ancestorsOf(UUID log) {
-    Set<UUID> found = new HashSet<>();
+  static void noteFork(BackupTarget target, UUID log, UUID ancestor, long lastShared)
+      throws IOException {
+    target.write(
+        FOLDER + "/" + log + "." + ancestor,
+        Long.toString(lastShared).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * The log itself and its ancestors, each with the last position that it shares with the log.
+   * Follows links transitively: a point-in-time restore can drop records of earlier restores.
+   */
+  private Map<UUID, Long> ancestry(UUID log) {
+    Map<UUID, Long> found = new HashMap<>(Map.of(log, UNLIMITED));
     Deque<UUID> next = new ArrayDeque<>(List.of(log));
     while (!next.isEmpty()) {
-      ancestors.getOrDefault(next.remove(), Set.of()).stream()
-          .filter(found::add)
-          .forEach(next::add);
+      UUID descendant = next.remove();
+      forks
+          .row(descendant)
+          .forEach(
+              (ancestor, fork) -> {
+                if (!found.containsKey(ancestor)) {
+                  next.add(ancestor);
+                }
+                found.merge(ancestor, Math.min(fork, found.get(descendant)), Math::min);
+              });
     }
     return found;
   }
 
   /** Whether a log was restored from another, in any number of steps. */
   boolean descends(UUID log, UUID from) {
-    return ancestorsOf(log).contains(from);
+    return !log.equals(from) && ancestry(log).containsKey(from);
   }
 
   /** Whether two logs are the same, ancestor and descendant, or have a common ancestor. */
   public boolean related(UUID one, UUID other) {
-    return one.equals(other)
-        || descends(one, other)
-        || descends(other, one)
-        || !Collections.disjoint(ancestorsOf(one), ancestorsOf(other));
+    return sharedUpTo(one, other).isPresent();
+  }
+
+  /** The last position that two logs may have in common; empty if they are unrelated. */
+  OptionalLong sharedUpTo(UUID one, UUID other) {
+    Map<UUID, Long> ofOther = ancestry(other);
+    return ancestry(one).entrySet().stream()
+        .filter(common -> ofOther.containsKey(common.getKey()))
+        .mapToLong(common -> Math.min(common.getValue(), ofOther.get(common.getKey())))
+        .max();
   }
 }

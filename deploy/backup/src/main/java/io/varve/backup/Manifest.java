@@ -6,10 +6,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.StoreSummary;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +56,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
     backup
         .unconfirmedLogs()
         .forEach((log, from) -> manifest.withObjectProperty("unconfirmedLogs").put(log, from));
+    backup.summary().ifPresent(summary -> write(summary, manifest.putObject("summary")));
     ArrayNode listed = manifest.putArray("files");
     for (BackupFile file : files) {
       ObjectNode written =
@@ -69,6 +73,17 @@ record Manifest(Backup backup, List<BackupFile> files) {
       return JSON.writeValueAsBytes(manifest);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  private static void write(StoreSummary summary, ObjectNode json) {
+    json.put("raftTerm", summary.getRaftTerm())
+        .put("raftIndex", summary.getRaftIndex())
+        .put("logs", summary.getLogs())
+        .put("events", summary.getEvents())
+        .put("hash", HexFormat.of().formatHex(summary.getHash().toByteArray()));
+    if (summary.hasRecorded()) {
+      json.put("recorded", BackupWriter.instant(summary.getRecorded()).toString());
     }
   }
 
@@ -125,8 +140,27 @@ record Manifest(Backup backup, List<BackupFile> files) {
             (int) number(manifest, "storeFormat"),
             manifest.has("unconfirmedFrom") ? number(manifest, "unconfirmedFrom") : 0,
             unconfirmedLogs,
-            files.stream().mapToLong(BackupFile::bytes).sum());
+            files.stream().mapToLong(BackupFile::bytes).sum(),
+            Optional.ofNullable(manifest.get("summary")).map(Manifest::summary));
     return new Manifest(backup, files);
+  }
+
+  private static StoreSummary summary(JsonNode json) {
+    StoreSummary.Builder summary =
+        StoreSummary.newBuilder()
+            .setRaftTerm(number(json, "raftTerm"))
+            .setRaftIndex(number(json, "raftIndex"))
+            .setLogs(number(json, "logs"))
+            .setEvents(number(json, "events"))
+            .setHash(ByteString.fromHex(matching(SHA_256, text(json, "hash"))));
+    time(json, "recorded")
+        .ifPresent(
+            time ->
+                summary
+                    .getRecordedBuilder()
+                    .setSeconds(time.getEpochSecond())
+                    .setNanos(time.getNano()));
+    return summary.build();
   }
 
   private static Optional<Instant> time(JsonNode object, String name) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The retention policy for a log's backups. It always keeps the backup just taken and the newest
- * backup with no missing chunks.
+ * The retention policy for a log's backups. It always keeps the backup just taken, the newest
+ * backup with no missing chunks, and any whose order is in doubt.
  *
  * @param newest the minimum number of backups to keep; at least 1
  * @param age the minimum time to keep each backup; if empty, only {@code newest} applies
@@ -42,7 +42,10 @@ public record Retention(int newest, Optional<Duration> age) {
         break;
       }
     }
-    return own.subList(0, Math.max(0, own.size() - newest)).stream()
+    int older = Math.max(0, own.size() - newest);
+    List<Backup> recent = own.subList(older, own.size());
+    return own.subList(0, older).stream()
+        .filter(backup -> recent.stream().noneMatch(backup::mayBeNewerThan))
         .filter(backup -> !kept.contains(backup.name()) && isOld(backup, made.takenAtTheEarliest()))
         .map(Backup::name)
         .toList();

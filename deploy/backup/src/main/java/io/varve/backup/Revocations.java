@@ -1,7 +1,9 @@
 package io.varve.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
+import io.varve.node.removal.ErasureRecord;
 import io.varve.node.restore.Restoration;
 import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
@@ -10,10 +12,12 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,36 +60,45 @@ public final class Revocations {
   }
 
   /**
-   * Verifies the revocation files of a log and its related logs.
+   * Verifies the revocation files of a backup's log and its related logs.
    *
-   * @return a reader of the distinct revocations that a restored state of the log lacks
+   * @return a reader of the distinct revocations that a restored state of the backup lacks. Drops
+   *     in a history that forked before that state have the tag {@link ErasureRecord#OTHER_BRANCH}
    * @throws BrokenBackupException if a file is damaged
    */
-  public Restoration.LaterRecords lackedBy(UUID log) throws IOException {
-    Restoration.LaterRecords records = (position, action) -> read(log, position, action);
+  public Restoration.LaterRecords lackedBy(Backup backup) throws IOException {
+    Restoration.LaterRecords records = (position, action) -> read(backup, position, action);
     records.read(0, event -> {});
     return records;
   }
 
-  private void read(UUID log, long position, Consumer<RecordedEvent> action) throws IOException {
+  private void read(Backup backup, long position, Consumer<RecordedEvent> action)
+      throws IOException {
+    UUID log = backup.unconfirmedBranch().orElse(backup.logIdentity());
     Lineage lineage = Lineage.read(target);
-    List<RevocationFiles> lists = new ArrayList<>(List.of(new RevocationFiles(target, log)));
-    for (UUID other : RevocationFiles.logs(target)) {
-      if (!other.equals(log) && lineage.related(log, other)) {
-        lists.add(new RevocationFiles(target, other));
+    // The restored state's own records come first, so that their repeats are skipped.
+    Map<UUID, RevocationFiles> lists = new LinkedHashMap<>();
+    for (UUID other :
+        Iterables.concat(List.of(log, backup.logIdentity()), RevocationFiles.logs(target))) {
+      if (!lists.containsKey(other) && lineage.related(log, other)) {
+        lists.put(other, new RevocationFiles(target, other));
       }
     }
     // Only related logs repeat each other's records.
-    BitSet repeats = lists.size() == 1 ? new BitSet() : findRepeats(lists);
+    BitSet repeats = lists.size() == 1 ? new BitSet() : findRepeats(lists.values());
     AtomicInteger index = new AtomicInteger();
-    for (RevocationFiles list : lists) {
-      long after = list.equals(lists.get(0)) ? position : 0;
-      list.read(
-          event -> {
-            if (!repeats.get(index.getAndIncrement()) && event.getPosition() > after) {
-              action.accept(event);
-            }
-          });
+    for (Map.Entry<UUID, RevocationFiles> list : lists.entrySet()) {
+      long shared = lineage.sharedUpTo(log, list.getKey()).orElseThrow();
+      boolean own = list.getKey().equals(log) || list.getKey().equals(backup.logIdentity());
+      long after = own ? Math.min(position, shared) : 0;
+      boolean forked = !own && shared < position;
+      list.getValue()
+          .read(
+              event -> {
+                if (!repeats.get(index.getAndIncrement()) && event.getPosition() > after) {
+                  action.accept(forked ? ErasureRecord.inOtherBranch(event) : event);
+                }
+              });
     }
   }
 
@@ -93,7 +106,7 @@ public final class Revocations {
    * The indexes of the records that repeat an earlier one. Each pass holds one partition of the
    * hashes.
    */
-  private BitSet findRepeats(List<RevocationFiles> lists) throws IOException {
+  private BitSet findRepeats(Collection<RevocationFiles> lists) throws IOException {
     long passes = 1 + lists.stream().mapToLong(RevocationFiles::bytes).sum() / bytesPerPass;
     BitSet repeats = new BitSet();
     for (long pass = 0; pass < passes; pass++) {

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.proto.v1.StoreCopy;
+import io.varve.proto.v1.StoreSummary;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -20,9 +25,11 @@ class RevocationFilesTest {
   private static final UUID LOG = new UUID(1, 1);
   private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1 << 20]);
 
+  private final Path directory;
   private final BackupTarget target;
 
   RevocationFilesTest(@TempDir Path directory) {
+    this.directory = directory;
     target = new DirectoryTarget(directory);
   }
 
@@ -91,10 +98,47 @@ class RevocationFilesTest {
 
     List<Long> read = new ArrayList<>();
     new Revocations(target, bytesPerPass)
-        .lackedBy(LOG)
+        .lackedBy(BackupCatalogTest.described(1, LOG, "n1", 40, 0, Optional.empty()))
         .read(40, event -> read.add(event.getPosition()));
 
     assertThat(read).isEqualTo(LongStream.rangeClosed(41, 100).boxed().toList());
+  }
+
+  @Test
+  void unconfirmedRecordsNeitherReplaceNorHideCommittedOnes() throws Exception {
+    writeNumbered(LOG, 3);
+    StoreCopy.Builder isolated =
+        StoreCopy.newBuilder()
+            .setLogIdentity(NodeIdentity.bytes(LOG))
+            .setClusterId(NodeIdentity.bytes(LOG))
+            .setHead(4)
+            .setUnconfirmedFrom(3)
+            .setSummary(StoreSummary.getDefaultInstance());
+    List<String> records = List.of("1", "2", "lost-3", "lost-4");
+    records.forEach(
+        data ->
+            isolated
+                .addSalvagedEventsBuilder()
+                .setPosition(isolated.getSalvagedEventsCount())
+                .setData(ByteString.copyFromUtf8(data)));
+    Backup salvaged =
+        SmallStore.backUp(
+                new SmallStore.LocalCopy(directory.resolve("no-files"), isolated.build()),
+                target,
+                Instant.EPOCH)
+            .backup();
+
+    assertThat(lackedBy(salvaged)).containsExactly("3");
+    assertThat(lackedBy(BackupCatalogTest.described(1, LOG, "n1", 1, 0, Optional.empty())))
+        .containsExactly("2", "3", "lost-3", "lost-4");
+  }
+
+  private List<String> lackedBy(Backup backup) throws IOException {
+    List<String> read = new ArrayList<>();
+    new Revocations(target)
+        .lackedBy(backup)
+        .read(backup.head(), event -> read.add(event.getData().toStringUtf8()));
+    return read;
   }
 
   private void writeNumbered(UUID log, int events) throws IOException {

@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.backup.StoreSummaries;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -85,7 +86,8 @@ final class SmallStore implements AutoCloseable {
           .setLog("default")
           .setHead(state.head())
           .setChainHash(state.chainHash())
-          .setStoreFormat(1);
+          .setStoreFormat(1)
+          .setSummary(StoreSummaries.of(contents));
     }
     for (Path path : FileTrees.children(checkpoint)) {
       FileChecksum file = FileChecksum.of(path);
@@ -111,7 +113,7 @@ final class SmallStore implements AutoCloseable {
     core.close();
   }
 
-  private record LocalCopy(Path checkpoint, StoreCopy description) implements CopiedStore {
+  record LocalCopy(Path checkpoint, StoreCopy description) implements CopiedStore {
     @Override
     public InputStream open(StoreFile file) throws IOException {
       return Files.newInputStream(checkpoint.resolve(file.getName()));

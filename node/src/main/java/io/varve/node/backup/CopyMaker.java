@@ -96,7 +96,8 @@ final class CopyMaker {
           .setLog(settings.log())
           .setHead(state.head())
           .setChainHash(state.chainHash())
-          .setStoreFormat(contents.format());
+          .setStoreFormat(contents.format())
+          .setSummary(StoreSummaries.of(contents));
       if (state.head() > 0) {
         copy.setRecorded(Timestamps.ofMicros(state.recordedMicros()));
       }

@@ -10,7 +10,6 @@ import io.varve.backup.BackupWriter;
 import io.varve.backup.Backups;
 import io.varve.backup.CopiedStore;
 import io.varve.backup.Deletion;
-import io.varve.backup.Lineage;
 import io.varve.backup.NodeStore;
 import io.varve.backup.Retention;
 import io.varve.backup.StoppedNodeStore;
@@ -43,8 +42,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -201,7 +202,7 @@ public final class BackupCommand extends ClientCommand {
     } finally {
       progress.clear();
     }
-    nameOtherLogs(before, Lineage.read(target), written.backup(), output);
+    nameOtherHistories(new Backups(target).list(broken -> {}), written.backup(), output);
     // Without a majority nothing can be appended.
     if (store instanceof NodeStore running && !copy.getSalvaged()) {
       note(running, written.backup(), output);
@@ -216,13 +217,23 @@ public final class BackupCommand extends ClientCommand {
     return whole ? ExitCode.DONE : ExitCode.REFUSED;
   }
 
-  /** Warns of unrelated logs: a node on an empty disk may have founded a new log unnoticed. */
-  private static void nameOtherLogs(
-      BackupCatalog before, Lineage lineage, Backup made, Output output) {
-    List<Backup> unrelated =
-        before.newestOfEachHistory().stream()
-            .filter(other -> !lineage.related(other.logIdentity(), made.logIdentity()))
-            .toList();
+  /**
+   * Warns of other histories: a node on an empty disk may have founded a new log unnoticed, and a
+   * restore does not choose between forks.
+   */
+  private static void nameOtherHistories(BackupCatalog catalog, Backup made, Output output) {
+    Map<Boolean, List<Backup>> byRelation =
+        catalog.newestOfEachHistory().stream()
+            .filter(other -> !other.logIdentity().equals(made.logIdentity()))
+            .collect(Collectors.partitioningBy(other -> catalog.areRelated(other, made)));
+    List<Backup> forks = byRelation.get(true);
+    List<Backup> unrelated = byRelation.get(false);
+    if (!forks.isEmpty()) {
+      output.remark(
+          "varve: the target also holds forks of this history: "
+              + BackupText.withLogs(forks)
+              + ". Restores need --backup until 'varve backup delete --log' removes the abandoned ones");
+    }
     if (!unrelated.isEmpty()) {
       output.remark(
           "varve: this is the log "

@@ -1,6 +1,7 @@
 package io.varve.cli.backup;
 
 import io.varve.backup.Backup;
+import io.varve.backup.BackupCatalog;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
 import io.varve.cli.command.Console;
@@ -45,15 +46,17 @@ public final class BackupListCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     AtomicBoolean damaged = new AtomicBoolean();
     try (BackupTarget target = at.open(console)) {
-      List<Backup> backups =
+      BackupCatalog catalog =
           new Backups(target)
               .list(
                   broken -> {
                     damaged.set(true);
                     output.remark("varve: " + broken.getMessage());
-                  })
-              .all();
-      print(backups, output);
+                  });
+      print(catalog.all(), output);
+      catalog
+          .newestOfEachHistory()
+          .forEach(newest -> BackupText.warnOfOrder(catalog, newest, output));
     } catch (IOException e) {
       throw at.failed(e);
     }
@@ -66,12 +69,18 @@ public final class BackupListCommand implements Callable<Integer> {
       backups.forEach(backup -> output.result(out -> BackupText.write(backup, out), ""));
       return;
     }
-    TextTable table = new TextTable("BACKUP", "NODE", "HEAD", "SIZE", "LOG");
+    TextTable table =
+        new TextTable("BACKUP", "NODE", "LOGS", "EVENTS", "NEWEST EVENT", "SIZE", "IDENTITY");
     for (Backup backup : backups) {
       table.row(
           backup.name(),
           backup.node(),
-          Long.toString(backup.head()),
+          backup.summary().map(all -> Long.toString(all.getLogs())).orElse("?"),
+          backup
+              .summary()
+              .map(all -> Long.toString(all.getEvents()))
+              .orElse(backup.head() + " in default"),
+          BackupText.newestEvent(backup).orElse(""),
           Sizes.text(backup.bytes()),
           backup.logIdentity().toString());
     }

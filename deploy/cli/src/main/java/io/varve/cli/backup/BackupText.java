@@ -2,11 +2,16 @@ package io.varve.cli.backup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.backup.Backup;
+import io.varve.backup.BackupCatalog;
+import io.varve.cli.command.Output;
+import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
+import io.varve.proto.v1.StoreSummary;
 import io.varve.sources.LogNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +30,13 @@ final class BackupText {
     out.writeStringField("chainHash", backup.chainHash());
     if (backup.recorded().isPresent()) {
       out.writeStringField("recorded", Json.time(backup.recorded().get()));
+    }
+    if (backup.summary().isPresent()) {
+      out.writeNumberField("logs", backup.summary().get().getLogs());
+      out.writeNumberField("events", backup.summary().get().getEvents());
+    }
+    if (newestEvent(backup).isPresent()) {
+      out.writeStringField("newestEvent", newestEvent(backup).get());
     }
     out.writeNumberField("bytes", backup.bytes());
     if (backup.unconfirmedFrom() > 0) {
@@ -55,6 +67,26 @@ final class BackupText {
             + " from position "
             + from
             + " on may not have been acknowledged.";
+  }
+
+  /** The newest recorded time in any log, if the manifest has it. */
+  static Optional<String> newestEvent(Backup backup) {
+    return backup
+        .summary()
+        .filter(StoreSummary::hasRecorded)
+        .map(summary -> Json.time(Convert.instant(summary.getRecorded())));
+  }
+
+  /** Names the backups that may have more history than the one that counts as the newest. */
+  static void warnOfOrder(BackupCatalog catalog, Backup newest, Output output) {
+    List<String> others = catalog.possiblyNewerThan(newest).stream().map(Backup::name).toList();
+    if (!others.isEmpty()) {
+      output.remark(
+          "Warning: "
+              + newest.name()
+              + " counts as the newest, but versions before 0.5 record only the head of default. These may have more events in other logs: "
+              + String.join(", ", others));
+    }
   }
 
   /** Names backups with their logs and heads. */

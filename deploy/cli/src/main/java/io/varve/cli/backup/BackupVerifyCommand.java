@@ -74,12 +74,10 @@ public final class BackupVerifyCommand implements Callable<Integer> {
                 problems.add(broken.getMessage());
                 output.remark("varve: " + broken.getMessage());
               },
-              newest ->
-                  output.remark(
-                      "varve: the target holds unrelated logs; the last of these is checked: "
-                          + BackupText.withLogs(newest)));
+              histories -> output.remark("varve: " + histories + ". The last is checked"),
+              output);
       try {
-        var unused = new Revocations(target).lackedBy(backup.logIdentity());
+        var unused = new Revocations(target).lackedBy(backup);
       } catch (BrokenBackupException e) {
         problems.add(e.getMessage());
       }

@@ -1,6 +1,7 @@
 package io.varve.cli.backup;
 
 import io.varve.backup.Backup;
+import io.varve.backup.BackupCatalog;
 import io.varve.backup.Backups;
 import io.varve.backup.BrokenBackupException;
 import io.varve.cli.command.CommandException;
@@ -22,24 +23,35 @@ final class ChosenBackup {
   private @Nullable String name;
 
   /**
-   * Returns the named backup, or else the newest.
+   * Returns the named backup, or else the newest, with a warning if another may be newer.
    *
    * @param onBroken called for each unreadable manifest, which might be the newest
-   * @param onUnrelated called with the newest backup of each history if there are several; unless
-   *     it throws, the most recently written history is used
+   * @param onSeveral called with a description of the histories if there are several; unless it
+   *     throws, the most recently written one is used
    */
   Backup find(
-      Backups backups, Consumer<BrokenBackupException> onBroken, Consumer<List<Backup>> onUnrelated)
+      Backups backups,
+      Consumer<BrokenBackupException> onBroken,
+      Consumer<String> onSeveral,
+      Output output)
       throws IOException {
     if (name == null) {
-      List<Backup> newest = backups.list(onBroken).newestOfEachHistory();
+      BackupCatalog catalog = backups.list(onBroken);
+      List<Backup> newest = catalog.newestOfEachHistory();
       if (newest.isEmpty()) {
         throw CommandException.refused("there is no backup");
       }
+      Backup last = newest.get(newest.size() - 1);
       if (newest.size() > 1) {
-        onUnrelated.accept(newest);
+        boolean forks = newest.stream().allMatch(other -> catalog.areRelated(other, last));
+        onSeveral.accept(
+            "the target holds "
+                + (forks ? "forks of one history" : "unrelated logs")
+                + ". The newest of each: "
+                + BackupText.withLogs(newest));
       }
-      return newest.get(newest.size() - 1);
+      BackupText.warnOfOrder(catalog, last, output);
+      return last;
     }
     try {
       return backups.read(name);
@@ -48,16 +60,14 @@ final class ChosenBackup {
     }
   }
 
-  /** Like {@link #find}, but refuses to choose between unrelated logs. Used by restores. */
+  /** Like {@link #find}, but refuses to choose between histories. Used by restores. */
   Backup findSole(Backups backups, Output output) throws IOException {
     return find(
         backups,
         broken -> output.remark("varve: " + broken.getMessage()),
-        newest -> {
-          throw CommandException.invalid(
-              "the target holds unrelated logs; name a backup with --backup. The newest of each: "
-                  + BackupText.withLogs(newest),
-              "--backup");
-        });
+        histories -> {
+          throw CommandException.invalid(histories + ". Name one with --backup", "--backup");
+        },
+        output);
   }
 }

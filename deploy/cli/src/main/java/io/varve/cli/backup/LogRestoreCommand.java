@@ -23,11 +23,11 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.records.CommandFactory;
+import io.varve.node.records.RestoreRecords;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.MoveReplay;
 import io.varve.node.restore.Restoration;
-import io.varve.node.restore.RestoreRecords;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
@@ -168,7 +168,9 @@ public final class LogRestoreCommand extends ClientCommand {
       VarveClient client,
       Output output)
       throws IOException {
+    UUID lineage;
     try (StoreCore store = open(directory)) {
+      lineage = RestoreRecords.lineage(reader(store, backup));
       long newest = reader(store, backup).recordedMicros();
       if (until.point().recordedMicros() != Long.MAX_VALUE) {
         RestorePointOptions.requireClock(
@@ -183,16 +185,29 @@ public final class LogRestoreCommand extends ClientCommand {
     List<ErasureReplay.ToRepeat> toRepeat;
     try (StoreCore store = open(directory)) {
       ErasureReplay replay = new ErasureReplay(store);
-      Restoration.noteInLog(store, from, cut, replay);
-      toRepeat = replayErasures(store, replay, backup.logIdentity(), target, client);
+      Restoration.noteInLog(store, from, cut, lineage, replay);
+      toRepeat = replayErasures(store, replay, backup, target, client);
     }
     // Closing has written the index tails.
     try (StoreCore store = open(directory)) {
       List<String> groups =
           warnOfGroups(
               client, GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
+      warnOfReactions(GroupImages.names(store.reader(), store.logs(), from, as), output);
       RestoreReport.printExact(
           backup, from, as, cut, copy.send(store, from, output), toRepeat, groups, output);
+    }
+  }
+
+  /** Marks in other logs name the original, and so do not cover the copy. */
+  private void warnOfReactions(List<String> groups, Output output) {
+    if (!groups.isEmpty() && !as.equals(from)) {
+      output.remark(
+          "Warning: these groups continue in "
+              + as
+              + " from the backup's progress: "
+              + String.join(", ", groups)
+              + ". If they react into other logs, events that they handled after the backup, or get again after a rewind, cause a second reaction there.");
     }
   }
 
@@ -236,7 +251,7 @@ public final class LogRestoreCommand extends ClientCommand {
     long position = cut.position(until.point());
     boolean maySplit = cut.maySplitAppend(position);
     List<ErasureReplay.ToRepeat> toRepeat =
-        replayErasures(store, new ErasureReplay(store), backup.logIdentity(), target, client);
+        replayErasures(store, new ErasureReplay(store), backup, target, client);
     List<String> groups = warnOfGroups(client, List.of(), output);
     client.logs().create(as);
     new LogCopy(log, cut, position)
@@ -259,22 +274,24 @@ public final class LogRestoreCommand extends ClientCommand {
    * @return the erasures that the operator must repeat in the new log
    */
   private List<ErasureReplay.ToRepeat> replayErasures(
-      StoreCore store, ErasureReplay replay, UUID backedUp, BackupTarget target, VarveClient client)
+      StoreCore store, ErasureReplay replay, Backup backup, BackupTarget target, VarveClient client)
       throws IOException {
+    UUID backedUp = backup.logIdentity();
+    Optional<UUID> ownLineage = Optional.of(RestoreRecords.lineage(reader(store, backup)));
     long head = store.reader().head();
     MoveReplay moves = new MoveReplay(store);
     Consumer<NewEvent> repeat =
         record -> {
           moves.add(record);
           if (ErasureRecord.parse(record.getType(), record.getData())
-              .filter(one -> one.log().equals(from))
+              .filter(one -> one.log().equals(from) || one.lineage().equals(ownLineage))
               .isPresent()) {
             replay.repeat(
                 record, log -> spare || record.getTagsList().contains(ErasureRecord.SPARED));
           }
         };
     new Revocations(target)
-        .lackedBy(backedUp)
+        .lackedBy(backup)
         .read(head, record -> repeat.accept(Restoration.repeated(record)));
     Lineage lineage = Lineage.read(target);
     UUID running = client.head().logIdentity();

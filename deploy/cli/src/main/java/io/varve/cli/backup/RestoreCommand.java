@@ -76,7 +76,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Backup backup = chosen.findSole(backups, output);
       RestorePointOptions.requireTime(backup, until);
       ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
-      var revocations = new Revocations(target).lackedBy(backup.logIdentity());
+      var revocations = new Revocations(target).lackedBy(backup);
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
       RestoreReport.print(backup, result, config, progress.seconds(), output);
       output.flush();

@@ -55,6 +55,7 @@ final class RestoreReport {
           out.writeNumberField("revokedAgain", result.revokedAgain());
           out.writeNumberField("erasedAgain", result.erasedAgain());
           Json.writeTexts(out, "droppedAgain", result.droppedAgain());
+          Json.writeTexts(out, "droppedInFork", result.droppedInFork());
           Json.writeTexts(out, "moved", result.moved());
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
           writeToRepeat(out, result.toRepeat());
@@ -162,9 +163,14 @@ final class RestoreReport {
           .append(String.join(", ", result.droppedAgain()))
           .append('.');
     }
+    if (!result.droppedInFork().isEmpty()) {
+      text.append("\nLogs that are kept, although a fork of this history has dropped them: ")
+          .append(String.join(", ", result.droppedInFork()))
+          .append('.');
+    }
     if (!result.moved().isEmpty()) {
       text.append(
-              "\nLogs that have moved or were sealed, and are not served (see 'varve log move --reopen'): ")
+              "\nLogs that have moved or were sealed, and are kept but not served ('varve log move --finish' deletes one, and --reopen serves it): ")
           .append(String.join(", ", result.moved()))
           .append('.');
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /** Checks cluster health from the nodes' reports. */
 public final class ClusterCheckup {
 
-  /** Lag in positions that is more than transient, as in {@code varve_subscriptions_behind}. */
-  private static final long FAR_BEHIND = 10_000;
+  /** Lag in Raft entries, which cover all logs, that is more than transient. */
+  private static final long FAR_BEHIND = 2_000;
 
   private static final String CERTIFICATES =
       "the nodes run, and TLS fails: renew the certificate that is named, or correct the settings; docs/runbook.md#a-certificate-has-expired";
@@ -177,12 +177,12 @@ public final class ClusterCheckup {
               "open its peer port to the other nodes; docs/runbook.md#a-node-is-not-ready"));
       return;
     }
-    long newest = best.cluster().members().stream().mapToLong(Member::head).max().orElse(0);
-    long behind = newest - member.head();
+    long newest = best.cluster().members().stream().mapToLong(Member::appliedIndex).max().orElse(0);
+    long behind = newest - member.appliedIndex();
     String seen =
         member.role().name().toLowerCase(java.util.Locale.ROOT)
-            + " at position "
-            + member.head()
+            + " at Raft index "
+            + member.appliedIndex()
             + ", "
             + behind
             + " behind the newest"
