@@ -81,6 +81,10 @@ public final class TokenPermissions {
         error = source(grant, source, "append.events[" + i + "].source");
       }
     }
+    // A reaction suppresses the group's own reactions to that source.
+    if (error.isEmpty() && append.hasReaction()) {
+      error = source(grant, append.getReaction().getSource(), "append.reaction.source");
+    }
     // A conflict reveals information about the sources in its condition.
     for (int i = 0; error.isEmpty() && i < append.getConditionsCount(); i++) {
       Condition condition = append.getConditions(i);

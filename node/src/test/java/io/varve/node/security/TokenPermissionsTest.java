@@ -33,6 +33,9 @@ class TokenPermissionsTest {
           append | a/ | Append | append {conditions {concurrency_scope {filter {any_of {tags: "t"}}}}} | append.conditions[0]
           append | | Append | append {conditions {concurrency_scope {filter {any_of {tags: "t"}}}}} |
           append | | Append | append {origin {}} | append.origin
+          append | a/ | Append | append {reaction {source: "a/1"}} |
+          append | a/ | Append | append {reaction {source: "b"}} | append.reaction.source
+          append | | Append | append {reaction {source: "b"}} |
           append | _ | Append | append {events {source: "_varve/access"}} | append.events[0].source
           append | | Append | append {events {source: "_varve/identity"}} | append.events[0].source
           append | | Read | source: "a" | -
