@@ -85,18 +85,20 @@ public final class ApiServer implements AutoCloseable {
 
   private static void configure(NettyServerBuilder transport, ApiOptions options, Metrics metrics) {
     ConnectionOptions connections = options.connections();
+    InboundMemoryLimit memory = new InboundMemoryLimit(ProcessMemory.direct(), System::nanoTime);
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
     transport
         .directExecutor()
         // In a reconnect storm, the kernel would drop connections beyond gRPC's backlog of 128,
         // and clients would retry only after 1, 3 and 7 seconds.
         .withOption(ChannelOption.SO_BACKLOG, connections.maxConnections())
+        .intercept(memory)
         .intercept(limit)
         .intercept(new RpcMetrics(metrics)) // added last, called first: it counts refusals too
         .addTransportFilter(limit)
         .maxInboundMessageSize(options.maxMessageBytes())
-        // A partial message pins several times its size in receive buffers.
-        .addStreamTracerFactory(new InboundMemoryLimit(ProcessMemory.direct() / 16))
+        .addStreamTracerFactory(memory)
+        .flowControlWindow(memory.windowBytes())
         .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())
         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTime(connections.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
