@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.InsecureChannelCredentials;
@@ -20,6 +21,7 @@ import io.varve.config.HostAndPort;
 import io.varve.node.security.NodeTls;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Creates gRPC channels between nodes. */
 public final class NodeChannels {
@@ -73,13 +75,23 @@ public final class NodeChannels {
 
   /**
    * Builds a channel that reconnects when its credentials are rejected, since only a new connection
-   * presents a renewed certificate.
+   * presents a renewed certificate. It shuts down if an uncaught error, such as a lack of memory,
+   * breaks it: its owner must then replace it.
    */
   public static ManagedChannel open(NettyChannelBuilder builder) {
-    ReconnectOnAuthFailure interceptor = new ReconnectOnAuthFailure();
+    Recovery interceptor = new Recovery();
     ManagedChannel channel = builder.intercept(interceptor).build();
-    interceptor.reconnect = channel::enterIdle;
+    interceptor.onClose = status -> recover(channel, status);
     return channel;
+  }
+
+  private static void recover(ManagedChannel channel, Status status) {
+    if (isRefusal(status)) {
+      channel.enterIdle();
+    } else if (status.getCode() == Status.Code.INTERNAL
+        && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.shutdown();
+    }
   }
 
   /** Whether another node has refused this one's certificate or token. */
@@ -88,8 +100,8 @@ public final class NodeChannels {
         || status.getCode() == Status.Code.PERMISSION_DENIED;
   }
 
-  private static final class ReconnectOnAuthFailure implements ClientInterceptor {
-    private volatile Runnable reconnect = () -> {};
+  private static final class Recovery implements ClientInterceptor {
+    private volatile Consumer<Status> onClose = status -> {};
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
@@ -101,9 +113,7 @@ public final class NodeChannels {
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override
                 public void onClose(Status status, Metadata trailers) {
-                  if (isRefusal(status)) {
-                    reconnect.run();
-                  }
+                  onClose.accept(status);
                   super.onClose(status, trailers);
                 }
               },

@@ -70,8 +70,12 @@ public final class Peers implements PeerCalls, AutoCloseable {
 
   private ManagedChannel channel(String address) {
     ManagedChannel channel =
-        channels.computeIfAbsent(
-            address, to -> NodeChannels.open(NodeChannels.to(address, config.tls())));
+        channels.compute(
+            address,
+            (to, open) ->
+                open == null || open.isShutdown()
+                    ? NodeChannels.open(NodeChannels.to(to, config.tls()))
+                    : open);
     if (closed) {
       channel.shutdownNow();
     }

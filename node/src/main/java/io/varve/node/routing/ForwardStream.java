@@ -227,10 +227,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
     @Override
     public void onClose(Status status, Metadata trailers) {
       closed = true;
-      if (!connected && status.getCode() == Status.Code.INTERNAL) {
-        // After an uncaught error, such as a lack of memory, a gRPC channel fails every call.
-        channel.shutdown();
-      }
+
       settleUnanswered(status);
     }
   }
