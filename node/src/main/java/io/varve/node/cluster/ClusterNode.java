@@ -35,6 +35,7 @@ import io.varve.node.raft.RaftMember;
 import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.raft.RatisInternals;
 import io.varve.node.raft.ReadIndexes;
+import io.varve.node.raft.SnapshotSpace;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoreWait;
 import io.varve.node.scheduling.ThreadPools;
@@ -149,6 +150,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         new ReadIndexes(
             config.tuning(), peers, applied, timer, ClusterMetrics.readIndexTime(metrics));
     this.settings = new SharedSettings(config, () -> config.founds() && members.version() == 0);
+    SnapshotSpace snapshotSpace = new SnapshotSpace();
     this.formation =
         new Formation(
             new Formation.Parts(
@@ -162,7 +164,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                     pending,
                     damage,
                     halt,
-                    new RaftMember.Surroundings(members, peers, clock)),
+                    new RaftMember.Surroundings(members, peers, clock, snapshotSpace)),
                 reads,
                 settings,
                 damage,
@@ -185,6 +187,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
               OptionalLong leaderIndex = leaderIndex(answers);
               raft().ifPresentOrElse(member -> observeProgress(member, leaderIndex), stall::reset);
               lag.observe(leaderIndex, raft().map(RaftMember::appliedIndex).orElse(-1L));
+              snapshotSpace.learn(answers);
               settings.compare(answers);
               restore.look();
             },
@@ -364,6 +367,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         () ->
             ProbeResponse.newBuilder()
                 .setPurge(purge)
+                .setSnapshotSpaceBytes(watch.snapshotSpaceBytes())
                 .setClockMillis(peerClocks.ownMillis())
                 .build(),
         peerWorker,
@@ -432,7 +436,22 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
 
   /** Explains why this node is not ready; empty if it is. Never blocks. */
   public Optional<String> notReady() {
-    return whyNotTakingPart().or(stall::reason);
+    return lackOfSnapshotSpace().or(this::whyNotTakingPart).or(stall::reason);
+  }
+
+  private Optional<String> lackOfSnapshotSpace() {
+    return watch.answers().values().stream()
+        .map(
+            peer ->
+                peer.getLinksOrDefault(config.nodeId(), MemberLink.getDefaultInstance())
+                    .getRefillLackingBytes())
+        .filter(bytes -> bytes > 0)
+        .findAny()
+        .map(
+            bytes ->
+                "it needs a snapshot from the leader, and "
+                    + ((bytes >> 20) + 1)
+                    + " MiB more disk space to receive it beside its store: add the space, or stop it and empty its data directory");
   }
 
   private Optional<String> whyNotTakingPart() {

@@ -11,6 +11,7 @@ import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,7 @@ final class ClusterWatch implements AutoCloseable {
   private final Job job = Scheduler.SYSTEM.job("cluster-watch");
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
+  private volatile long snapshotSpaceBytes;
 
   /** The nanoTime of the last attempt to transfer leadership. */
   private long offeredNanos = System.nanoTime() - OFFER_NANOS;
@@ -81,6 +83,7 @@ final class ClusterWatch implements AutoCloseable {
     this.diskSpace = diskSpace;
     this.raft = raft;
     this.listener = listener;
+    this.snapshotSpaceBytes = Math.max(0, diskSpace.snapshotBytes());
   }
 
   void start() {
@@ -96,6 +99,11 @@ final class ClusterWatch implements AutoCloseable {
     return answers;
   }
 
+  /** The size of the largest snapshot that this node can receive. Never blocks. */
+  long snapshotSpaceBytes() {
+    return snapshotSpaceBytes;
+  }
+
   private void look() {
     try {
       answers = peers.probe(PROBE_DEADLINE);
@@ -108,8 +116,10 @@ final class ClusterWatch implements AutoCloseable {
         raft.get().ifPresent(member -> makeWay(member, own));
       }
       raft.get().ifPresent(this::transferLeadershipIfDiskHangs);
+      long partial = raft.get().map(member -> member.snapshots().partialBytes()).orElse(0L);
+      snapshotSpaceBytes = Math.max(0, diskSpace.snapshotBytes() + partial);
       pauseCompactions.accept(own.level() != DiskSpaceMonitor.Level.AMPLE);
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       LOG.warn("cannot determine the free disk space of {}", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {
       LOG.debug("skipped a cluster check: the store is unavailable", e);

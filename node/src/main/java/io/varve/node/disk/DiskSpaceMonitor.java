@@ -112,6 +112,11 @@ public final class DiskSpaceMonitor {
     }
   }
 
+  /** The free space that a received snapshot may use without making this node stand aside. */
+  public long snapshotBytes() {
+    return state.freeBytes() - reserveBytes / 2;
+  }
+
   /** The free space at which {@code bytes} are spare, with a margin for concurrent appends. */
   public long freeBytesToSpare(long bytes) {
     return state.neededBytes() + reserveBytes / LAST_PART + bytes;

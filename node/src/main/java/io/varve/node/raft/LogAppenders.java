@@ -21,6 +21,16 @@ final class LogAppenders {
   private final MemberLinks links = new MemberLinks();
   private final CommitHold commitHold = new CommitHold();
 
+  private final SnapshotSpace snapshotSpace;
+
+  LogAppenders(SnapshotSpace snapshotSpace) {
+    this.snapshotSpace = snapshotSpace;
+  }
+
+  SnapshotSpace snapshotSpace() {
+    return snapshotSpace;
+  }
+
   void add(TrackedAppender appender) {
     appenders.add(appender);
     links.add(appender);

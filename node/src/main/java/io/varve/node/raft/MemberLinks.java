@@ -62,6 +62,7 @@ final class MemberLinks {
           MemberLink.newBuilder().setSilentMillis(noteAnswer(id).elapsedTimeMs());
       TrackedAppender sender = senders.get(id);
       if (sender != null && sender.isRunning()) {
+        link.setRefillLackingBytes(sender.lackingBytes());
         sender
             .refill()
             .ifPresent(

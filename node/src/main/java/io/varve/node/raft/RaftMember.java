@@ -75,7 +75,8 @@ public final class RaftMember implements LocalRaftServer {
   private final EarlyElection earlyElection;
 
   /** A member's dependencies outside Raft. */
-  public record Surroundings(Members members, PeerCalls peers, InstantSource clock) {}
+  public record Surroundings(
+      Members members, PeerCalls peers, InstantSource clock, SnapshotSpace snapshotSpace) {}
 
   private RaftMember(
       ClusterConfig config,
@@ -131,7 +132,7 @@ public final class RaftMember implements LocalRaftServer {
       Halt halt,
       MemberDisk disk,
       Surroundings surroundings) {
-    LogAppenders appenders = new LogAppenders();
+    LogAppenders appenders = new LogAppenders(surroundings.snapshotSpace());
     Semaphore connectionsEnded = new Semaphore(0);
     VarveStateMachine stateMachine =
         new VarveStateMachine(
@@ -555,6 +556,8 @@ public final class RaftMember implements LocalRaftServer {
             () -> {
               try {
                 server.close();
+                // A node that has left for lack of space would otherwise keep its disk full.
+                snapshots().deletePartialTransfers();
               } catch (IOException e) {
                 LOG.error("cannot close the Raft server", e);
               }

@@ -3,6 +3,7 @@ package io.varve.node.raft;
 import io.varve.node.config.RaftTuning;
 import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.VarveStateMachine;
+import io.varve.statemachine.snapshot.StoreSnapshot;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A snapshot goes only to a follower that has replied recently. After an outage gRPC is still
  *       backing off, so the first attempt would fail, and Ratis would wait with a full window until
  *       the request times out. {@link PacedRequests} handles failures in mid-transfer.
+ *   <li>A snapshot goes only to a follower with enough disk space for it.
  *   <li>A corrupt snapshot or log segment is neither sent nor retried. The follower gets heartbeats
  *       until this node is repaired.
  *   <li>With no stream and nothing to send, the appender sleeps. Ratis spins until the next
@@ -74,6 +76,7 @@ final class TrackedAppender extends GrpcLogAppender {
   private volatile @Nullable Timestamp stoppedAt;
 
   private volatile @Nullable Refill refill;
+  private volatile long lackingBytes;
 
   /** A leadership confirmation needs a request with at least this call id. */
   private final AtomicLong awaitedCallId = new AtomicLong();
@@ -145,6 +148,11 @@ final class TrackedAppender extends GrpcLogAppender {
   /** The snapshot transfer in progress, if any. */
   Optional<Refill> refill() {
     return Optional.ofNullable(refill);
+  }
+
+  /** The disk space that the follower lacks for the snapshot that it needs; 0 = none. */
+  long lackingBytes() {
+    return lackingBytes;
   }
 
   /**
@@ -288,12 +296,21 @@ final class TrackedAppender extends GrpcLogAppender {
   }
 
   private boolean mayInstall(SnapshotInfo snapshot) {
-    return isInContact() && snapshots.isSound(snapshot);
+    lackingBytes =
+        appenders
+            .snapshotSpace()
+            .lackingBytes(
+                getFollowerId().toString(),
+                snapshots.newest().map(StoreSnapshot::bytes).orElse(0L));
+    return lackingBytes == 0 && isInContact() && snapshots.isSound(snapshot);
   }
 
   /** Whether the follower needs a snapshot that cannot be sent just now. */
   private boolean awaitsInstallation() {
     SnapshotInfo snapshot = super.shouldInstallSnapshot();
+    if (snapshot == null) {
+      lackingBytes = 0;
+    }
     return snapshot != null && !mayInstall(snapshot);
   }
 

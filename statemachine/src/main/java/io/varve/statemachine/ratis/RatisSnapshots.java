@@ -205,6 +205,22 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     return directory().hasPartialTransfer();
   }
 
+  /** The disk space that incoming transfers take; the next transfer frees it. */
+  public long partialBytes() {
+    return directory().partialBytes();
+  }
+
+  /** Deletes the incoming transfers, which Ratis never resumes. The Raft server must be closed. */
+  public void deletePartialTransfers() {
+    synchronized (publishing) {
+      try {
+        directory().deleteReceived();
+      } catch (UncheckedIOException e) {
+        LOG.warn("cannot delete a partly received snapshot", e);
+      }
+    }
+  }
+
   /** Grows while a snapshot is being received. */
   public long receivedBytes() {
     return receivedBytes;

@@ -330,6 +330,15 @@ public final class SnapshotDirectory {
     return received.values().stream().mapToLong(Long::longValue).sum();
   }
 
+  /** The disk space that the incoming transfers take now. From any thread. */
+  public long partialBytes() {
+    return received().stream()
+        .flatMap(transfer -> directories(transfer).stream())
+        .flatMap(snapshot -> FileTrees.children(snapshot).stream())
+        .mapToLong(file -> file.toFile().length())
+        .sum();
+  }
+
   private static FileTime modified(Path path) {
     try {
       return Files.getLastModifiedTime(path);

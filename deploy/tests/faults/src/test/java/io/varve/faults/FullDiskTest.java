@@ -85,23 +85,50 @@ class FullDiskTest {
     assertThat(cluster.nodes()).noneMatch(node -> node.logContains("about to run out"));
   }
 
+  @Test
+  void memberWithoutSpaceForASnapshotWaitsAndSaysWhatItNeeds() {
+    ProcessCluster cluster =
+        clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onSmallDisks()).start();
+    NodeProcess follower = cluster.others(cluster.awaitLeader(LIMIT).node()).get(0);
+    SmallDisk disk = cluster.smallDisk(follower);
+    follower.terminate();
+    try (VarveClient client =
+        VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
+      fill(client, 150);
+    }
+    disk.leave(130);
+    follower.start();
+
+    Eventually.holds(
+        () -> AdminPort.notReady(follower, PROBE).orElse("").contains("MiB more disk space"));
+    Eventually.holds("the disk to stay free", () -> disk.freeMebibytes() > 100);
+    disk.enlarge();
+    cluster.awaitReady();
+    assertThat(cluster.awaitEqualHeads()).isGreaterThanOrEqualTo(150 * 64);
+  }
+
+  private static void fill(VarveClient client, int mebibytes) {
+    SplittableRandom random = new SplittableRandom(Effort.seed("filling disks"));
+    for (int written = 0; written < mebibytes; written++) {
+      AppendRequest.Builder append = AppendRequest.builder();
+      for (int i = 0; i < 64; i++) {
+        byte[] data = new byte[16 << 10];
+        random.nextBytes(data);
+        append.event(NewEvent.builder("bulk", "Filled").data(data).build());
+      }
+      client.append(append.build()).orThrow();
+    }
+  }
+
   /** Writes 500 MiB, shrinks the disks to just below their reserve, and trims 70 % of it. */
   private ProcessCluster trimOnFullDisks(int reserveMib) {
     String tuning =
         "snapshotLogBytes: 16MiB\nlogSegmentBytes: 4MiB\ndiskReserveBytes: " + reserveMib + "MiB";
     ProcessCluster cluster = clusters.create(Options.plain().with(tuning).onSmallDisks()).start();
-    SplittableRandom random = new SplittableRandom(Effort.seed("trim on full disks"));
+
     try (VarveClient client =
         VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
-      for (int mebibytes = 0; mebibytes < 500; mebibytes++) {
-        AppendRequest.Builder append = AppendRequest.builder();
-        for (int i = 0; i < 64; i++) {
-          byte[] data = new byte[16 << 10];
-          random.nextBytes(data);
-          append.event(NewEvent.builder("bulk", "Filled").data(data).build());
-        }
-        client.append(append.build()).orThrow();
-      }
+      fill(client, 500);
       cluster.awaitEqualHeads();
       cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(reserveMib - 20L));
       Eventually.value(
