@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     description = {
       "Replace a member, running or not, with a new node.",
-      "Adds the new node, waits until it votes, then removes the old one."
+      "Adds the new node in the old one's role, waits until it has caught up, then removes the old one."
     },
     footer = {
       "",
-      "Start the new node, with 'join' in its configuration, before or while this command runs.",
+      "Start the new node, with 'join' in its configuration, before or while this command runs; to replace a listener or standby, only while it runs.",
       ClusterChangeCommand.REPEATABLE,
       "",
       "Example:",
@@ -65,15 +65,30 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
-    requireKnown(client.describe());
-    admin(client).addMember(next, addresses.peer(), addresses.client());
-    output.remark("waiting until " + next + " has caught up and votes");
-    if (!ClusterProgress.votes(client, next, Duration.ofSeconds(waitSeconds))) {
+    ClusterDescription cluster = client.describe();
+    requireKnown(cluster);
+    // After the removal, a repeated command must not change the new member's role.
+    String model = cluster.removedMembers().contains(old) ? next : old;
+    boolean listens =
+        cluster.members().stream()
+            .anyMatch(member -> member.id().equals(model) && member.listener());
+    if (cluster.standbys().contains(model)) {
+      admin(client).addStandby(next, addresses.peer(), addresses.client());
+    } else if (listens) {
+      admin(client).addListener(next, addresses.peer(), addresses.client());
+    } else {
+      admin(client).addMember(next, addresses.peer(), addresses.client());
+    }
+    output.remark("waiting until " + next + " has caught up" + (listens ? "" : " and votes"));
+    Duration timeout = Duration.ofSeconds(waitSeconds);
+    if (!(listens
+        ? ClusterProgress.catchesUp(client, next, timeout)
+        : ClusterProgress.votes(client, next, timeout))) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,
           "DEADLINE_EXCEEDED",
           next
-              + " does not vote yet, and "
+              + (listens ? " has not caught up yet, and " : " does not vote yet, and ")
               + old
               + " is still a member. See that "
               + next

@@ -15,6 +15,7 @@ import io.varve.proto.v1.Member;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;
+import io.varve.testing.Ports;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -87,6 +89,34 @@ class StandbyPageTest {
           .containsExactly("Before", "Replicated", "AfterBackup", "After");
       assertThat(moved.run("cluster", "describe", "--json").done().get("members")).hasSize(1);
       assertThat(steps).isExhausted();
+    }
+  }
+
+  @Test
+  void replacementOfAStandbyIsAStandby() {
+    try (TestCluster cluster = TestCluster.whole(directory, 1).start().awaitReady();
+        VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
+      Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
+      client.admin().addStandby(STANDBY, Ports.reserveAddress(), Ports.reserveAddress());
+      cluster.addJoining(SUCCESSOR, NODE);
+      String[] replace = {
+        "cluster",
+        "replace",
+        STANDBY,
+        SUCCESSOR,
+        "--json",
+        "--client-address=" + cluster.address(SUCCESSOR),
+        "--peer-address=" + cluster.config(SUCCESSOR).self().peerAddress()
+      };
+
+      CompletableFuture<Cli.Result> replaced =
+          CompletableFuture.supplyAsync(() -> cli.run(replace));
+      Eventually.holds(() -> client.describe().members().size() == 3);
+      cluster.start(SUCCESSOR);
+      replaced.join().done();
+      cli.run(replace).done();
+
+      assertThat(client.describe().standbys()).containsExactly(SUCCESSOR);
     }
   }
 
