@@ -172,8 +172,8 @@ public record AppendRequest(
     }
 
     /**
-     * Sends the append at most once, without an append id. If the response is lost, the append
-     * fails with {@link OutcomeUnknownException}.
+     * Sends the append without an append id, and so only once, unless a move of its log rejects it.
+     * If the response is lost, the append fails with {@link OutcomeUnknownException}.
      */
     public Builder withoutAppendId() {
       this.identity = None.INSTANCE;

@@ -26,7 +26,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     EXPLICIT,
     /** By its events' sequence numbers in a local buffer. */
     ORIGIN,
-    /** Not identified, and therefore never sent twice. */
+    /** Not identified, and therefore sent again only if a move has rejected it. */
     NONE
   }
 
@@ -48,7 +48,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   /** When the response to the current attempt is due. */
   long answerDueNanos;
 
-  /** How often the append was sent. */
+  /** How often the append was sent under its id, not counting rejections by a move. */
   int sends;
 
   /** All attempts, including those that found no node. */

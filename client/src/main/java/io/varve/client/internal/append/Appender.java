@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.varve.client.ClientClosedException;
 import io.varve.client.InternalException;
+import io.varve.client.OverloadedException;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Alarm;
 import io.varve.client.internal.transport.ClientSettings;
@@ -394,7 +395,14 @@ public final class Appender implements AppendStream.Owner {
   private void refused(AppendOp op, Error error) {
     Failure reported = Failure.of(error);
     Failure failure = route.afterFailure(nodes, reported);
-    if (failure.retriable() && !reported.retriable()) {
+    boolean moved = failure.retriable() && !reported.retriable();
+    boolean sealed =
+        reported.exception() instanceof OverloadedException && error.getField().equals("log");
+    if ((moved || sealed) && !op.maybeLanded) {
+      // The node appended nothing, so even an append without an id can wait for the move.
+      op.sends = 0;
+    }
+    if (moved) {
       // The log has left this cluster.
       endReason = failure;
       draining = true;
