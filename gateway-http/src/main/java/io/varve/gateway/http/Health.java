@@ -60,7 +60,7 @@ final class Health {
             (head, failure) ->
                 failure == null
                     ? Optional.<String>empty()
-                    : Optional.of("the cluster: " + Problems.of(failure).detail()))
+                    : Optional.of(Problems.of(failure).detail()))
         .completeOnTimeout(
             Optional.of("the cluster did not answer within " + LIMIT_SECONDS + " s"),
             LIMIT_SECONDS,

@@ -22,6 +22,7 @@ import io.varve.client.text.Printable;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Query;
 import java.text.ParseException;
 import java.time.Clock;
@@ -172,9 +173,10 @@ final class Logins implements AutoCloseable {
       return login;
     } catch (KeySourceException e) {
       throw new ProblemException(
-          Problem.of(
+          Problems.withoutCause(
                   ProblemCode.UNAVAILABLE,
-                  "the keys of " + issuer.url() + " cannot be fetched now: " + e.getMessage())
+                  "the keys of " + issuer.url() + " cannot be fetched now",
+                  e)
               .retryAfter(RETRY));
     } catch (ParseException | BadJOSEException | JOSEException | IllegalArgumentException e) {
       throw refused("is not valid: " + e.getMessage());

@@ -220,9 +220,8 @@ final class TokenAuthenticator implements Authenticator {
               switch (varve.code()) {
                 case OVERLOADED -> Problems.of(varve);
                 default ->
-                    Problem.of(
-                            ProblemCode.UNAVAILABLE,
-                            "the gateway cannot look up the client: " + varve.getMessage())
+                    Problems.withoutCause(
+                            ProblemCode.UNAVAILABLE, "the gateway cannot look up the client", varve)
                         .retryAfter(RETRY);
               }));
     }

@@ -14,9 +14,12 @@ import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveException;
 import io.varve.client.json.JsonSyntaxException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,11 @@ public final class Problems {
 
   /** The retry delay when an operator must act. */
   private static final Duration RECONFIGURATION = Duration.ofSeconds(5);
+
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final AtomicLong LOGGED_NANOS =
+      new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
   private Problems() {}
 
@@ -80,6 +88,19 @@ public final class Problems {
     return Problem.of(ProblemCode.INTERNAL, "the gateway's log says what happened");
   }
 
+  /**
+   * Creates a problem that leaves out its cause, which may name nodes, addresses or files. The
+   * cause is logged instead, at most once a second, since an outage fails every request.
+   */
+  public static Problem withoutCause(ProblemCode code, String detail, Throwable cause) {
+    long logged = LOGGED_NANOS.get();
+    long now = System.nanoTime();
+    if (now - logged >= LOG_INTERVAL_NANOS && LOGGED_NANOS.compareAndSet(logged, now)) {
+      LOG.warn("{}: {}", detail, cause.getMessage());
+    }
+    return Problem.of(code, detail);
+  }
+
   /** Removes the exceptions that futures wrap around a failure. */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure;
@@ -91,8 +112,13 @@ public final class Problems {
   }
 
   private static Problem of(VarveException failure) {
-    String detail = String.valueOf(failure.getMessage());
-    Problem problem = Problem.of(code(failure), detail, failure.field());
+    Problem problem =
+        generalDetail(failure)
+            .map(detail -> withoutCause(code(failure), detail, failure))
+            .orElseGet(
+                () ->
+                    Problem.of(
+                        code(failure), String.valueOf(failure.getMessage()), failure.field()));
     if (failure instanceof OverloadedException overloaded) {
       return problem.retryAfter(overloaded.retryAfter());
     }
@@ -103,6 +129,20 @@ public final class Problems {
       return problem.expectedSeq(gap.expectedSequence());
     }
     return problem.code() == ProblemCode.UNAVAILABLE ? problem.retryAfter(ELECTION) : problem;
+  }
+
+  /** Replaces the messages that are about the cluster, and not about the request. */
+  private static Optional<String> generalDetail(VarveException failure) {
+    return Optional.ofNullable(
+        switch (failure.code()) {
+          case UNAVAILABLE, CLIENT_CLOSED -> "the cluster is unavailable";
+          case DEADLINE_EXCEEDED -> "the cluster did not answer in time";
+          case OUTCOME_UNKNOWN ->
+              "the cluster did not confirm the request, which may have taken effect";
+          case STORAGE_FULL -> "the cluster has no disk space";
+          case INTERNAL -> "the gateway's log says what happened";
+          default -> null;
+        });
   }
 
   /** The cluster rejecting the gateway itself is not the caller's error, so it maps to INTERNAL. */
