@@ -68,3 +68,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ $name }}-client-tls:
   - {{ $name }}-client
 {{- end }}
+
+{{- /* Not empty if OpenShift's own controller makes a Route of the Ingress. */}}
+{{- define "varve.routed" }}
+{{- $class := .Values.ingress.className }}
+{{- $byDefault := and (not $class) (.Capabilities.APIVersions.Has "route.openshift.io/v1") }}
+{{- if and .Values.ingress.host (or $byDefault (hasPrefix "openshift" $class)) }}true{{ end }}
+{{- end }}

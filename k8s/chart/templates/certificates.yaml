@@ -43,6 +43,17 @@ metadata:
   labels: {{- include "varve.releaseLabels" . | nindent 4 }}
 data:
   ca.crt: {{ quote $trusted }}
+{{- if include "varve.routed" . }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-route-trust
+  labels: {{- include "varve.releaseLabels" . | nindent 4 }}
+data:
+  {{- /* OpenShift reads a Route's authorities only from this key of a secret. */}}
+  tls.crt: {{ b64enc $trusted }}
+{{- end }}
 {{- range $secret, $hosts := include "varve.certificateNames" . | fromYaml }}
 {{- $authority := get $authorities $signer }}
 {{- $issuedFor := list $authority.Cert $hosts $.Values.tls.days | toJson | sha256sum }}

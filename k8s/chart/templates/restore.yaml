@@ -4,6 +4,9 @@ would restore again whenever that node lost its volume, into a cluster that has 
 
 The nodes' ConfigMap is created only after the restore has succeeded, so it marks the cluster as installed. Helm looks it
 up here. Argo CD cannot, and runs the job at every sync, so the job checks too.
+
+A job that outlasts Helm's timeout still finishes. A retry accepts its result if it asked for the same restore and no node
+has run on it: a restore writes "identity" last, and a node creates "raft-synced".
 */}}
 {{- $name := include "varve.name" . }}
 {{- if and .Values.restore.from (not (lookup "v1" "ConfigMap" .Release.Namespace $name)) }}
@@ -70,7 +73,15 @@ spec:
           command:
             - bash
             - -c
-            - '[ -n "$INSTALLED" ] || exec varve "$@"; echo "nothing restored: {{ $name }} is already installed"'
+            - |
+              [ -z "$INSTALLED" ] || { echo "nothing restored: {{ $name }} is already installed"; exit; }
+              request=$VARVE_DATA_DIRECTORY.restore
+              if [ ! -e "$VARVE_DATA_DIRECTORY/identity" ]; then
+                echo "$*" >"$request"
+              elif [ ! -e "$VARVE_DATA_DIRECTORY/raft-synced" ] && [ "$(cat "$request")" = "$*" ]; then
+                echo "nothing restored: an earlier attempt has finished"; exit
+              fi
+              exec varve "$@"
             - varve
           args: {{ concat (list "restore" .Values.restore.from "--config" "/dev/null") $backup.flags .Values.restore.flags | toJson }}
           env:

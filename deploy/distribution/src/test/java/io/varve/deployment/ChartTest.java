@@ -11,6 +11,7 @@ import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.GatewayConfigFile;
 import io.varve.gateway.identity.SigningKeys;
 import io.varve.node.NodeConfig;
+import io.varve.node.config.DataLayout;
 import io.varve.node.config.MemberConfig;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -207,6 +209,58 @@ class ChartTest {
   }
 
   @Test
+  void openShiftGetsARouteThatTrustsTheGateways() throws Exception {
+    Manifest all =
+        chart("varve", "ingress.host=varve.example.com --api-versions route.openshift.io/v1");
+    JsonNode annotations = all.only("Ingress").at("/metadata/annotations");
+    JsonNode trust =
+        all.named(
+            "Secret",
+            annotations.get("route.openshift.io/destination-ca-certificate-secret").asText());
+
+    assertThat(all.only("Ingress").at("/spec/tls").isMissingNode()).isTrue();
+    assertThat(annotations.get("route.openshift.io/termination").asText()).isEqualTo("reencrypt");
+    assertThat(trust.at("/data/tls.crt"))
+        .isEqualTo(all.named("Secret", "varve-gateway-tls").at("/data/ca.crt"));
+    assertThat(chart("varve", "ingress.host=varve.example.com").only("Ingress").at("/spec/tls"))
+        .hasSize(1);
+  }
+
+  @Test
+  void restoreJobAcceptsOnlyItsOwnUnusedResult() throws Exception {
+    String script =
+        chart("varve", EVERYTHING)
+            .named("Job", "varve-restore")
+            .at("/spec/template/spec/containers/0/command/2")
+            .asText();
+    Path data = directory.resolve("data");
+    Path varve =
+        Files.writeString(
+            directory.resolve("varve"),
+            "#!/bin/sh\necho ran; mkdir -p %s; touch %<s/identity\n".formatted(data));
+    assertThat(varve.toFile().setExecutable(true)).isTrue();
+    UnaryOperator<String> job =
+        from ->
+            Programs.run(
+                List.of(
+                    "env",
+                    "PATH=" + directory + ":/usr/bin:/bin",
+                    "VARVE_DATA_DIRECTORY=" + data,
+                    "bash",
+                    "-c",
+                    script,
+                    "varve",
+                    "restore",
+                    from));
+
+    assertThat(job.apply("a")).contains("ran");
+    assertThat(job.apply("a")).contains("an earlier attempt has finished");
+    assertThat(job.apply("b")).contains("ran");
+    Files.createFile(new DataLayout(data).syncedMarkFile());
+    assertThat(job.apply("a")).contains("ran");
+  }
+
+  @Test
   void renderedClaimIsNoHookAndIsNeverPruned() throws Exception {
     Manifest all = chart("varve", EVERYTHING);
     JsonNode claim = all.only("PersistentVolumeClaim").at("/metadata/annotations");
@@ -354,6 +408,7 @@ class ChartTest {
     "varve, backup.target=/mnt/x, target",
     "varve, restore.from=/backups/x, backup.volume must say",
     "varve, tls.mode=certManager, needs tls.issuerRef.name",
+    "varve, 'tls.mode=given,ingress.host=a.example,ingress.className=openshift-default', must trust the gateways",
     "varve, fullnameOverride=My.db, fullnameOverride",
     "varve, podLabels.team=7, team",
     "varve, nodes.podLabels.app\\.kubernetes\\.io/name=x, app.kubernetes.io/name",
