@@ -3,6 +3,9 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.varve.cli.Cli;
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
@@ -11,22 +14,31 @@ import io.varve.client.OriginProgress;
 import io.varve.client.ReadOptions;
 import io.varve.faults.whole.ExpectedLog.Written;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The operations that back up and restore. All use one target, so restores fork its history. */
 final class BackupOperations {
   private record Saved(
-      String name, List<ExpectedLog> logs, Map<String, Instant> schemas, Set<String> destroyed) {}
+      String name,
+      String identity,
+      List<ExpectedLog> logs,
+      Map<String, Instant> schemas,
+      Set<String> destroyed) {}
 
   private final World world;
   final String target;
   private final List<Saved> backups = new ArrayList<>();
   private final Removals recorded = new Removals();
+
+  /** By log, the identities of the histories that have recorded its drop. */
+  private final SetMultimap<String, String> droppedIn = HashMultimap.create();
 
   BackupOperations(World world, Path target) {
     this.world = world;
@@ -34,17 +46,47 @@ final class BackupOperations {
   }
 
   String backUp() {
-    String name = world.run("backup", target).done().get("backup").asText();
+    JsonNode made = world.run("backup", target).done();
+    String name = made.get("backup").asText();
+    String identity = made.get("logIdentity").asText();
+    world.unrecorded.dropped.forEach(log -> droppedIn.put(log, identity));
     world.note("  backup", backups.size());
     backups.add(
         new Saved(
             name,
+            identity,
             world.logs.values().stream().map(ExpectedLog::copy).toList(),
             Map.copyOf(world.schemas),
             Set.copyOf(world.destroyed)));
     world.unrecorded.moveTo(recorded);
     world.run("backup", "verify", target, "--backup=" + name).done();
     return name;
+  }
+
+  /** Backs up a member's older disk after a newer backup, which must remain the newest. */
+  void backUpLaggingMember(ExpectedLog log) throws IOException {
+    Path data = world.nodes.dataDirectories().get(0);
+    Path lagging = Path.of(target).resolveSibling(world.newName("lagging"));
+    world.nodes.stop();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, lagging.resolve(data.relativize(file)));
+      }
+    }
+    world.nodes.start();
+    new WriteOperations(world).push(log);
+    String newest = backUp();
+    world.run("backup", target, "--data=" + lagging).done();
+
+    assertThat(world.run("backup", "verify", target).done().get("backup").asText())
+        .as("the newest backup")
+        .isEqualTo(newest);
+  }
+
+  /** Whether the target has histories of which neither was restored from the other. */
+  private boolean hasForks() {
+    String last = backups.get(backups.size() - 1).identity;
+    return !backups.stream().allMatch(backup -> world.descends(last, backup.identity));
   }
 
   /** Loses the cluster, and restores the newest backup or an older one, whole or to a time. */
@@ -56,7 +98,12 @@ final class BackupOperations {
     boolean newest = world.random.nextBoolean();
     Saved backup = newest ? backups.get(backups.size() - 1) : world.pick(backups);
     List<String> command = new ArrayList<>(List.of(target));
-    if (!newest) {
+    if (newest && hasForks()) {
+      assertThat(world.run("log", "restore", target, "--from=default", "--as=either").err())
+          .as("the refusal to choose a fork")
+          .contains("forks of one history");
+    }
+    if (!newest || hasForks()) {
       command.add("--backup=" + backup.name);
     }
     List<Written> points = backup.logs.stream().flatMap(log -> log.live().stream()).toList();
@@ -74,7 +121,7 @@ final class BackupOperations {
     assertThat(report.get("backup").asText()).isEqualTo(backup.name);
 
     Map<String, ExpectedLog> lost = Map.copyOf(world.logs);
-    resetModel(backup, until);
+    resetModel(backup, until, keptDespiteDrops(backup, until, report));
     for (ExpectedLog log : world.logs.values()) {
       repeatErasures(log, recorded, markers(log.name));
       log.erased.forEach(event -> world.destroyed.add(event.marker()));
@@ -92,8 +139,27 @@ final class BackupOperations {
     world.buffer = world.newName("buffer");
   }
 
-  private void resetModel(Saved backup, Instant until) {
+  /** A drop holds in its own history, and not in one that had forked from that. */
+  private List<String> keptDespiteDrops(Saved backup, Instant until, JsonNode report) {
+    List<String> kept = report.get("droppedInFork").valueStream().map(JsonNode::asText).toList();
+    for (ExpectedLog log : backup.logs) {
+      Set<String> histories = droppedIn.get(log.name);
+      if (histories.isEmpty() || histories.contains(backup.identity)) {
+        assertThat(kept).doesNotContain(log.name);
+      } else if (until.equals(Instant.MAX)
+          && histories.stream().noneMatch(history -> world.descends(history, backup.identity))) {
+        assertThat(kept).as("logs that only forks have dropped").contains(log.name);
+      }
+    }
+    return kept;
+  }
+
+  private void resetModel(Saved backup, Instant until, List<String> kept) {
     world.unrecorded.moveTo(new Removals());
+    // The restored history may repeat these drops.
+    recorded.dropped.stream()
+        .filter(name -> !kept.contains(name))
+        .forEach(world.unrecorded.dropped::add);
     world.destroyed.clear();
     world.destroyed.addAll(backup.destroyed);
     world.schemas.clear();
@@ -101,7 +167,7 @@ final class BackupOperations {
     world.schemas.values().removeIf(until::isBefore);
     world.logs.clear();
     for (ExpectedLog saved : backup.logs) {
-      if (!recorded.dropped.contains(saved.name)) {
+      if (!recorded.dropped.contains(saved.name) || kept.contains(saved.name)) {
         ExpectedLog log = saved.copy();
         log.cut(event -> event.recorded().isAfter(until));
         world.logs.put(log.name, log);
@@ -201,9 +267,12 @@ final class BackupOperations {
       assertThat(result.err())
           .as("the refusal to split an append")
           .contains("in the middle of an append");
-    } else if (recorded.dropped.contains(log.name) || world.unrecorded.dropped.contains(log.name)) {
-      assertThat(result.err()).contains("was dropped");
+    } else if (result.err().contains("was dropped")) {
+      assertThat(Sets.union(recorded.dropped, world.unrecorded.dropped)).contains(log.name);
     } else {
+      assertThat(Sets.difference(world.unrecorded.dropped, recorded.dropped))
+          .doesNotContain(log.name);
+      assertThat(droppedIn.get(log.name)).doesNotContain(backup.identity);
       JsonNode report = result.done();
       List<String> copied = markers(copy);
       log.cut(event -> event.position() > until);

@@ -1,12 +1,16 @@
 package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import io.varve.cli.Cli;
 import io.varve.cli.moves.LogMover;
+import io.varve.cli.moves.MoveSide;
 import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
 import io.varve.client.Delivery;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
@@ -22,7 +26,13 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
+import io.varve.client.internal.NodeCalls;
 import io.varve.proto.v1.AdvanceMoveRequest;
+import io.varve.proto.v1.BackupServiceGrpc;
+import io.varve.proto.v1.BeginCopy;
+import io.varve.proto.v1.CopyStoreRequest;
+import io.varve.proto.v1.CopyStoreResponse;
 import io.varve.proto.v1.MoveStep;
 import io.varve.statemachine.ByteReader;
 import java.io.IOException;
@@ -33,6 +43,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -291,7 +303,7 @@ class LogMoveTest {
 
     assertThat(move().err())
         .contains(
-            "reactions link it with default",
+            "reactions link it with default, through the groups billing",
             "lacks the schema of Strict",
             "lacks the group billing",
             "only the target has the group mail");
@@ -422,6 +434,113 @@ class LogMoveTest {
     new RemovalOperations(source).erase(empty, List.of(empty.written.get(0)));
     writes.react(empty, false);
     return empty;
+  }
+
+  @Test
+  void movedLogKeepsItsNameFromAnotherTenant() {
+    move("--yes").done();
+    assertThat(source.client.erasures().status().copies())
+        .singleElement()
+        .asString()
+        .contains("keeps a copy of tenant-a", "--finish");
+    move("--finish", "--force").done();
+    assertThat(source.client.erasures().status().copies()).isEmpty();
+    try (InProcessNodes third = new InProcessNodes(directory.resolve("c"), 1);
+        World other = source.another(third)) {
+      other.client.logs().create(log.name);
+
+      assertThat(other.run("log", "move", log.name, "--to=" + source.nodes.target(), "--yes").err())
+          .contains("another log of this name has moved away");
+      AdvanceMoveRequest.Builder ofReleasedCommand =
+          MoveSide.step(MoveStep.MOVE_STEP_RESERVE, 9)
+              .setPeer(UUID.randomUUID().toString())
+              .setCreated(Timestamp.newBuilder().setSeconds(1));
+      assertThatThrownBy(() -> MoveSide.of(source.client, log.name).advance(ofReleasedCommand))
+          .hasMessageContaining("belongs to another log");
+    }
+  }
+
+  @Test
+  void abortedCopyIsNamedUntilItIsDeletedEvenAfterADrop() throws IOException {
+    stopBefore(MoveStep.MOVE_STEP_RELEASE);
+    source.run("log", "move", log.name, "--abort").done();
+    source.client.logs().drop(log.name);
+    assertThat(source.client.erasures().status().copies())
+        .singleElement()
+        .asString()
+        .contains("may keep a copy of tenant-a", "--abort");
+    assertThat(target.client.erasures().status().copies())
+        .singleElement()
+        .asString()
+        .contains("has a partial copy of tenant-a", "--abort");
+
+    move("--abort").done();
+
+    assertThat(source.client.erasures().status().copies()).isEmpty();
+    assertThat(target.client.erasures().status().copies()).isEmpty();
+    log.written.forEach(event -> target.destroyed.add(event.marker()));
+    new RemovalOperations(target).purge();
+  }
+
+  @Test
+  void backupThatWouldNotRecordAMoveIsRefused() {
+    Callable<CopyStoreResponse> ofVersion03 =
+        () -> {
+          var call =
+              BackupServiceGrpc.newBlockingV2Stub(
+                      NodeCalls.channel(source.client, source.nodes.target()))
+                  .copyStore();
+          try {
+            assertThat(
+                    call.write(
+                        CopyStoreRequest.newBuilder()
+                            .setBegin(BeginCopy.getDefaultInstance())
+                            .build()))
+                .isTrue();
+            return call.read();
+          } finally {
+            call.cancel("done", null);
+          }
+        };
+    assertThatCode(ofVersion03::call).doesNotThrowAnyException();
+
+    move("--yes").done();
+
+    assertThatThrownBy(ofVersion03::call).hasMessageContaining("Varve 0.4 or later");
+  }
+
+  @Test
+  void whileSealedAnAppendWithoutAnIdWaitsAndOtherLogsResume() {
+    Groups tenants = source.client.groups().ofPrefix("tenant-");
+    tenants.create(
+        "billing", GroupSettings.defaults().withFilter(Filter.types("Ordered")).withAttempts(1));
+    source.client.logs().create("tenant-b");
+    source.client.log("tenant-b").append(NewEvent.builder("order", "Ordered").build()).orThrow();
+    GroupConsumer.builder(source.client, "billing")
+        .among(tenants)
+        .otherwise(
+            delivered -> {
+              throw new Refusal("down");
+            })
+        .untilIdle()
+        .start()
+        .done()
+        .join();
+    stopBefore(MoveStep.MOVE_STEP_RELEASE);
+
+    CompletableFuture<AppendResult> waiting =
+        source
+            .client(log)
+            .appendAsync(
+                AppendRequest.builder()
+                    .withoutAppendId()
+                    .event(NewEvent.builder("a", "T").build())
+                    .build());
+    assertThat(tenants.resumeAll("billing")).isOne();
+    move("--abort").done();
+
+    assertThat(waiting.join().orThrow().replayed()).isFalse();
+    assertThat(source.client(log).version("a")).isOne();
   }
 
   private void stopBefore(MoveStep step) {

@@ -34,6 +34,7 @@ final class MoveOperations {
     if (log.name.equals("default")) {
       return;
     }
+    new WriteOperations(home).reactAcrossLogs(log);
     Path site = directory.resolve(home.newName("cluster"));
     try (InProcessNodes nodes = new InProcessNodes(site, 1);
         World away = home.another(nodes)) {
@@ -73,6 +74,7 @@ final class MoveOperations {
       log.written.forEach(event -> away.destroyed.add(event.marker()));
       new RemovalOperations(away).purge();
     }
+    new WriteOperations(home).reactAcrossLogs(log);
   }
 
   private static void work(World world, ExpectedLog log) {
@@ -109,8 +111,7 @@ final class MoveOperations {
               }
               return call.get();
             });
-    assertThatThrownBy(() -> stopped.move(events -> {}))
-        .isInstanceOf(InterceptedCalls.Killed.class);
+    assertThatThrownBy(() -> moveDespiteLinks(stopped)).isInstanceOf(InterceptedCalls.Killed.class);
     InterceptedCalls.repeatWhileKilled(faulty(home, away, log)::abort);
     new WriteOperations(home).append(log);
   }
@@ -123,14 +124,18 @@ final class MoveOperations {
         twice
             ? CompletableFuture.runAsync(
                 () ->
-                    InterceptedCalls.mover(from, to, log.name, InterceptedCalls.NONE)
-                        .move(events -> {}))
+                    moveDespiteLinks(
+                        InterceptedCalls.mover(from, to, log.name, InterceptedCalls.NONE)))
             : CompletableFuture.completedFuture(null);
     LogMover first = faulty(from, to, log);
-    InterceptedCalls.repeatWhileKilled(() -> first.move(events -> {}));
+    InterceptedCalls.repeatWhileKilled(() -> moveDespiteLinks(first));
     second.join();
     assertThat(to.client(log).head()).isEqualTo(before);
     check(from, to, log);
+  }
+
+  private static void moveDespiteLinks(LogMover mover) {
+    new LogMover(mover.source(), mover.target(), true).move(events -> {});
   }
 
   /** Only the target takes appends, and it has all that the source knew. */

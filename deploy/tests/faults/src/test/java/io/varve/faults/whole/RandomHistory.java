@@ -50,6 +50,7 @@ final class RandomHistory {
     add(1, "drop", true, removals::drop);
     add(1, "purge", true, log -> removals.purge());
     add(4, "back up", false, log -> backups.backUp());
+    add(2, "back up a lagging member", false, backups::backUpLaggingMember);
     add(3, "restore", false, log -> backups.restore());
     add(3, "restore a log", false, log -> backups.restoreLog());
   }

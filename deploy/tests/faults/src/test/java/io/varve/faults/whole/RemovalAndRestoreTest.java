@@ -431,6 +431,92 @@ class RemovalAndRestoreTest {
     }
   }
 
+  @Test
+  void cutEventsLeaveTheDisk() throws IOException {
+    String secret = "mail-secret-7f3a9c21e5";
+    Instant time = append(event("a", "")).recorded();
+    append(NewEvent.builder("person", "T").tags(secret).build());
+    backUp();
+
+    world.restore(List.of(target, "--until-time=" + time));
+
+    assertThat(ByteSearch.filesWith(nodes.dataDirectories().get(0), secret)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void erasureInAnExactCopyReachesRestoresOfItsOriginal(boolean expiredFirst) throws IOException {
+    append(event("person", ""), event("a", ""));
+    String before = backUp();
+    append(event("person", ""));
+    restoreLog("--exact").done();
+    world.client.log("copy").append(event("person", "")).orThrow();
+    if (expiredFirst) {
+      world.client.log("copy").rules().trim("person", 2);
+    }
+
+    assertThat(
+            world
+                .run("erase", "--log=copy", "--source=person", "--reason=asked", "--yes")
+                .done()
+                .get("relatedLogs"))
+        .hasToString("[\"tenant\"]");
+    assertThat(tenant().erasures().status().copies())
+        .singleElement()
+        .asString()
+        .startsWith("copy, tenant share history");
+    world.run("log", "restore", target, before, "--from=tenant", "--as=again", "--exact").done();
+    assertThat(live("again")).map(Event::position).containsExactly(2L);
+    assertThat(live("tenant")).hasSize(3);
+
+    world.restore(List.of(target, backUp()));
+    assertThat(live("tenant"))
+        .as("the shared event is erased, the later one is not")
+        .map(Event::position)
+        .containsExactly(2L, 3L);
+  }
+
+  @Test
+  void erasureReachesACopyWhoseEarlierRestoreRecordsWereCut() throws IOException {
+    append(event("person", ""));
+    String first = backUp();
+    world.restore(List.of(target, first));
+    backUp();
+    restoreLog("--exact", "--until-position=1").done();
+    world.run("erase", "--log=copy", "--source=person", "--reason=asked", "--yes").done();
+    backUp();
+
+    assertThat(world.restore(List.of(target, first)).get("erasedAgain").asInt()).isOne();
+  }
+
+  @Test
+  void dropInAnAbandonedForkKeepsTheLivingLog() throws IOException {
+    append(event("a", ""));
+    String shared = backUp();
+    append(event("a", ""));
+    String living = backUp();
+    world.restore(List.of(target, shared));
+    world.client.logs().drop("tenant");
+    backUp();
+
+    assertThat(world.restore(List.of(target, living)).get("droppedInFork"))
+        .hasToString("[\"tenant\"]");
+    assertThat(live("tenant")).hasSize(2);
+    assertThat(world.run("backup", target).err()).contains("forks of this history");
+    assertThat(restoreLog().err()).contains("forks of one history", "--backup");
+    assertThat(world.restore(List.of(target, shared)).get("droppedAgain"))
+        .hasToString("[\"tenant\"]");
+  }
+
+  @Test
+  void exactCopyNamesTheGroupsThatMayReactAgain() {
+    append(event("a", ""));
+    tenant().groups().create("mailer", GroupSettings.defaults());
+    backUp();
+
+    assertThat(restoreLog("--exact").err()).contains("mailer", "a second reaction");
+  }
+
   private Cli.Result restoreLog(String... flags) {
     return world.run(
         Stream.concat(

@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -39,6 +41,9 @@ final class World implements AutoCloseable {
 
   /** When each event type got its schema, which holds for all tenants. */
   final Map<String, Instant> schemas = new TreeMap<>();
+
+  /** For each identity that a restore has given the cluster, the one that it was restored from. */
+  final Map<String, String> restoredFrom = new HashMap<>();
 
   /** The buffer of each log's device, which takes a new one after a restore. */
   String buffer = "buffer";
@@ -113,10 +118,18 @@ final class World implements AutoCloseable {
                     Stream.of("restore", "--config=" + nodes.configFile()), arguments.stream())
                 .toArray(String[]::new))
             .done();
+    restoredFrom.put(report.get("logIdentity").asText(), report.get("formerLogIdentity").asText());
     run("inspect", nodes.dataDirectories().get(0).toString()).done();
     nodes.start();
     client = connect(nodes.target()).build();
     return report;
+  }
+
+  /**
+   * Whether an identity of the cluster is another, or was restored from it in any number of steps.
+   */
+  boolean descends(String identity, String from) {
+    return Stream.iterate(identity, Objects::nonNull, restoredFrom::get).anyMatch(from::equals);
   }
 
   static List<Event> read(VarveClient log, ReadOptions.Builder options) {

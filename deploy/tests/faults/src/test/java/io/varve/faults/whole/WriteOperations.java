@@ -195,23 +195,7 @@ final class WriteOperations {
     Map<String, AppendRequest> sent = new ConcurrentHashMap<>();
     try (GroupConsumer consumer =
         GroupConsumer.builder(client, "group")
-            .otherwise(
-                delivered -> {
-                  if (World.isOfApplication(delivered.event())) {
-                    String id = UUID.randomUUID().toString();
-                    AppendRequest request =
-                        AppendRequest.builder()
-                            .appendId(client.newAppendId())
-                            .event(
-                                NewEvent.builder(REACTIONS, "Reacted")
-                                    .id(id)
-                                    .data("" + delivered.event().position())
-                                    .build())
-                            .build();
-                    sent.put(id, request);
-                    delivered.append(client, request);
-                  }
-                })
+            .otherwise(reactingInto(client, REACTIONS, sent))
             .start()) {
       Eventually.holds(
           "the group to be idle",
@@ -224,16 +208,7 @@ final class WriteOperations {
           });
       assertThat(consumer.done()).isNotDone();
     }
-    List<Event> reactions = World.read(client, ReadOptions.builder().source(REACTIONS));
-    for (Event reaction : reactions) {
-      AppendRequest request = sent.get(reaction.id());
-      if (request != null) {
-        log.written.add(
-            new Written(
-                reaction.position(), reaction.recorded(), request.events().get(0), request));
-      }
-    }
-    assertThat(reactions.stream().map(event -> Long.valueOf(event.data().toUtf8())))
+    assertThat(noteReactions(log, REACTIONS, sent))
         .as("positions that were reacted to")
         .doesNotHaveDuplicates()
         .containsAll(
@@ -245,6 +220,62 @@ final class WriteOperations {
                             && one.event().tags().contains("user:1"))
                 .map(Written::position)
                 .toList());
+  }
+
+  /** Runs a group from the start that reacts into the default log. No event gets two reactions. */
+  void reactAcrossLogs(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    String mails = "mails-of-" + log.name;
+    client.groups().create("mailer", GROUP);
+    client.groups().rewind("mailer", GroupStart.first());
+    Map<String, AppendRequest> sent = new ConcurrentHashMap<>();
+    GroupConsumer.builder(client, "mailer")
+        .otherwise(reactingInto(world.client, mails, sent))
+        .untilIdle()
+        .start()
+        .done()
+        .join();
+    assertThat(noteReactions(world.logs.get("default"), mails, sent))
+        .as("positions that were reacted to in another log")
+        .doesNotHaveDuplicates();
+  }
+
+  private static GroupConsumer.RawHandler reactingInto(
+      VarveClient log, String source, Map<String, AppendRequest> sent) {
+    return delivered -> {
+      if (World.isOfApplication(delivered.event())) {
+        String id = UUID.randomUUID().toString();
+        AppendRequest request =
+            AppendRequest.builder()
+                .appendId(log.newAppendId())
+                .event(
+                    NewEvent.builder(source, "Reacted")
+                        .id(id)
+                        .data("" + delivered.event().position())
+                        .build())
+                .build();
+        sent.put(id, request);
+        delivered.append(log, request);
+      }
+    };
+  }
+
+  /**
+   * Adds the committed ones of the sent reactions to the model, and returns all positions reacted
+   * to.
+   */
+  private List<Long> noteReactions(
+      ExpectedLog log, String source, Map<String, AppendRequest> sent) {
+    List<Event> reactions = World.read(world.client(log), ReadOptions.builder().source(source));
+    for (Event reaction : reactions) {
+      AppendRequest request = sent.get(reaction.id());
+      if (request != null) {
+        log.written.add(
+            new Written(
+                reaction.position(), reaction.recorded(), request.events().get(0), request));
+      }
+    }
+    return reactions.stream().map(event -> Long.valueOf(event.data().toUtf8())).toList();
   }
 
   /** Updates the group, so that its parked sources get their reactions without being resumed. */
