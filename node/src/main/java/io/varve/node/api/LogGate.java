@@ -1,6 +1,7 @@
 package io.varve.node.api;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.routing.Destination;
 import io.varve.node.security.RevokedUsers;
 import io.varve.node.wire.Errors;
@@ -13,7 +14,6 @@ import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /** Checks the log identity of requests to one log, and validates its appends. Thread-safe. */
@@ -205,7 +205,10 @@ final class LogGate {
           Errors.of(
               ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH,
               "log_identity",
-              "log_identity is " + hex(expected) + "; the log's is " + hex(actual)));
+              "log_identity is "
+                  + NodeIdentity.uuid(expected)
+                  + "; the log's is "
+                  + NodeIdentity.uuid(actual)));
     }
     return Optional.empty();
   }
@@ -214,9 +217,5 @@ final class LogGate {
     return Errors.of(
         ErrorCode.ERROR_CODE_UNAVAILABLE,
         "this node has applied nothing yet: it waits for its cluster to have a leader, or to take it in");
-  }
-
-  private static String hex(ByteString bytes) {
-    return HexFormat.of().formatHex(bytes.toByteArray());
   }
 }

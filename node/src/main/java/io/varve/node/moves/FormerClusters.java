@@ -60,7 +60,9 @@ final class FormerClusters {
                     .setState(
                         "this former cluster keeps a copy of "
                             + former.getLog()
-                            + " until 'varve log move --finish'"));
+                            + " until you run 'varve log move "
+                            + former.getLog()
+                            + " --to HOST:PORT --finish' there"));
     return result.build();
   }
 

@@ -56,7 +56,7 @@ public final class KnownCopies {
                   + move.getMovedTo()
                   + ": "
                   + command
-                  + " --to … --finish' deletes it");
+                  + " --to HOST:PORT --finish' deletes it");
       case MOVE_STATE_ARRIVING ->
           Optional.of(
               "this cluster has a partial copy of "
@@ -65,7 +65,7 @@ public final class KnownCopies {
                   + command
                   + (move.getPeer().isEmpty()
                       ? " --abort'"
-                      : " --to … --abort' in cluster " + move.getPeer())
+                      : " --to HOST:PORT --abort' in cluster " + move.getPeer())
                   + " deletes it");
       default ->
           MoveStatus.isAborted(move)
@@ -76,7 +76,7 @@ public final class KnownCopies {
                       + log
                       + " from an aborted move: "
                       + command
-                      + " --to … --abort' deletes it")
+                      + " --to HOST:PORT --abort' deletes it")
               : Optional.empty();
     };
   }

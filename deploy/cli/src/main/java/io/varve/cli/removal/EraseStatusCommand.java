@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -82,10 +83,19 @@ public final class EraseStatusCommand extends ClientCommand {
     Erasures.Status status = erasures.purge();
     while (!status.gone() && Instant.now().isBefore(end)) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      Set<String> done = new TreeSet<>(ids(status));
       status = erasures.purge();
+      done.removeAll(ids(status));
+      if (!status.gone()) {
+        done.forEach(id -> output.remark(id + ": done"));
+      }
       status.pending().stream().filter(told::add).forEach(member -> output.remark(line(member)));
     }
     return status;
+  }
+
+  private static List<String> ids(Erasures.Status status) {
+    return status.pending().stream().map(Erasures.Pending::id).toList();
   }
 
   private static String line(Erasures.Pending member) {
@@ -96,7 +106,7 @@ public final class EraseStatusCommand extends ClientCommand {
     String copies =
         status.copies().isEmpty()
             ? ""
-            : "\nExcept in copies that no erasure or drop reaches:\n  "
+            : "\nCopies that no erasure or drop reaches:\n  "
                 + String.join("\n  ", status.copies());
     if (status.newest().isEmpty()) {
       return "gone: nothing was ever erased or dropped" + copies;
@@ -136,7 +146,7 @@ public final class EraseStatusCommand extends ClientCommand {
     lines.add(
         status.backedUp()
             ? "A backup has recorded it, so a restore from that target repeats it."
-            : "No backup has recorded it yet: until one has, a restore brings it back.");
+            : "No backup has recorded it yet: until one has, a restore may bring it back.");
     return String.join("\n", lines);
   }
 }

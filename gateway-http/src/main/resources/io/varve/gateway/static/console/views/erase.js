@@ -35,7 +35,7 @@ function inWords({ outcome, events, unprovable, sources, examples, blockedGroups
 
 /** @param {Status} status */
 function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp, formerClusters, copies }) {
-  const exceptions = copies && [h('p', {}, 'Except in copies that no erasure or drop reaches:'), h('ul', {}, copies.map((copy) => h('li', {}, label(copy))))];
+  const exceptions = copies && [h('p', {}, 'Copies that no erasure or drop reaches:'), h('ul', {}, copies.map((copy) => h('li', {}, label(copy))))];
   if (!newest) return [h('p', {}, 'Nothing was ever erased or dropped.'), ...(exceptions ?? [])];
   return [
     h('p', {}, gone ? 'No member’s files have' : 'Some members’ files may still have', ' what was erased or dropped up to ', time(newest), '.'),
