@@ -49,15 +49,12 @@ public final class Peers implements PeerCalls, AutoCloseable {
   private final Members members;
   private final PeerClocks clocks;
 
-  /** By address. */
-  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final ChannelPool channels;
 
   private final Map<String, String> absent = new ConcurrentSkipListMap<>();
 
   /** Addresses where a call timed out and none has succeeded since. */
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
-
-  private volatile boolean closed;
 
   /** A probe in flight. The id is empty for a contact known only by address. */
   private record Asked(String id, String address, Future<ProbeResponse> answer) {}
@@ -66,29 +63,14 @@ public final class Peers implements PeerCalls, AutoCloseable {
     this.config = config;
     this.members = members;
     this.clocks = clocks;
-  }
-
-  private ManagedChannel channel(String address) {
-    ManagedChannel channel =
-        channels.compute(
-            address,
-            (to, open) ->
-                open == null || open.isShutdown()
-                    ? NodeChannels.open(NodeChannels.to(to, config.tls()))
-                    : open);
-    if (closed) {
-      channel.shutdownNow();
-    }
-    return channel;
+    this.channels = new ChannelPool(to -> NodeChannels.open(NodeChannels.to(to, config.tls())));
   }
 
   private <T> ListenableFuture<T> call(
       String address,
       Duration deadline,
       Function<PeerServiceFutureStub, ListenableFuture<T>> method) {
-    ManagedChannel channel = channel(address);
-    // Reconnect now: gRPC's backoff can last two minutes.
-    channel.resetConnectBackoff();
+    ManagedChannel channel = channels.to(address);
     ListenableFuture<T> answer =
         method.apply(
             PeerServiceGrpc.newFutureStub(channel)
@@ -198,17 +180,8 @@ public final class Peers implements PeerCalls, AutoCloseable {
 
   /** Drops the channels and status of removed or moved members. */
   private void forgetOthers(Set<String> addresses) {
-    channels
-        .entrySet()
-        .removeIf(
-            channel -> {
-              boolean old = !addresses.contains(channel.getKey());
-              if (old) {
-                channel.getValue().shutdown();
-                silent.remove(channel.getKey());
-              }
-              return old;
-            });
+    channels.retain(addresses);
+    silent.retainAll(addresses);
     Set<String> labels = new HashSet<>(addresses);
     members.others().forEach(member -> labels.add(member.id()));
     absent.keySet().retainAll(labels);
@@ -277,15 +250,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    channels.values().forEach(ManagedChannel::shutdownNow);
-    try {
-      for (ManagedChannel channel : channels.values()) {
-        channel.awaitTermination(5, TimeUnit.SECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    channels.close();
   }
 
   /** A peer did not answer, or refused. */

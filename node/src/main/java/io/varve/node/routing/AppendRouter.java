@@ -2,6 +2,7 @@ package io.varve.node.routing;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.varve.node.membership.ChannelPool;
 import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PendingAppend;
@@ -17,7 +18,7 @@ public final class AppendRouter implements AutoCloseable {
 
   private final String nodeId;
   private final Leadership leadership;
-  private final ForwardChannels channels;
+  private final ChannelPool channels;
   private final AppendBudget budget;
   private final RoutingClock clock;
   private final AppendSession.Shared shared;
@@ -46,7 +47,7 @@ public final class AppendRouter implements AutoCloseable {
       RoutingClock clock) {
     this.nodeId = nodeId;
     this.leadership = new Leadership(replicator, clientAddresses);
-    this.channels = new ForwardChannels(connect);
+    this.channels = new ChannelPool(connect);
     this.budget = new AppendBudget(options.maxHeldAppends(), options.maxHeldBytes());
     this.clock = clock;
     AppendResponses answers = new AppendResponses(nodeId, logIdentity);

@@ -1,6 +1,7 @@
 package io.varve.node.routing;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.membership.ChannelPool;
 import io.varve.node.pipeline.PendingAppend;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ final class RouteFactory {
   private final String nodeId;
   private final Leadership leadership;
   private final Consumer<PendingAppend> pipeline;
-  private final ForwardChannels channels;
+  private final ChannelPool channels;
   private final Supplier<ByteString> logIdentity;
   private final AppendResponses answers;
   private final RoutingClock clock;
@@ -31,7 +32,7 @@ final class RouteFactory {
       String nodeId,
       Leadership leadership,
       Consumer<PendingAppend> pipeline,
-      ForwardChannels channels,
+      ChannelPool channels,
       ForwardWindow outstanding,
       Supplier<ByteString> logIdentity,
       AppendResponses answers,
