@@ -63,6 +63,13 @@ public final class Backups {
     return new BackupCatalog(backups, Lineage.read(target));
   }
 
+  /** Adds a backup that was written after {@code before} was listed. */
+  public BackupCatalog adding(Backup written, BackupCatalog before) throws IOException {
+    List<Backup> backups = new ArrayList<>(before.all());
+    backups.add(written);
+    return new BackupCatalog(backups, Lineage.read(target));
+  }
+
   /** Returns the names of all backups, including those with invalid manifests. */
   public List<String> names() throws IOException {
     return target.list(MANIFESTS).stream()

@@ -8,6 +8,7 @@ import io.varve.proto.v1.RecordedEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class Lineage {
   /** By log and ancestor, the last position that they share. */
   private final Table<UUID, UUID, Long> forks = HashBasedTable.create();
 
+  /** The files whose position is damaged or archived. */
+  private final List<String> unreadable = new ArrayList<>();
+
   private Lineage() {}
 
   public static Lineage read(BackupTarget target) throws IOException {
@@ -42,6 +46,9 @@ public final class Lineage {
             item.bytes() == 0 || item.archived()
                 ? null
                 : Longs.tryParse(new String(target.read(item.name()), StandardCharsets.UTF_8));
+        if (position == null && item.bytes() > 0) {
+          lineage.unreadable.add(item.name());
+        }
         lineage.forks.put(
             UUID.fromString(logs[0]),
             UUID.fromString(logs[1]),
@@ -49,6 +56,15 @@ public final class Lineage {
       }
     }
     return lineage;
+  }
+
+  /** Without a fork's position, a restore would replay the drops of an abandoned history. */
+  void requireReadable() throws BrokenBackupException {
+    if (!unreadable.isEmpty()) {
+      throw new BrokenBackupException(
+          unreadable.get(0)
+              + " is damaged or archived. It says where two histories fork: bring it back, or replace it with an empty file to replay the erasures and drops of both");
+    }
   }
 
   /** Records the ancestors named in a log's restore events. */

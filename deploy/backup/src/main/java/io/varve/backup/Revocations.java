@@ -76,6 +76,7 @@ public final class Revocations {
       throws IOException {
     UUID log = backup.unconfirmedBranch().orElse(backup.logIdentity());
     Lineage lineage = Lineage.read(target);
+    lineage.requireReadable();
     // The restored state's own records come first, so that their repeats are skipped.
     Map<UUID, RevocationFiles> lists = new LinkedHashMap<>();
     for (UUID other :

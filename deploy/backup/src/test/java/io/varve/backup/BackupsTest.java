@@ -73,6 +73,21 @@ class BackupsTest {
   }
 
   @Test
+  void storeThatDiffersFromTheManifestsSummaryIsRefused() throws Exception {
+    try (SmallStore.LocalCopy copy = (SmallStore.LocalCopy) store.copy()) {
+      StoreCopy.Builder wrong = copy.description().toBuilder();
+      wrong.getSummaryBuilder().setLogs(2);
+      Backup backup =
+          SmallStore.backUp(
+                  new SmallStore.LocalCopy(copy.checkpoint(), wrong.build()), target, FIRST)
+              .backup();
+
+      assertThatThrownBy(() -> materialise(backup))
+          .hasMessageContaining("differ from the manifest's summary");
+    }
+  }
+
+  @Test
   void backupsAreFoundByNameAndByTime() throws Exception {
     Backup first = backUp(FIRST).backup();
     store.append(1);

@@ -133,6 +133,17 @@ class RevocationFilesTest {
         .containsExactly("2", "3", "lost-3", "lost-4");
   }
 
+  @Test
+  void damagedForkPositionIsReported() throws IOException {
+    String fork = "logs/" + new UUID(2, 2) + "." + LOG;
+    target.write(fork, new byte[] {0, 0});
+
+    assertThatThrownBy(
+            () -> lackedBy(BackupCatalogTest.described(1, LOG, "n1", 1, 0, Optional.empty())))
+        .isInstanceOf(BrokenBackupException.class)
+        .hasMessageStartingWith(fork + " is damaged");
+  }
+
   private List<String> lackedBy(Backup backup) throws IOException {
     List<String> read = new ArrayList<>();
     new Revocations(target)

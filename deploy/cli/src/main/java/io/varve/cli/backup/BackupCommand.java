@@ -202,7 +202,8 @@ public final class BackupCommand extends ClientCommand {
     } finally {
       progress.clear();
     }
-    nameOtherHistories(new Backups(target).list(broken -> {}), written.backup(), output);
+    nameOtherHistories(
+        new Backups(target).adding(written.backup(), before), written.backup(), output);
     // Without a majority nothing can be appended.
     if (store instanceof NodeStore running && !copy.getSalvaged()) {
       note(running, written.backup(), output);
