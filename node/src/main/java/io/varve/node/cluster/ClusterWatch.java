@@ -116,9 +116,10 @@ final class ClusterWatch implements AutoCloseable {
         raft.get().ifPresent(member -> makeWay(member, own));
       }
       raft.get().ifPresent(this::transferLeadershipIfDiskHangs);
+      pauseCompactions.accept(own.level() != DiskSpaceMonitor.Level.AMPLE);
       long partial = raft.get().map(member -> member.snapshots().partialBytes()).orElse(0L);
       snapshotSpaceBytes = Math.max(0, diskSpace.snapshotBytes() + partial);
-      pauseCompactions.accept(own.level() != DiskSpaceMonitor.Level.AMPLE);
+
     } catch (IOException | UncheckedIOException e) {
       LOG.warn("cannot determine the free disk space of {}", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {

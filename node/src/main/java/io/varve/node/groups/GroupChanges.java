@@ -258,26 +258,39 @@ final class GroupChanges {
             && MoveRecord.ALL
                 .all(leader.defaultLog(), key.logs())
                 .anyMatch(MoveRecord::involvesAnotherCluster);
-    group.ifPresent(found -> delete(found, !shared));
+    group.ifPresent(shared ? this::deleteKeepingMarks : this::deleteWithMarks);
     return DeleteGroupResponse.newBuilder().setDeleted(group.isPresent()).build();
   }
 
-  private void delete(Group group, boolean withMarks) {
-    GroupKey key = GroupKey.of(group.getName());
-    GroupJournal journal = coordinator.journal();
-    coordinator.stop(key, CHANGED);
-    // Delete the group before its marks, or a failure in between would let reactions land twice.
-    journal.commit(List.of(GroupRecords.deleted(key)));
-    GroupRecords records = journal.records();
+  private void deleteWithMarks(Group group) {
+    // The group goes first, or a failure in between would let reactions commit twice.
+    deleteDefinition(group);
+    GroupRecords records = coordinator.journal().records();
     Stream.concat(
             Stream.of(group.getId()),
             records.sources(GroupRecords.progressPrefix(group)).map(records::markId))
-        .filter(id -> withMarks && !id.isEmpty())
+        .filter(id -> !id.isEmpty())
         .distinct()
         .forEach(
             id ->
                 leader.replicate(
                     Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(id))));
+    deleteProgress(group);
+  }
+
+  private void deleteKeepingMarks(Group group) {
+    deleteDefinition(group);
+    deleteProgress(group);
+  }
+
+  private void deleteDefinition(Group group) {
+    GroupKey key = GroupKey.of(group.getName());
+    coordinator.stop(key, CHANGED);
+    coordinator.journal().commit(List.of(GroupRecords.deleted(key)));
+  }
+
+  private void deleteProgress(Group group) {
+    GroupRecords records = coordinator.journal().records();
     records
         .sources(GroupRecords.progressPrefix(group))
         .forEach(source -> records.remove(source, leader::replicate));
@@ -295,7 +308,7 @@ final class GroupChanges {
     GroupRecords records = coordinator.journal().records();
     // Unless the log was dropped, its groups continue in another cluster, and need their marks.
     boolean dropped = leader.logs().find(log).filter(CatalogEntry::dropped).isPresent();
-    records.ofLog(log).toList().forEach(group -> delete(group, dropped));
+    records.ofLog(log).toList().forEach(dropped ? this::deleteWithMarks : this::deleteKeepingMarks);
     coordinator.running().forEach(group -> group.reload(Set.of(log)));
     records
         .ofPrefixesOf(log)

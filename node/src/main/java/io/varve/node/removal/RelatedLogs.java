@@ -61,10 +61,10 @@ public final class RelatedLogs {
 
   /** A log's relatives. */
   List<String> of(String log) {
-    return families().stream()
+    return families.get().stream()
         .filter(names -> names.contains(log))
         .flatMap(List::stream)
-        .filter(name -> !name.equals(log))
+        .filter(name -> !name.equals(log) && leader.readable(name).isPresent())
         .toList();
   }
 

@@ -287,19 +287,7 @@ class LogMoveTest {
     source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
     target.client.logs().create("tenant-b");
     target.client.groups().ofPrefix("tenant-").create("mail", GroupSettings.defaults());
-    GroupConsumer.builder(source.client, "billing")
-        .among(source.client.groups().ofPrefix("tenant-"))
-        .otherwise(
-            delivered ->
-                delivered.append(
-                    source.client,
-                    AppendRequest.builder()
-                        .event(NewEvent.builder("invoices", "Sent").build())
-                        .build()))
-        .untilIdle()
-        .start()
-        .done()
-        .join();
+    billIntoSource(source);
 
     assertThat(move().err())
         .contains(
@@ -308,6 +296,40 @@ class LogMoveTest {
             "lacks the group billing",
             "only the target has the group mail");
     move("--yes", "--force").done();
+  }
+
+  @Test
+  void deletingAPrefixGroupKeepsTheMarksThatAMovedLogNeeds() {
+    source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
+    billIntoSource(source);
+    long invoices = source.client.version("invoices");
+    move("--yes", "--force").done();
+
+    source.client.groups().ofPrefix("tenant-").delete("billing");
+    target.client.groups().ofPrefix("tenant-").rewind("billing", GroupStart.first());
+    billIntoSource(target);
+
+    assertThat(source.client.version("invoices")).isPositive().isEqualTo(invoices);
+  }
+
+  /** Consumes the prefix group of {@code cluster}, and reacts into the source's default log. */
+  private void billIntoSource(World cluster) {
+    GroupConsumer.builder(cluster.client, "billing")
+        .among(cluster.client.groups().ofPrefix("tenant-"))
+        .otherwise(
+            delivered -> {
+              if (World.isOfApplication(delivered.event())) {
+                delivered.append(
+                    source.client,
+                    AppendRequest.builder()
+                        .event(NewEvent.builder("invoices", "Sent").build())
+                        .build());
+              }
+            })
+        .untilIdle()
+        .start()
+        .done()
+        .join();
   }
 
   @Test
