@@ -72,6 +72,9 @@
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <okhttp-eventsource.version>4.2.0</okhttp-eventsource.version>
+    <hikari.version>7.0.2</hikari.version>
+    <mariadb.version>3.5.6</mariadb.version>
+    <sqlite.version>3.53.4.0</sqlite.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.13</postgresql.version>
@@ -309,6 +312,21 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikari.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${sqlite.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>
