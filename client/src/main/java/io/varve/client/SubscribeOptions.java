@@ -12,15 +12,17 @@ import java.util.Optional;
  * @param start where to start
  * @param tellMissing see {@link Builder#tellMissing}
  * @param tellErasures see {@link Builder#tellErasures}
+ * @param name see {@link Builder#name}
  */
 public record SubscribeOptions(
     Optional<String> source,
     Optional<Filter> filter,
     Start start,
     boolean tellMissing,
-    boolean tellErasures) {
-
+    boolean tellErasures,
+    String name) {
   public SubscribeOptions {
+    Objects.requireNonNull(name, "name");
     Objects.requireNonNull(source, "source");
     Objects.requireNonNull(filter, "filter");
     Objects.requireNonNull(start, "start");
@@ -30,6 +32,16 @@ public record SubscribeOptions(
     if (start instanceof AfterVersion && source.isEmpty()) {
       throw new IllegalArgumentException("a version to start after needs a source");
     }
+  }
+
+  /** Creates options without a name. */
+  public SubscribeOptions(
+      Optional<String> source,
+      Optional<Filter> filter,
+      Start start,
+      boolean tellMissing,
+      boolean tellErasures) {
+    this(source, filter, start, tellMissing, tellErasures, "");
   }
 
   /** Creates options with {@code tellMissing} and {@code tellErasures} off. */
@@ -91,6 +103,7 @@ public record SubscribeOptions(
 
     private boolean tellMissing;
     private boolean tellErasures;
+    private String name = "";
 
     private Builder() {}
 
@@ -140,12 +153,21 @@ public record SubscribeOptions(
     }
 
     /**
+     * Names the subscription for operators, in the console, {@code varve doctor} and the metrics:
+     * up to 128 characters of {@code A-Za-z0-9._/-} and space. Default: none.
+     */
+    public Builder name(String name) {
+      this.name = name;
+      return this;
+    }
+
+    /**
      * Builds the options.
      *
      * @throws IllegalArgumentException if they conflict
      */
     public SubscribeOptions build() {
-      return new SubscribeOptions(source, filter, start, tellMissing, tellErasures);
+      return new SubscribeOptions(source, filter, start, tellMissing, tellErasures, name);
     }
   }
 }

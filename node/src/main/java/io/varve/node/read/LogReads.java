@@ -53,6 +53,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Serves all reads of a node. Thread-safe and non-blocking. A request's log name and identity must
@@ -61,6 +62,7 @@ import java.util.function.Supplier;
  * <p>Futures and sinks fail with errors that {@link Errors#of(Throwable)} can map.
  */
 public final class LogReads implements AutoCloseable {
+  private static final Pattern SUBSCRIPTION_NAME = Pattern.compile("[A-Za-z0-9._/ -]{0,128}");
 
   /** A stream closes its cursor after sending nothing for this long. */
   private static final Duration IDLE = Duration.ofSeconds(5);
@@ -358,7 +360,9 @@ public final class LogReads implements AutoCloseable {
     ServedLog log;
     Selection selection;
     Start start;
+    String subscriber;
     try {
+      subscriber = subscriber(request, sink);
       log = served(request.getLog());
       selection = selections.of(request, log.reader());
       start = start(request, selection, log.reader());
@@ -371,6 +375,7 @@ public final class LogReads implements AutoCloseable {
         new SubscriptionSender(
             workers,
             sink,
+            subscriber,
             end,
             selection,
             request.getTellMissing(),
@@ -470,6 +475,18 @@ public final class LogReads implements AutoCloseable {
    * @param position resolves the position
    */
   private record Start(BooleanSupplier isKnown, Supplier<Long> position) {}
+
+  private static String subscriber(SubscribeRequest request, MessageSink<?> sink) {
+    if (!SUBSCRIPTION_NAME.matcher(request.getName()).matches()) {
+      throw new ErrorException(
+          Errors.invalid("name", "name must be up to 128 characters of A-Za-z0-9._/- and space"));
+    }
+    if (request.getName().isEmpty()) {
+      return sink.caller();
+    }
+    return request.getName()
+        + (LogNames.isDefault(request.getLog()) ? "" : " in " + request.getLog());
+  }
 
   private static Start start(SubscribeRequest request, Selection selection, LogReader reader) {
     return switch (request.getStartCase()) {

@@ -69,7 +69,7 @@ final class ReadMetrics {
     Map<String, Long> lags = new TreeMap<>();
     for (ServerStream<?> stream : streams) {
       if (stream instanceof SubscriptionSender subscription) {
-        lags.merge(subscription.sink().caller(), subscription.lag(), Math::max);
+        lags.merge(subscription.subscriber, subscription.lag(), Math::max);
       }
     }
     Samples samples = new Samples();

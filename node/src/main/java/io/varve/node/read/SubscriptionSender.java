@@ -24,6 +24,9 @@ import java.util.function.Supplier;
  */
 final class SubscriptionSender extends ServerStream<SubscribeResponse> {
 
+  /** Its label in the metrics. */
+  final String subscriber;
+
   private final Selection selection;
   private final boolean tellsMissing;
   private final LogReader reader;
@@ -51,6 +54,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   SubscriptionSender(
       Executor workers,
       MessageSink<SubscribeResponse> sink,
+      String subscriber,
       Runnable whenOver,
       Selection selection,
       boolean tellsMissing,
@@ -60,6 +64,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
       ReadLimits options,
       IntConsumer sent) {
     super(workers, reader, sink, whenOver);
+    this.subscriber = subscriber;
     this.selection = selection;
     this.tellsMissing = tellsMissing;
     this.reader = reader;

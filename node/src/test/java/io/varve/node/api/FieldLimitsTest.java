@@ -292,6 +292,7 @@ class FieldLimitsTest {
             bad(-1L, "9223372036854775807", "18446744073709551615"),
             bad(99L, "99").as(ErrorCode.ERROR_CODE_OUT_OF_RANGE)));
     RULES.put("SubscribeRequest.after_head", refuses(bad(false, "false", "true")));
+    RULES.put("SubscribeRequest.name", refuses(bad("x".repeat(129), "128"), bad("a\"b", "A-Za-z")));
     RULES.put("GetSourceRequest.source", requiredName());
     RULES.put("ReadLatestRequest.source", requiredName());
     RULES.put("ReadLatestRequest.key_prefix", name());

@@ -46,7 +46,8 @@ public final class ListenerSubscription implements Subscription {
         options.filter(),
         options.start(),
         options.tellMissing() || overrides(listener, "onMissing", Event.class),
-        options.tellErasures() || overrides(listener, "onErased", ErasureNotice.class));
+        options.tellErasures() || overrides(listener, "onErased", ErasureNotice.class),
+        options.name());
   }
 
   private static boolean overrides(

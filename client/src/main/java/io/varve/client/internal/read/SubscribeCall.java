@@ -139,6 +139,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
         SubscribeRequest.newBuilder()
             .setLog(log.name())
             .setLogIdentity(log.identity())
+            .setName(options.name())
             .setTellMissing(options.tellMissing())
             .setTellErasures(options.tellErasures());
     options.source().ifPresent(request::setSource);

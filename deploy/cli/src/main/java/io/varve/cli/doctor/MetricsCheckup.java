@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Checks the metrics that can be judged from a single scrape. */
 final class MetricsCheckup {
@@ -25,11 +27,6 @@ final class MetricsCheckup {
               "it writes nothing until RocksDB has merged its files",
               "docs/runbook.md#appends-are-slow"),
           new Rule(
-              "varve_subscriptions_behind",
-              0,
-              "subscriptions are more than 10,000 positions behind",
-              "docs/runbook.md#subscriptions-lag"),
-          new Rule(
               "varve_standby_lag_seconds",
               60,
               "a takeover would lose the appends of that time",
@@ -42,6 +39,12 @@ final class MetricsCheckup {
 
   /** Every connection and store file needs a descriptor. */
   private static final double MIN_FILES = 4_096;
+
+  private static final int MAX_NAMED = 20;
+
+  private static final Pattern SUBSCRIBER_LAG =
+      Pattern.compile(
+          "(?m)^varve_subscriber_lag_positions\\{subscriber=\"(.*)\"} (\\d+(\\.\\d+)?(E\\d+)?)$");
 
   private MetricsCheckup() {}
 
@@ -59,6 +62,26 @@ final class MetricsCheckup {
                 rule.metric() + " is " + value + ": " + rule.means(),
                 rule.todo()));
       }
+    }
+    double behind = metrics.getOrDefault("varve_subscriptions_behind", 0.0);
+    if (behind > 0) {
+      String names =
+          SUBSCRIBER_LAG
+              .matcher(text)
+              .results()
+              .filter(lag -> Double.parseDouble(lag.group(2)) > 10_000)
+              .limit(MAX_NAMED)
+              .map(lag -> lag.group(1))
+              .collect(Collectors.joining(", "));
+      findings.add(
+          Finding.warning(
+              "metrics",
+              node,
+              "varve_subscriptions_behind is "
+                  + behind
+                  + ": subscriptions are more than 10,000 positions behind"
+                  + (names.isEmpty() ? "" : ": " + names),
+              "docs/runbook.md#subscriptions-lag"));
     }
     Double files = metrics.get("process_max_fds");
     Double open = metrics.getOrDefault("process_open_fds", 0.0);

@@ -79,6 +79,14 @@ class CheckupsTest {
                     + " for it"),
             org.assertj.core.groups.Tuple.tuple(
                 "open-files", Severity.WARNING, "100 of 1024 files are open"));
+    String lags =
+        """
+        varve_subscriptions_behind 1.0
+        varve_subscriber_lag_positions{subscriber="projection invoices/2 in shop"} 2.5E7
+        varve_subscriber_lag_positions{subscriber="127.0.0.1"} 3.0
+        """;
+    assertThat(MetricsCheckup.of("n1", lags).get(0).seen())
+        .endsWith("behind: projection invoices/2 in shop");
     assertThat(MetricsCheckup.of("n1", "<html>not found 404</html>\nsorry, none")).isEmpty();
   }
 
