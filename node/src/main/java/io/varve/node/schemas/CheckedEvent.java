@@ -6,6 +6,7 @@ import io.varve.sources.Intents;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.StoredEvent;
+import java.util.Set;
 
 /** The fields of a new or stored event that validation uses. */
 record CheckedEvent(
@@ -15,6 +16,8 @@ record CheckedEvent(
     String contentType,
     ByteString data,
     ByteString metadata) {
+  private static final Set<String> LEASE_TYPES =
+      Set.of("LeaseTaken", "LeaseRenewed", "LeaseReleased", "RunnerRunning");
 
   static CheckedEvent of(NewEvent event) {
     return new CheckedEvent(
@@ -36,14 +39,23 @@ record CheckedEvent(
         event.metadata());
   }
 
+  /** Its payload is a number, so that it cannot carry unchecked data. */
+  private boolean isLease() {
+    return source.startsWith("$projection/") && LEASE_TYPES.contains(type) && data.size() <= 10;
+  }
+
   Steps newBudget() {
     return Steps.forPayload(data.size());
   }
 
-  /** Whether every mode skips this event: a system record, or a tombstone without a payload. */
+  /**
+   * Whether every mode skips this event: a system record, a projection's lease, or a tombstone
+   * without a payload.
+   */
   boolean isExempt() {
     return (SystemSource.isReserved(source) && !Intents.areIn(source))
         || SystemType.isSystem(type)
+        || isLease()
         || (tombstone && data.isEmpty());
   }
 }
