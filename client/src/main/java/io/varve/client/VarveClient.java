@@ -64,6 +64,11 @@ public interface VarveClient extends AutoCloseable {
     throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
   }
 
+  /** Returns the name of this client's log. The default implementation returns "default". */
+  default String logName() {
+    return "default";
+  }
+
   /**
    * Returns the API for creating, listing and dropping logs.
    *

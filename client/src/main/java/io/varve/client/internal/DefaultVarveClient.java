@@ -135,6 +135,13 @@ public final class DefaultVarveClient implements VarveClient {
         new Subscriptions(settings, transport, route, log, shared.open, headReads::read);
   }
 
+  /** Whether this client was built by the application, and {@code other} derived from it. */
+  public boolean owns(VarveClient other) {
+    return ownsShared
+        && other instanceof DefaultVarveClient derived
+        && derived.shared.open == shared.open;
+  }
+
   Appender appender() {
     return appender;
   }
@@ -156,6 +163,11 @@ public final class DefaultVarveClient implements VarveClient {
   }
 
   @Override
+  public String logName() {
+    return log.name().isEmpty() ? LogNames.DEFAULT : log.name();
+  }
+
+  @Override
   public Logs logs() {
     return shared.clusters.isEmpty()
         ? new DefaultLogs(shared, this::await)
@@ -164,10 +176,11 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public List<VarveClient> clusters() {
-    String name = log.name().isEmpty() ? LogNames.DEFAULT : log.name();
     return shared.clusters.isEmpty()
         ? List.of(this)
-        : shared.clusters.stream().<VarveClient>map(cluster -> cluster.clientOf(name)).toList();
+        : shared.clusters.stream()
+            .<VarveClient>map(cluster -> cluster.clientOf(logName()))
+            .toList();
   }
 
   // ---- erasure and retention ----

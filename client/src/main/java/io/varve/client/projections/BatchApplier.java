@@ -8,10 +8,12 @@ import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +105,7 @@ final class BatchApplier<T> {
         String source = events.get(end).source();
         Optional<ParkedSource> at = partition.parked(source);
         if (at.isPresent()
+            && !events.get(end).isErasureNotice()
             && counts.merge(source, 1L, Long::sum) + at.get().events()
                 > projection.maxParkedEvents()) {
           break;
@@ -120,7 +123,8 @@ final class BatchApplier<T> {
   }
 
   /**
-   * Applies a run of events in one transaction. Events of parked sources are parked instead.
+   * Applies a run of events in one transaction. Events of parked sources are parked instead. Their
+   * erasure notices are applied at once, and parked too, so that a replay has the order of the log.
    *
    * @param handle whether to call the handler
    * @return the handler's failure, in which case nothing was committed, or null
@@ -129,29 +133,37 @@ final class BatchApplier<T> {
       List<Event> events, int from, int end, long to, boolean handle) throws Exception {
     Map<String, ParkedSource> extended = new LinkedHashMap<>();
     List<Integer> toApply = new ArrayList<>();
+    Set<String> noticed = new HashSet<>();
     for (int i = from; i < end; i++) {
       Event event = events.get(i);
       Optional<ParkedSource> source =
           Optional.ofNullable(extended.get(event.source()))
               .or(() -> partition.parked(event.source()));
-      if (source.isEmpty()) {
+      if (source.isEmpty() || event.isErasureNotice()) {
         toApply.add(i);
-      } else {
-        extended.put(event.source(), source.get().extended(event));
+      }
+      source.ifPresent(before -> extended.put(event.source(), before.extended(event)));
+      if (source.isPresent() && event.isErasureNotice()) {
+        noticed.add(event.source());
       }
     }
-    List<Change> changes = new ArrayList<>();
-    extended
-        .values()
-        .forEach(
-            source ->
-                changes.add(new Extend(source.source(), source.lastPosition(), source.events())));
+    List<Change> changes =
+        extended.values().stream()
+            .<Change>map(
+                source ->
+                    noticed.contains(source.source())
+                        ? new Park(source, ParkedAction.NONE)
+                        : new Extend(source.source(), source.lastPosition(), source.events()))
+            .toList();
     try {
       handler.commit(to, changes, events, handle ? toApply : List.of());
     } catch (HandlerFailure failure) {
       return failure;
     }
     partition.parkAll(extended.values());
+    if (!noticed.isEmpty()) {
+      parkedActions.wake();
+    }
     counters.applied.add(toApply.size());
     counters.parked.add((long) end - from - toApply.size());
     partition.reached(to);
@@ -165,7 +177,9 @@ final class BatchApplier<T> {
     HandlerFailure failure = first;
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     for (int tries = 1; !stop.isGiven(); tries++) {
-      boolean capacity = partition.parkedSources() < projection.maxParkedSources();
+      boolean capacity =
+          partition.parkedSources() < projection.maxParkedSources()
+              || partition.parked(event.source()).isPresent();
       switch (attempts.after(failure, capacity)) {
         case STOP ->
             throw failure.newerEvent().isPresent()
@@ -216,9 +230,12 @@ final class BatchApplier<T> {
   }
 
   private void park(Event event, @Nullable Throwable cause) throws Exception {
+    String error = String.valueOf(cause);
     ParkedSource source =
-        ParkedSource.of(
-            event, partition.number(), cause == null ? new IllegalStateException() : cause);
+        partition
+            .parked(event.source())
+            .map(before -> before.withFailedNotice(event, error))
+            .orElseGet(() -> ParkedSource.of(event, partition.number(), error));
     partition.commit(
         event.position(), List.of(new Park(source, ParkedAction.NONE)), transaction -> {});
     partition.park(source);

@@ -8,6 +8,7 @@ import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Classifies a failure by its cause chain. */
@@ -21,6 +22,9 @@ final class Causes {
    * resources, shutdown, standby not yet promoted, lock not available.
    */
   private static final List<String> PASSING = List.of("08", "40", "53", "57", "25006", "55P03");
+
+  /** MySQL's lock wait timeout and read-only errors, which have the generic state HY000. */
+  private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1205, 1290, 1836);
 
   private Causes() {}
 
@@ -53,9 +57,19 @@ final class Causes {
   }
 
   private static String state(Throwable failure) {
-    return failure instanceof SQLException sql
-        ? Objects.requireNonNullElse(sql.getSQLState(), "")
-        : "";
+    if (!(failure instanceof SQLException sql)) {
+      return "";
+    }
+    if (sql.getClass().getName().startsWith("org.sqlite.")) {
+      // SQLite has only result codes.
+      return switch (sql.getErrorCode() & 0xff) {
+        case 5, 6 -> "40001"; // busy, locked
+        case 10, 13 -> "53100"; // I/O error, disk full
+        default -> "HY000";
+      };
+    }
+    String state = Objects.requireNonNullElse(sql.getSQLState(), "");
+    return state.equals("HY000") && PASSING_IN_MYSQL.contains(sql.getErrorCode()) ? "40001" : state;
   }
 
   private static Stream<Throwable> chain(Throwable failure) {

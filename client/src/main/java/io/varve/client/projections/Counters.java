@@ -1,13 +1,54 @@
 package io.varve.client.projections;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /** A runner's metric counters. Thread-safe. */
 final class Counters {
-  final LongAdder applied = new LongAdder();
-  final LongAdder retried = new LongAdder();
-  final LongAdder parked = new LongAdder();
-  final LongAdder skipped = new LongAdder();
-  final LongAdder fenced = new LongAdder();
-  final LongAdder storeFailures = new LongAdder();
+  final LongAdder applied;
+  final LongAdder retried;
+  final LongAdder parked;
+  final LongAdder skipped;
+  final LongAdder fenced;
+  final LongAdder storeFailures;
+
+  /** Creates counters that also add to {@code totals}. */
+  Counters(Optional<Counters> totals) {
+    applied = counter(totals, all -> all.applied);
+    retried = counter(totals, all -> all.retried);
+    parked = counter(totals, all -> all.parked);
+    skipped = counter(totals, all -> all.skipped);
+    fenced = counter(totals, all -> all.fenced);
+    storeFailures = counter(totals, all -> all.storeFailures);
+  }
+
+  private static LongAdder counter(Optional<Counters> totals, Function<Counters, LongAdder> which) {
+    return new LongAdder() {
+      private static final long serialVersionUID = 1L;
+
+      @Override
+      public void add(long count) {
+        super.add(count);
+        totals.map(which).ifPresent(total -> total.add(count));
+      }
+    };
+  }
+
+  ProjectionMetrics with(
+      int parkedSources, int blocked, int partitions, long position, long head, long lag) {
+    return new ProjectionMetrics(
+        applied.sum(),
+        retried.sum(),
+        parked.sum(),
+        skipped.sum(),
+        fenced.sum(),
+        storeFailures.sum(),
+        parkedSources,
+        blocked,
+        partitions,
+        position,
+        head,
+        lag);
+  }
 }

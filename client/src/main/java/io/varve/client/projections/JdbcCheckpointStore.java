@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -19,21 +20,23 @@ import javax.sql.DataSource;
  * ends. A stale owner's update matches no row, and its transaction is rolled back before the
  * handler is called.
  *
- * <p>Designed for PostgreSQL and H2, using portable SQL at isolation level READ COMMITTED. The
- * store's own statements time out after 10 s. Each running partition uses one connection at a time,
- * and only during a transaction. The collation must be binary or case-sensitive, because source
- * names are used as keys.
+ * <p>Tested with PostgreSQL, MariaDB, SQLite and H2, at isolation level READ COMMITTED. The store's
+ * own statements time out after 10 s. Each running partition uses one connection at a time, and
+ * only during a transaction. Names are keys, so tables whose collation does not compare them
+ * exactly are refused.
+ *
+ * <p>Where DDL commits implicitly (MySQL, MariaDB, H2), a switch-over's work runs on a second
+ * connection, and commits just before the switch. If it fails, the old generation stays live, but
+ * the DDL that has run is not undone: make the work repeatable.
  */
 public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
 
-  private final DataSource dataSource;
   private final JdbcTransactions transactions;
-  private final boolean fencing;
+  private final JdbcTables tables;
 
-  private JdbcCheckpointStore(DataSource dataSource, boolean fencing) {
-    this.dataSource = dataSource;
+  private JdbcCheckpointStore(DataSource dataSource) {
     this.transactions = new JdbcTransactions(dataSource);
-    this.fencing = fencing;
+    this.tables = new JdbcTables(transactions);
   }
 
   /**
@@ -41,12 +44,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
    * and {@link #createTables()}.
    */
   public static JdbcCheckpointStore of(DataSource dataSource) {
-    return new JdbcCheckpointStore(dataSource, true);
-  }
-
-  /** Returns a store that skips the ownership check: a seeded bug for tests. */
-  JdbcCheckpointStore withoutFencing() {
-    return new JdbcCheckpointStore(dataSource, false);
+    return new JdbcCheckpointStore(dataSource);
   }
 
   /** Returns the idempotent statements that create the tables, for migration tools. */
@@ -54,10 +52,20 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     return JdbcTables.DDL;
   }
 
-  /** Creates any missing tables and returns this store. */
+  /** Creates any missing tables, corrects an inexact collation, and returns this store. */
   public JdbcCheckpointStore createTables() {
-    JdbcTables.create(transactions);
+    tables.create();
     return this;
+  }
+
+  DataSource dataSource() {
+    return transactions.dataSource();
+  }
+
+  /** The operations for a prefix of logs; empty if the table of their leases is missing. */
+  Optional<JdbcLogs> logs() {
+    tables.requireExactNames();
+    return tables.hasLeases() ? Optional.of(new JdbcLogs(transactions)) : Optional.empty();
   }
 
   @Override
@@ -70,8 +78,14 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
       String projection, int generation, int partitions, boolean shared, UUID logIdentity) {
     ProjectionPartition.requireName(projection);
     ProjectionPartition.requireGeneration(generation);
-    new JdbcRegistration(transactions)
-        .open(projection, generation, partitions, shared, logIdentity);
+    tables.requireExactNames();
+    transactions.runCreating(
+        connection -> {
+          JdbcRegistration.beginWriting(connection);
+          new JdbcRegistration(projection, generation, new Layout(partitions, shared, logIdentity))
+              .store(connection, generation);
+          return true;
+        });
   }
 
   @Override
@@ -90,11 +104,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     try {
       transactions.runWithWork(
           connection -> {
-            if (fencing) {
-              JdbcCheckpoints.move(connection, commit);
-            } else {
-              JdbcCheckpoints.moveUnfenced(connection, commit);
-            }
+            JdbcCheckpoints.move(connection, commit);
             lendWhole(connection, commit, work);
             for (Change change : commit.changes()) {
               JdbcParkedSources.store(connection, commit.partition(), change);
@@ -102,7 +112,12 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
             return true;
           });
     } catch (HandlerFailure failure) {
-      refuseIfCommittedInPart(commit, failure);
+      try {
+        refuseIfCommittedInPart(commit, failure);
+      } catch (CheckpointStoreException e) {
+        e.addSuppressed(failure);
+        throw e;
+      }
       throw failure;
     }
   }
@@ -146,7 +161,8 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   @Override
   public List<Checkpoint> checkpoints(String projection, int generation) {
     return transactions.run(
-        connection -> JdbcCheckpoints.readAll(connection, projection, generation));
+        connection ->
+            JdbcCheckpoints.read(connection, JdbcTables.OF_GENERATION, projection, generation));
   }
 
   @Override
@@ -169,23 +185,25 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
       Duration deadline,
       TransactionalWork<? super Connection> work)
       throws Exception {
-    long endNanos = System.nanoTime() + deadline.toNanos();
-    transactions.runWithWork(
-        connection -> {
-          JdbcGenerations.switchOver(connection, projection, from, to, deadline, endNanos);
-          if (JdbcTransactions.lend(connection, work)) {
-            JdbcTransactions.requireWhole(
-                JdbcGenerations.live(connection, projection).orElse(0) == to);
-          }
-          return true;
-        });
+    new JdbcSwitchOver(transactions, to, deadline)
+        .run(
+            connection -> {
+              int live = JdbcGenerations.lockLive(connection, projection).orElse(0);
+              boolean known =
+                  !JdbcCheckpoints.read(connection, JdbcTables.OF_GENERATION, projection, to)
+                      .isEmpty();
+              StoreChecks.maySwitch(projection, from, to, live, known);
+              return List.of(projection);
+            },
+            work);
   }
 
   @Override
   public void forget(String projection, int generation) {
+    boolean hasLeases = tables.hasLeases();
     transactions.run(
         connection -> {
-          JdbcGenerations.forget(connection, projection, generation);
+          JdbcGenerations.forget(connection, projection, generation, hasLeases);
           return true;
         });
   }

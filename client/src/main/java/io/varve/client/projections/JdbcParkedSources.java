@@ -1,8 +1,7 @@
 package io.varve.client.projections;
 
-import static io.varve.client.projections.JdbcStatements.prepare;
-import static io.varve.client.projections.JdbcStatements.update;
-import static io.varve.client.projections.JdbcTables.OF_GENERATION;
+import static io.varve.client.internal.JdbcStatements.query;
+import static io.varve.client.internal.JdbcStatements.update;
 import static io.varve.client.projections.JdbcTables.OF_SOURCE;
 
 import io.varve.client.projections.CheckpointCommit.Change;
@@ -10,19 +9,17 @@ import io.varve.client.projections.CheckpointCommit.Extend;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.projections.CheckpointCommit.Release;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Accesses {@code varve_parked}, which holds the parked sources. */
 final class JdbcParkedSources {
 
-  /** Partition number that selects all partitions. */
-  static final int ALL_PARTITIONS = -1;
+  static final String COLUMNS =
+      "(projection, generation, source, partition_number, first_position, last_position, events, error, requested)";
 
   private JdbcParkedSources() {}
 
@@ -70,9 +67,7 @@ final class JdbcParkedSources {
     if (updated == 0) {
       update(
           connection,
-          "INSERT INTO varve_parked (projection, generation, source, partition_number,"
-              + " first_position, last_position, events, error, requested)"
-              + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+          "INSERT INTO varve_parked " + COLUMNS + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
           partition.projection(),
           partition.generation(),
           parked.source(),
@@ -104,35 +99,28 @@ final class JdbcParkedSources {
         > 0;
   }
 
-  /** The parked sources of a partition, or of {@link #ALL_PARTITIONS}, by partition. */
-  static Map<Integer, List<ParkedSource>> read(
-      Connection connection, String projection, int generation, int partition) throws SQLException {
-    Map<Integer, List<ParkedSource>> found = new HashMap<>();
-    try (PreparedStatement select =
-            prepare(
-                connection,
-                "SELECT source, partition_number, first_position, last_position, events, error,"
-                    + " requested FROM varve_parked"
-                    + OF_GENERATION
-                    + " AND (partition_number = ? OR ? < 0) ORDER BY source",
-                projection,
-                generation,
-                partition,
-                partition);
-        ResultSet rows = select.executeQuery()) {
-      while (rows.next()) {
-        ParkedSource parked =
-            new ParkedSource(
-                rows.getString(1),
-                rows.getInt(2),
-                rows.getLong(3),
-                rows.getLong(4),
-                rows.getLong(5),
-                rows.getString(6),
-                ParkedAction.valueOf(rows.getString(7)));
-        found.computeIfAbsent(parked.partition(), key -> new ArrayList<>()).add(parked);
-      }
-    }
-    return found;
+  /** The parked sources that a WHERE clause selects, by partition and in order of source. */
+  static Map<ProjectionPartition, List<ParkedSource>> read(
+      Connection connection, String where, Object... values) throws SQLException {
+    return query(
+            connection,
+            row -> Map.entry(JdbcCheckpoints.partition(row), parked(row)),
+            "SELECT * FROM varve_parked" + where + " ORDER BY source",
+            values)
+        .stream()
+        .collect(
+            Collectors.groupingBy(
+                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+  }
+
+  private static ParkedSource parked(ResultSet row) throws SQLException {
+    return new ParkedSource(
+        row.getString("source"),
+        row.getInt("partition_number"),
+        row.getLong("first_position"),
+        row.getLong("last_position"),
+        row.getLong("events"),
+        row.getString("error"),
+        ParkedAction.valueOf(row.getString("requested")));
   }
 }

@@ -1,7 +1,17 @@
 package io.varve.client.projections;
 
+import static io.varve.client.internal.JdbcStatements.number;
+import static io.varve.client.internal.JdbcStatements.update;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The tables of {@link JdbcCheckpointStore}, and WHERE clauses for their keys. */
 final class JdbcTables {
@@ -43,6 +53,14 @@ final class JdbcTables {
             error            VARCHAR(1000) NOT NULL,
             requested        VARCHAR(16)   NOT NULL,
             PRIMARY KEY (projection, generation, source)
+          )""",
+          """
+          CREATE TABLE IF NOT EXISTS varve_lease (
+            projection VARCHAR(100) NOT NULL,
+            generation INTEGER      NOT NULL,
+            runner     VARCHAR(36)  NOT NULL,
+            renewals   BIGINT       NOT NULL,
+            PRIMARY KEY (projection, generation)
           )""");
 
   static final String OF_GENERATION = " WHERE projection = ? AND generation = ?";
@@ -53,28 +71,143 @@ final class JdbcTables {
   /** Parameters: projection, generation, source. */
   static final String OF_SOURCE = OF_GENERATION + " AND source = ?";
 
-  private JdbcTables() {}
+  private static final int MAX_IN_LIST = 1_000;
+  private static final String LEASES = "varve_lease";
 
-  /** Creates any missing tables. */
-  static void create(JdbcTransactions transactions) {
-    for (String table : DDL) {
-      try {
-        transactions.run(
-            connection -> {
-              try (Statement statement = connection.createStatement()) {
-                return statement.execute(table);
-              }
-            });
-      } catch (CheckpointStoreException e) {
-        // CREATE can fail if another process runs it concurrently. Check that the table exists.
-        transactions.run(
-            connection ->
-                JdbcStatements.update(connection, "DELETE FROM " + name(table) + " WHERE 1 = 0"));
-      }
+  /** In the order of migration. The probed one is last, so that an interrupted migration reruns. */
+  private static final List<String> NAMES =
+      List.of(LEASES, "varve_projection", "varve_generation", "varve_checkpoint", "varve_parked");
+
+  private final JdbcTransactions transactions;
+  private volatile boolean exact;
+  private volatile @Nullable Boolean hasLeases;
+
+  JdbcTables(JdbcTransactions transactions) {
+    this.transactions = transactions;
+  }
+
+  /** Creates any missing tables, and makes their names compare exactly. */
+  void create() {
+    DDL.forEach(
+        table -> transactions.runCreating(connection -> execute(connection, List.of(table))));
+    hasLeases = true;
+    if (!comparesExactly()) {
+      transactions.runCreating(connection -> execute(connection, migration(connection, NAMES)));
     }
   }
 
-  private static String name(String createTable) {
-    return createTable.replaceAll("(?s)^.*?EXISTS (\\w+).*$", "$1");
+  private static boolean execute(Connection connection, List<String> ddl) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      for (String sql : ddl) {
+        statement.execute(sql);
+      }
+      return true;
+    }
+  }
+
+  /** Refuses tables in which two different sources or projections would share a row. */
+  void requireExactNames() {
+    if (!comparesExactly()) {
+      List<String> tables = NAMES.stream().filter(this::exists).toList();
+      List<String> fix = transactions.run(connection -> migration(connection, tables));
+      throw new ProjectionException(
+          "the checkpoint tables' collation ignores case, accents or trailing spaces, so different sources would share a row. "
+              + (fix.isEmpty()
+                  ? "Give their columns 'projection' and 'source' a binary collation"
+                  : "Call createTables(), or run: " + String.join("; ", fix)));
+    }
+  }
+
+  private boolean comparesExactly() {
+    exact = exact || transactions.run(JdbcTables::probe);
+    return exact;
+  }
+
+  private static boolean probe(Connection connection) throws SQLException {
+    // No projection has a negative generation.
+    int generation = ThreadLocalRandom.current().nextInt(Integer.MIN_VALUE, 0);
+    update(
+        connection,
+        "INSERT INTO varve_parked "
+            + JdbcParkedSources.COLUMNS
+            + " VALUES ('a', ?, 'a', 0, 1, 1, 1, '', 'NONE')",
+        generation);
+    long alike =
+        number(
+            connection,
+            "SELECT COUNT(*) FROM varve_parked WHERE generation = ? AND (projection = ? OR source = ? OR source = ? OR source = ?)",
+            generation,
+            "A",
+            "A",
+            "a ",
+            "á");
+    connection.rollback();
+    return alike == 0;
+  }
+
+  private static List<String> migration(Connection connection, List<String> tables)
+      throws SQLException {
+    DatabaseMetaData database = connection.getMetaData();
+    String product = database.getDatabaseProductName() + " " + database.getDatabaseProductVersion();
+    if (product.startsWith("H2")) {
+      List<String> changes = new ArrayList<>(List.of("SET IGNORECASE FALSE"));
+      tables.forEach(
+          table -> changes.add("ALTER TABLE " + table + " ALTER projection VARCHAR(100)"));
+      changes.addAll(
+          List.of("ALTER TABLE varve_parked ALTER source VARCHAR(512)", "SET IGNORECASE TRUE"));
+      // Another cause is the database's collation, which no column can override.
+      return number(
+                  connection,
+                  "SELECT COUNT(*) FROM information_schema.columns WHERE UPPER(table_name) = 'VARVE_PARKED' AND UPPER(data_type) LIKE '%IGNORECASE'")
+              > 0
+          ? changes
+          : List.of();
+    }
+    String convert =
+        " CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_"
+            + (product.contains("MariaDB") ? "nopad_bin" : "0900_bin");
+    return product.matches("(MySQL|MariaDB) .*")
+        ? tables.stream().map(table -> "ALTER TABLE " + table + convert).toList()
+        : List.of();
+  }
+
+  /** Whether {@code varve_lease} exists; the tables of version 0.4 lack it. */
+  boolean hasLeases() {
+    Boolean known = hasLeases;
+    if (known == null) {
+      known = exists(LEASES);
+      hasLeases = known;
+    }
+    return known;
+  }
+
+  private boolean exists(String table) {
+    try {
+      return transactions.run(
+          connection -> number(connection, "SELECT COUNT(*) FROM " + table + " WHERE 1 = 0") == 0);
+    } catch (CheckpointStoreException e) {
+      if (!Causes.isRefusal(e) || Causes.isTimeout(e)) {
+        throw e;
+      }
+      LoggerFactory.getLogger(JdbcTables.class)
+          .warn(
+              "cannot use the table {}; see JdbcCheckpointStore.ddl(): {}", table, e.getMessage());
+      return false;
+    }
+  }
+
+  static boolean isSqlite(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName().equals("SQLite");
+  }
+
+  /** Splits names into IN lists. They need no escaping: see {@link ProjectionPartition}. */
+  static List<String> inLists(List<String> projections) {
+    List<String> lists = new ArrayList<>();
+    for (int from = 0; from < projections.size(); from += MAX_IN_LIST) {
+      List<String> chunk =
+          projections.subList(from, Math.min(projections.size(), from + MAX_IN_LIST));
+      lists.add(" IN ('" + String.join("', '", chunk) + "')");
+    }
+    return lists;
   }
 }

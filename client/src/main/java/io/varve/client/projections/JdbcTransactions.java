@@ -2,6 +2,8 @@ package io.varve.client.projections;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.Objects;
 import javax.sql.DataSource;
 
 /**
@@ -25,10 +27,16 @@ final class JdbcTransactions {
     }
   }
 
+  private static final int CREATE_ATTEMPTS = 4;
+
   private final DataSource dataSource;
 
   JdbcTransactions(DataSource dataSource) {
     this.dataSource = dataSource;
+  }
+
+  DataSource dataSource() {
+    return dataSource;
   }
 
   /** Runs a transaction without application code; throws only the store's exceptions. */
@@ -42,10 +50,32 @@ final class JdbcTransactions {
     }
   }
 
+  /** Like {@link #run}, but repeats a transaction that may have lost a race to create something. */
+  void runCreating(Transaction<?> transaction) {
+    CheckpointStoreException first = null;
+    for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
+      try {
+        Object unused = run(transaction);
+        return;
+      } catch (CheckpointStoreException e) {
+        if (first == null) {
+          first = e;
+        } else {
+          first.addSuppressed(e);
+        }
+        if (Causes.isPassing(e)
+            && Causes.find(e, SQLTransactionRollbackException.class).isEmpty()) {
+          break;
+        }
+      }
+    }
+    throw Objects.requireNonNull(first);
+  }
+
   /** Runs a transaction that calls {@link #lend}, rethrowing the work's exception unchanged. */
-  void runWithWork(Transaction<Boolean> transaction) throws Exception {
+  boolean runWithWork(Transaction<Boolean> transaction) throws Exception {
     try {
-      boolean unused = inTransaction(transaction);
+      return inTransaction(transaction);
     } catch (WorkFailed e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
     }
@@ -86,7 +116,11 @@ final class JdbcTransactions {
     try (connection) {
       try {
         autoCommit = connection.getAutoCommit();
-        isolation = connection.getTransactionIsolation();
+        // SQLite has only one level.
+        isolation =
+            JdbcTables.isSqlite(connection)
+                ? Connection.TRANSACTION_READ_COMMITTED
+                : connection.getTransactionIsolation();
         connection.setAutoCommit(false);
         if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
           connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);

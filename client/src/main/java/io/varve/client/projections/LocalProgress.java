@@ -1,6 +1,5 @@
 package io.varve.client.projections;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,18 @@ final class LocalProgress {
    * @param position all events up to this position are applied or parked
    * @param parked the parked sources
    * @param blocked whether a parking limit blocks the partition
+   * @param verifiedNanos when the store last confirmed this state
    */
-  record Local(long position, List<ParkedSource> parked, boolean blocked) {}
+  record Local(long position, List<ParkedSource> parked, boolean blocked, long verifiedNanos) {
+    /** Whether {@code await} may rely on this state; the database can lose transactions. */
+    boolean isFresh() {
+      return System.nanoTime() - verifiedNanos < 2 * OwnedPartition.VERIFY_INTERVAL.toNanos();
+    }
+
+    boolean hasRequests() {
+      return parked.stream().anyMatch(source -> source.action() != ParkedAction.NONE);
+    }
+  }
 
   private final Map<Integer, Local> locals = new HashMap<>();
   private final Map<Integer, Object> owners = new HashMap<>();
@@ -27,16 +36,15 @@ final class LocalProgress {
   /**
    * Creates an empty tracker.
    *
-   * @param moved called on any thread when a partition is updated while a position is awaited
+   * @param moved called on a partition's thread when its state is updated
    */
   LocalProgress(Runnable moved) {
     this.moved = moved;
   }
 
-  /** Registers a partition's owner and initial state. */
-  synchronized void begin(int partition, Object owner, Local local) {
+  /** Registers a partition's owner. */
+  synchronized void begin(int partition, Object owner) {
     owners.put(partition, owner);
-    locals.put(partition, local);
   }
 
   /** Updates a partition's state, unless another worker has taken it over. */
@@ -47,9 +55,7 @@ final class LocalProgress {
       }
       locals.put(partition, local);
     }
-    if (awaited.get() > 0) {
-      moved.run();
-    }
+    moved.run();
   }
 
   /** Removes a partition, unless another worker has taken it over. */
@@ -64,8 +70,16 @@ final class LocalProgress {
     return new HashMap<>(locals);
   }
 
-  synchronized Collection<Integer> partitions() {
-    return List.copyOf(locals.keySet());
+  synchronized ProjectionMetrics metrics(Counters counters) {
+    long position = locals.values().stream().mapToLong(Local::position).min().orElse(0);
+    long known = Math.max(head(), position);
+    return counters.with(
+        locals.values().stream().mapToInt(local -> local.parked().size()).sum(),
+        (int) locals.values().stream().filter(Local::blocked).count(),
+        locals.size(),
+        position,
+        known,
+        locals.isEmpty() ? 0 : known - position);
   }
 
   /** The highest awaited position, or 0 if there is none. */

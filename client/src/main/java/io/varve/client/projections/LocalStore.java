@@ -46,15 +46,8 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
     Generation existing = known.generations.get(generation);
     StoreChecks.notRetired(projection, generation, known.live);
     if (existing != null) {
-      StoreChecks.same(
-          projection,
-          generation,
-          existing.partitions.size(),
-          existing.shared,
-          existing.logIdentity,
-          partitions,
-          shared,
-          logIdentity);
+      new Layout(existing.partitions.size(), existing.shared, existing.logIdentity)
+          .require(new Layout(partitions, shared, logIdentity), projection, generation);
       return;
     }
     change(
@@ -185,7 +178,10 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
     try {
       synchronized (this) {
         // The old generation's commits are blocked, so its position cannot change.
-        long goal = generation(projection, from).highest();
+        Generation live = generation(projection, from);
+        // Positions from before a restore of the log set no goal.
+        long goal =
+            live.logIdentity.equals(generation(projection, to).logIdentity) ? live.highest() : 0;
         while (generation(projection, to).lowest() < goal) {
           long left = end - System.nanoTime();
           if (left <= 0) {
@@ -261,7 +257,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   private static Partition at(LocalProjection in, ProjectionPartition partition) {
     Generation generation = at(in, partition.projection(), partition.generation());
     if (partition.number() >= generation.partitions.size()) {
-      throw StoreChecks.unknown(partition.toString());
+      throw new UnknownGenerationException(partition.toString());
     }
     return generation.partitions.get(partition.number());
   }
@@ -269,7 +265,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   private static Generation at(LocalProjection in, String projection, int number) {
     Generation generation = in.generations.get(number);
     if (generation == null) {
-      throw StoreChecks.unknown(projection + "/" + number);
+      throw new UnknownGenerationException(projection + "/" + number);
     }
     return generation;
   }

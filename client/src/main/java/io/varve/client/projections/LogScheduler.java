@@ -1,173 +1,274 @@
 package io.varve.client.projections;
 
-import io.varve.client.DeadlineExceededException;
+import io.varve.client.LogDescription;
+import io.varve.client.projections.LocalProgress.Local;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Schedules the lagging logs of a {@link LogsRunner} in turns. Thread-safe. */
+/**
+ * Tracks the logs of a {@link LogsRunner}, and schedules the lagging ones in turns. Thread-safe.
+ */
 final class LogScheduler {
-  private static final class Log {
-    long head;
-    long applied;
-    boolean woken;
-    boolean taken;
-    boolean inOtherCluster;
-    boolean fenced;
-    @Nullable RuntimeException failure;
+  /**
+   * A log's turn.
+   *
+   * @param goal a checkpoint at this position leaves nothing to do
+   * @param expiredLease see {@link TrackedLog#expiredLease}
+   */
+  record Turn(String log, Optional<LogProjection<?>> opened, long goal, long expiredLease) {}
 
-    boolean needsTurn() {
-      return failure == null && !inOtherCluster && (woken || head > applied);
-    }
-  }
+  private final String runner;
 
   // Guarded by this.
-  private final Map<String, Log> logs = new HashMap<>();
-  private final Set<String> waiting = new LinkedHashSet<>();
-  private int idleWorkers;
-  private boolean closed;
+  private final Map<String, TrackedLog> logs = new HashMap<>();
+  private final Set<String> queued = new LinkedHashSet<>();
 
-  synchronized void moved(String name, long head, boolean inOtherCluster) {
-    Log log = logs.computeIfAbsent(name, any -> new Log());
-    // A lower head means that the log was restored, which its runner will detect.
-    log.woken |= head < log.applied;
-    log.head = head;
-    if (log.inOtherCluster != inOtherCluster) {
-      log.inOtherCluster = inOtherCluster;
-      log.fenced = false;
-      waiting.remove(name);
-    }
-    queue(name);
+  /** The logs that another runner seems to be processing. Only a poll queues them again. */
+  private final Set<String> deferred = new HashSet<>();
+
+  private final Map<String, Waiters> waiters = new HashMap<>();
+  private int idleWorkers;
+  private @Nullable RuntimeException ended;
+
+  LogScheduler(String runner) {
+    this.runner = runner;
   }
 
-  /** Records that a log's runner was fenced; true the first time since the log came or left. */
+  // ---- changes ----
+
+  synchronized void watched(LogDescription log) {
+    logs.computeIfAbsent(log.name(), any -> new TrackedLog()).watched(log);
+    schedule(log.name());
+  }
+
+  void dropped(String name) {
+    failed(name, new ProjectionException("the log was dropped"));
+    synchronized (this) {
+      logs.remove(name);
+      deferred.remove(name);
+    }
+  }
+
+  /** Stops scheduling a log. */
+  void failed(String name, RuntimeException why) {
+    change(name, log -> log.failure = why);
+  }
+
+  /** Schedules a log even though its head has not moved. */
+  void wake(String name) {
+    change(name, log -> log.woken = true);
+  }
+
+  /** Sets what a turn has opened; empty makes the next turn open the log again. */
+  void opened(String name, Optional<LogProjection<?>> opened) {
+    change(name, log -> log.opened = opened);
+  }
+
+  void progressed(String name, Local state) {
+    change(name, log -> log.state = state);
+  }
+
+  synchronized long head(String name) {
+    return find(name).map(log -> log.head).orElse(0L);
+  }
+
+  /** Records a poll's result, unless a turn has learned more since {@code readNanos}. */
+  void polled(
+      String name, LogProjection<?> opened, Optional<JdbcLogs.Stored> found, long readNanos) {
+    change(
+        name,
+        log -> {
+          if (!log.inTurn
+              && log.opened.equals(Optional.of(opened))
+              && readNanos - log.state.verifiedNanos() >= 0) {
+            log.polled(found, readNanos);
+            if (log.needsTurn() && log.isLeasedToOther(runner)) {
+              deferred.add(name);
+            } else {
+              deferred.remove(name);
+            }
+          }
+        });
+  }
+
+  synchronized void defer(String name) {
+    deferred.add(name);
+  }
+
+  /** Records that a log's turn was fenced; true the first time since the log came or left. */
   synchronized boolean firstFence(String name) {
-    Optional<Log> first = find(name).filter(log -> !log.fenced);
+    Optional<TrackedLog> first = find(name).filter(log -> !log.fenced);
     first.ifPresent(log -> log.fenced = true);
     return first.isPresent();
   }
 
-  /** Schedules a log even though its head has not moved. */
-  synchronized void wake(String name) {
-    find(name).ifPresent(log -> log.woken = true);
-    queue(name);
-  }
-
-  synchronized void dropped(String name) {
-    logs.remove(name);
-    waiting.remove(name);
-    notifyAll();
-  }
-
-  /** Marks a log as failed, so that it is no longer scheduled. */
-  synchronized void failed(String name, RuntimeException why) {
-    find(name).ifPresent(log -> log.failure = why);
-    notifyAll();
-  }
-
-  synchronized void applied(String name, long position) {
-    find(name).ifPresent(log -> log.applied = position);
-    notifyAll();
-  }
-
-  /** Returns the target head of this turn and clears the wake-up flag. */
-  synchronized long head(String name) {
-    find(name).ifPresent(log -> log.woken = false);
-    return find(name).map(log -> log.head).orElse(0L);
-  }
-
-  /** Blocks until a log is queued and takes the oldest; empty once closed. */
-  synchronized Optional<String> take() throws InterruptedException {
-    idleWorkers++;
-    while (!closed && waiting.isEmpty()) {
-      wait();
+  private void change(String name, Consumer<TrackedLog> change) {
+    synchronized (this) {
+      find(name).ifPresent(change);
+      schedule(name);
     }
-    idleWorkers--;
-    Optional<String> next = waiting.stream().findFirst().filter(any -> !closed);
-    next.ifPresent(waiting::remove);
-    next.flatMap(this::find).ifPresent(log -> log.taken = true);
-    return next;
+    completeWaiters(name);
   }
 
-  synchronized void giveBack(String name) {
-    find(name).ifPresent(log -> log.taken = false);
-    queue(name);
-  }
-
-  synchronized boolean othersWait() {
-    return waiting.size() > idleWorkers;
-  }
-
-  /** Waits up to {@code time}; true if the log has new work and no other log needs the worker. */
-  synchronized boolean movesSoon(String name, Duration time) throws InterruptedException {
-    BooleanSupplier needed = () -> find(name).filter(Log::needsTurn).isPresent();
-    waitFor(() -> othersWait() || needed.getAsBoolean(), time);
-    return !othersWait() && needed.getAsBoolean();
-  }
-
-  synchronized void await(String name, long position, Duration deadline)
-      throws InterruptedException {
-    BooleanSupplier reached = () -> find(name).map(log -> log.applied).orElse(0L) >= position;
-    waitFor(() -> reached.getAsBoolean() || failure(name).isPresent(), deadline);
-    if (reached.getAsBoolean()) {
-      return;
+  private void schedule(String name) {
+    if (find(name).filter(log -> !log.isPolled()).isPresent()) {
+      deferred.remove(name);
     }
-    if (closed || failure(name).isPresent()) {
-      throw new ProjectionException(
-          "the projection of the log " + name + " has ended", failure(name).orElse(null));
+    if (find(name).filter(TrackedLog::needsTurn).isEmpty() || deferred.contains(name)) {
+      queued.remove(name);
+    } else if (queued.add(name)) {
+      notifyAll();
     }
-    throw new DeadlineExceededException(
-        "the projection of the log "
-            + name
-            + " has not come to position "
-            + position
-            + " in "
-            + deadline,
-        null);
   }
 
-  /** Sleeps for the given time, or until closed. */
-  synchronized void pause(Duration time) throws InterruptedException {
-    waitFor(() -> false, time);
-  }
-
-  synchronized boolean isClosed() {
-    return closed;
-  }
-
-  /** Returns false if already closed. */
-  synchronized boolean close() {
-    boolean open = !closed;
-    closed = true;
-    notifyAll();
-    return open;
-  }
-
-  private void queue(String name) {
-    if (find(name).filter(log -> !log.taken && log.needsTurn()).isPresent()) {
-      waiting.add(name);
-    }
-    notifyAll();
-  }
-
-  private Optional<Log> find(String name) {
+  private Optional<TrackedLog> find(String name) {
     return Optional.ofNullable(logs.get(name));
   }
 
-  private Optional<RuntimeException> failure(String name) {
-    return find(name).map(log -> log.failure);
+  // ---- turns ----
+
+  /** Blocks until a log is queued and takes the oldest; empty once ended. */
+  synchronized Optional<Turn> take() throws InterruptedException {
+    idleWorkers++;
+    while (ended == null && queued.isEmpty()) {
+      wait();
+    }
+    idleWorkers--;
+    if (ended != null) {
+      return Optional.empty();
+    }
+    String name = queued.iterator().next();
+    queued.remove(name);
+    TrackedLog log = logs.get(name);
+    long goal = log.woken || log.state.hasRequests() ? Long.MAX_VALUE : log.head;
+    log.woken = false;
+    log.inTurn = true;
+    return Optional.of(new Turn(name, log.opened, goal, log.expiredLease()));
   }
 
-  private void waitFor(BooleanSupplier condition, Duration time) throws InterruptedException {
+  void endTurn(String name) {
+    change(name, log -> log.inTurn = false);
+  }
+
+  synchronized boolean othersWait() {
+    return queued.size() > idleWorkers;
+  }
+
+  /** The logs whose checkpoints should be read: all, or those that are deferred or awaited. */
+  synchronized Map<String, LogProjection<?>> toPoll(boolean all) {
+    waiters.values().removeIf(Waiters::isEmpty);
+    Map<String, LogProjection<?>> due = new HashMap<>();
+    (all ? logs.keySet().stream() : Stream.concat(deferred.stream(), waiters.keySet().stream()))
+        .forEach(
+            name ->
+                find(name)
+                    .filter(log -> log.isPolled() && !log.inTurn)
+                    .flatMap(log -> log.opened)
+                    .ifPresent(opened -> due.put(name, opened)));
+    return due;
+  }
+
+  // ---- waiting ----
+
+  CompletableFuture<Applied> await(String name, long position) {
+    CompletableFuture<Applied> future;
+    synchronized (this) {
+      future = waiters.computeIfAbsent(name, any -> new Waiters(highest -> {})).add(position);
+    }
+    // Polls may be stuck on another log's database.
+    change(name, log -> log.woken |= !log.isFresh());
+    return future;
+  }
+
+  synchronized boolean isAwaited() {
+    return !waiters.isEmpty();
+  }
+
+  /** Completes futures outside the lock, since that runs the callers' code. */
+  private void completeWaiters(String name) {
+    Waiters waiting;
+    Optional<Local> state;
+    RuntimeException failure;
+    synchronized (this) {
+      waiting = waiters.get(name);
+      if (waiting == null) {
+        return;
+      }
+      state = find(name).filter(TrackedLog::isFresh).map(log -> log.state);
+      failure = find(name).map(log -> log.failure).orElse(ended);
+      if (failure != null) {
+        waiters.remove(name);
+      }
+    }
+    waiting.reached(
+        state.map(Local::position).orElse(0L), state.map(Local::parked).orElse(List.of()));
+    if (failure != null) {
+      waiting.fail(
+          new ProjectionException("the projection of the log " + name + " has ended", failure));
+    }
+  }
+
+  // ---- reporting ----
+
+  synchronized Map<String, List<ParkedSource>> parked() {
+    Map<String, List<ParkedSource>> parked = new TreeMap<>();
+    logs.forEach((name, log) -> parked.put(name, log.state.parked()));
+    parked.values().removeIf(List::isEmpty);
+    return parked;
+  }
+
+  synchronized ProjectionMetrics metrics(Counters counters) {
+    List<TrackedLog> here = logs.values().stream().filter(log -> !log.inOtherCluster).toList();
+    long position = here.stream().mapToLong(log -> log.state.position()).sum();
+    long head = here.stream().mapToLong(log -> Math.max(log.head, log.state.position())).sum();
+    return counters.with(
+        here.stream().mapToInt(log -> log.state.parked().size()).sum(),
+        (int) here.stream().filter(log -> log.state.blocked()).count(),
+        (int) here.stream().filter(log -> log.inTurn).count(),
+        position,
+        head,
+        head - position);
+  }
+
+  // ---- the end ----
+
+  /** Sleeps for the given time; returns false as soon as the runner has ended. */
+  synchronized boolean pause(Duration time) throws InterruptedException {
     long end = System.nanoTime() + time.toNanos();
-    while (!closed && !condition.getAsBoolean() && end - System.nanoTime() > 0) {
+    while (ended == null && end - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
+    return ended == null;
+  }
+
+  synchronized boolean hasEnded() {
+    return ended != null;
+  }
+
+  /** Fails the waiters; returns false if the runner had already ended. */
+  boolean end(RuntimeException why) {
+    List<String> awaited;
+    synchronized (this) {
+      if (ended != null) {
+        return false;
+      }
+      ended = why;
+      awaited = List.copyOf(waiters.keySet());
+      notifyAll();
+    }
+    awaited.forEach(this::completeWaiters);
+    return true;
   }
 }

@@ -1,29 +1,31 @@
 package io.varve.client.projections;
 
 import io.varve.client.DeadlineExceededException;
-import io.varve.client.LogMovedException;
-import io.varve.client.LogNotFoundException;
-import io.varve.client.LogWatch;
+import io.varve.client.LogDescription;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a projection on every log whose name has a given prefix, including logs created later. Each
- * log has its own projection and checkpoint. Only logs with new events use threads and a
+ * log has its own projection and checkpoint. Only logs with new events use a thread and a
  * subscription, a few at a time and in turns. Thread-safe.
  *
- * <p>A failed projection does not block the other logs. The cause is logged and listed by {@link
- * ProjectionRunner#failures} for the client passed to {@code start}. Run a prefix in only one
- * process at a time; to use several processes, give each its own prefix.
+ * <p><b>Several runners.</b> With a {@link JdbcCheckpointStore}, any number of runners and
+ * processes share the logs: one that has a free thread leases a log for a turn. If it dies, its
+ * logs wait for one {@linkplain Projection.Builder#lease lease period}. If the database loses
+ * transactions, all logs continue from their stored checkpoints within 15 seconds. With other
+ * stores, run a prefix in only one process at a time.
+ *
+ * <p><b>Errors.</b> A failed projection does not block the other logs. The cause is logged and
+ * listed by {@link ProjectionRunner#failures} for the client passed to {@code start}.
  *
  * <p>Start one runner for each of {@link VarveClient#clusters}, with the same stores. When a log
  * moves, the other cluster's runner continues from its checkpoint.
@@ -31,27 +33,19 @@ import org.slf4j.LoggerFactory;
  * @param <T> the stores' transaction type
  */
 public final class LogsRunner<T> implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LogsRunner.class);
-
   private static final int AT_A_TIME = 8;
 
-  /** The time slice of a log with a backlog, and how long an idle log keeps its runner. */
-  private static final Duration TURN = Duration.ofSeconds(2);
-
-  private static final Duration AWAY = Duration.ofSeconds(1);
-
   private final VarveClient client;
+  private final String prefix;
   private final Function<String, Projection<T>> projections;
-  private final LogWatch watch;
-  private final LogScheduler turns = new LogScheduler();
-  private final List<Thread> threads = new ArrayList<>();
-  private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private final LogWorkers<T> workers;
 
   private LogsRunner(
       VarveClient client, String prefix, Function<String, Projection<T>> projections) {
     this.client = client;
+    this.prefix = prefix;
     this.projections = projections;
-    this.watch = client.logs().watch(prefix);
+    this.workers = new LogWorkers<>(client, prefix, projections);
   }
 
   /**
@@ -67,8 +61,8 @@ public final class LogsRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Starts a runner that processes up to {@code atATime} logs concurrently, 1 to 256. Each uses
-   * three threads.
+   * Starts a runner that processes up to {@code atATime} logs concurrently, 1 to 256. Each uses a
+   * thread and, while it commits, a connection.
    */
   public static <T> LogsRunner<T> start(
       VarveClient client, String prefix, Function<String, Projection<T>> projections, int atATime) {
@@ -77,40 +71,90 @@ public final class LogsRunner<T> implements AutoCloseable {
     }
     LogsRunner<T> runner =
         new LogsRunner<>(client, prefix, Objects.requireNonNull(projections, "projections"));
-    runner.threads.add(new Thread(runner::follow, "varve-logs-" + prefix));
-    for (int i = 0; i < atATime; i++) {
-      runner.threads.add(new Thread(runner::work, "varve-logs-" + prefix + i));
-    }
-    for (Thread thread : runner.threads) {
-      thread.setDaemon(true);
-      thread.start();
-    }
+    runner.workers.start(atATime);
     return runner;
   }
 
   /**
-   * Returns a future that completes normally after {@link #close()}, or exceptionally if watching
-   * the logs fails.
+   * Returns a future that completes normally after {@link #close()}, with {@link FencedException}
+   * after a {@linkplain #switchOver switch-over} to a newer generation, or with the cause if
+   * watching the logs fails.
    */
   public CompletableFuture<Void> done() {
-    return done.copy();
+    return workers.done.copy();
   }
 
   /**
-   * Waits until every event of a log up to a position is applied or parked.
+   * Returns a future that completes once every event of a log up to a position is applied or
+   * parked, by any runner. It fails with {@link ProjectionException} if that log's projection or
+   * this runner ends first. Dependent stages run on this runner's threads, so they must be short or
+   * use another executor.
+   *
+   * @throws IllegalArgumentException if the log lacks the prefix, or the position is negative
+   */
+  public CompletableFuture<Applied> await(String log, long position) {
+    if (!log.startsWith(prefix)) {
+      throw new IllegalArgumentException("the log " + log + " does not have the prefix " + prefix);
+    }
+    return workers.scheduler.await(log, position);
+  }
+
+  /**
+   * Blocks until {@link #await(String, long)} completes.
    *
    * @throws DeadlineExceededException if it takes longer than the deadline
    * @throws ProjectionException if that log's projection or this runner has ended
    */
   public void await(String log, long position, Duration deadline) throws InterruptedException {
-    turns.await(log, position, deadline);
+    Applied unused =
+        Waiters.get(await(log, position), "the projection of the log " + log, position, deadline);
+  }
+
+  /**
+   * Blocks until every log has reached the head that it has now. Logs that are dropped or moved
+   * meanwhile are not waited for.
+   *
+   * @throws DeadlineExceededException if it takes longer than the deadline
+   * @throws ProjectionException if a log's projection or this runner has ended
+   */
+  public void awaitAll(Duration deadline) throws InterruptedException {
+    long end = System.nanoTime() + deadline.toNanos();
+    for (LogDescription log : logs()) {
+      boolean waiting = true;
+      while (waiting) {
+        try {
+          await(log.name(), log.head(), Duration.ofSeconds(1));
+          waiting = false;
+        } catch (DeadlineExceededException | ProjectionException e) {
+          waiting =
+              client.logs().describe(log.name()).filter(now -> now.movedTo().isEmpty()).isPresent();
+          if (waiting && e instanceof ProjectionException) {
+            throw e;
+          }
+          if (waiting && System.nanoTime() - end > 0) {
+            throw new DeadlineExceededException(
+                "the projection of the log " + log.name() + " has not caught up in " + deadline, e);
+          }
+        }
+      }
+    }
+  }
+
+  private List<LogDescription> logs() {
+    return client.logs().list(prefix).stream().filter(log -> log.movedTo().isEmpty()).toList();
   }
 
   /** Returns the parked sources of a log. */
   public List<ParkedSource> parked(String log) {
-    return checkpoints(projections.apply(log)).stream()
+    Projection<T> projection = projections.apply(log);
+    return projection.store().checkpoints(projection.name(), projection.generation()).stream()
         .flatMap(one -> one.parked().stream())
         .toList();
+  }
+
+  /** Returns the parked sources by log. Those of other runners may be five seconds old. */
+  public Map<String, List<ParkedSource>> parked() {
+    return workers.scheduler.parked();
   }
 
   /**
@@ -122,141 +166,129 @@ public final class LogsRunner<T> implements AutoCloseable {
     Projection<T> projection = projections.apply(log);
     boolean parked =
         projection.store().request(projection.name(), projection.generation(), source, action);
-    turns.wake(log);
+    workers.wake(log);
     return parked;
   }
 
-  /** Stops this runner, calling {@link ProjectionRunner#close} for each active log. Idempotent. */
+  /**
+   * Returns a snapshot of the metrics. The counters are this runner's, and {@code partitions} is
+   * the number of logs that it is processing. The other values are sums over all logs.
+   */
+  public ProjectionMetrics metrics() {
+    return workers.metrics();
+  }
+
+  /**
+   * Returns whether no log has an older live generation.
+   *
+   * @throws ProjectionException if the projections do not qualify for {@link #switchOver}
+   */
+  public boolean isLive() {
+    return first()
+        .map(
+            first ->
+                first
+                    .database()
+                    .orElseThrow()
+                    .isLive(names(first), first.projection().generation()))
+        .orElse(true);
+  }
+
+  /**
+   * Makes this generation live for all logs of the client's cluster at once, as {@link
+   * ProjectionRunner#switchOver} does for one. The work runs once, when all logs have caught up.
+   * Logs created later start at this generation, and the old generation's runners end within five
+   * seconds.
+   *
+   * <p>All projections must have the same generation and {@link JdbcCheckpointStore}, and names
+   * that differ only by the log's name at their start or end, such as {@code "invoices." + log}.
+   *
+   * @param deadline how long to wait for this generation. The old one is paused only for the events
+   *     that arrive meanwhile
+   * @throws TimeoutException if this generation did not catch up; nothing has changed
+   * @throws ProjectionException if the projections do not qualify, have parked sources or have
+   *     failed; nothing has changed
+   * @throws Exception any exception from the work, unchanged; the old generation stays live
+   */
+  public void switchOver(Duration deadline, TransactionalWork<? super T> work) throws Exception {
+    switchOverDespiteParked(
+        deadline,
+        transaction -> {
+          LogProjection<T> first = first().orElseThrow();
+          for (JdbcLogs.Stored log :
+              first
+                  .database()
+                  .orElseThrow()
+                  .read(names(first), first.projection().generation())
+                  .values()) {
+            List<ParkedSource> parked = log.checkpoint().parked();
+            if (!parked.isEmpty()) {
+              throw StoreChecks.parked(
+                  log.checkpoint().partition().projection(), parked.size(), parked.get(0));
+            }
+          }
+          work.run(transaction);
+        });
+  }
+
+  /** Like {@link #switchOver}, but proceeds even if this generation has parked sources. */
+  @SuppressWarnings("unchecked") // The store is a JdbcCheckpointStore, so T is Connection.
+  public void switchOverDespiteParked(Duration deadline, TransactionalWork<? super T> work)
+      throws Exception {
+    long end = System.nanoTime() + deadline.toNanos();
+    if (isLive()) {
+      return;
+    }
+    try {
+      awaitAll(deadline);
+    } catch (DeadlineExceededException e) {
+      throw new TimeoutException(e.getMessage() + "; nothing was changed");
+    }
+    LogProjection<T> first = first().orElseThrow();
+    first
+        .database()
+        .orElseThrow()
+        .switchOver(
+            first.pattern().orElseThrow(),
+            () -> names(first),
+            first.projection().generation(),
+            Duration.ofNanos(end - System.nanoTime()),
+            connection -> work.run((T) connection));
+  }
+
+  private Optional<LogProjection<T>> first() {
+    Optional<LogProjection<T>> first =
+        logs().stream()
+            .findFirst()
+            .map(log -> LogProjection.of(projections.apply(log.name()), prefix, log.name()));
+    if (first.isPresent() && first.get().database().isEmpty()) {
+      throw new ProjectionException(
+          "a prefix switches over only with a JdbcCheckpointStore that has all tables of ddl()");
+    }
+    return first;
+  }
+
+  /** The names of all logs' projections, which must be like the first. */
+  private List<String> names(LogProjection<T> first) {
+    List<String> names = new ArrayList<>();
+    for (LogDescription log : logs()) {
+      Projection<T> projection = projections.apply(log.name());
+      if (first.pattern().isEmpty()
+          || !first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log.name()))
+          || !LogProjection.Location.of(projection)
+              .equals(LogProjection.Location.of(first.projection()))) {
+        throw new ProjectionException(
+            "projection %s of the log %s cannot switch over with the others: all need one store and generation, and a name such as \"invoices.\" + log"
+                .formatted(projection, log.name()));
+      }
+      names.add(projection.name());
+    }
+    return names;
+  }
+
+  /** Stops this runner as {@link ProjectionRunner#close} does. Idempotent. */
   @Override
   public void close() {
-    turns.close();
-    watch.close();
-    try {
-      for (Thread thread : threads) {
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    done.complete(null);
-  }
-
-  private void follow() {
-    try {
-      while (true) {
-        LogWatch.Changes changes = watch.next();
-        changes
-            .moved()
-            .forEach(log -> turns.moved(log.name(), log.head(), log.movedTo().isPresent()));
-        changes.dropped().forEach(turns::dropped);
-      }
-    } catch (InterruptedException | RuntimeException e) {
-      if (turns.close()) {
-        LOG.error("watching the logs failed; stopping their projections", e);
-        FailedProjections.failed(client, Thread.currentThread().getName(), e);
-        done.completeExceptionally(e);
-      }
-    }
-  }
-
-  private void work() {
-    try {
-      for (Optional<String> log = turns.take(); log.isPresent(); log = turns.take()) {
-        takeTurn(log.get());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void takeTurn(String log) throws InterruptedException {
-    String name = log;
-    try {
-      Projection<T> projection = projections.apply(log);
-      name = projection.name();
-      if (projection.shared()) {
-        throw new ProjectionException(
-            "projection " + projection + " has partitions, which a LogsRunner does not share");
-      }
-      FailedProjections.started(client, name);
-      run(log, projection);
-    } catch (LogNotFoundException e) {
-      turns.dropped(log);
-    } catch (RuntimeException e) {
-      if (e instanceof LogMovedException
-          || (e instanceof FencedException && turns.firstFence(log))) {
-        // The watch decides whose log it is: a node can lag, and the former runner can claim late.
-        LOG.info("the projection of log {} is being handed over: {}", log, e.getMessage());
-        turns.pause(AWAY);
-        turns.wake(log);
-      } else if (isPassing(e)) {
-        LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
-        turns.pause(AWAY);
-        turns.wake(log);
-      } else {
-        LOG.error("the projection of log {} failed permanently", log, e);
-        FailedProjections.failed(client, name, e);
-        turns.failed(log, e);
-      }
-    } finally {
-      turns.giveBack(log);
-    }
-  }
-
-  private static boolean isPassing(RuntimeException e) {
-    return e instanceof VarveException
-        ? FailureAction.ofLogOrStore(e) != FailureAction.STOP
-        : e instanceof CheckpointStoreException && Causes.isPassing(e);
-  }
-
-  private void run(String log, Projection<T> projection) throws InterruptedException {
-    // Start the runner even without work: that detects a restore, or two logs sharing a name.
-    try (ProjectionRunner<T> runner =
-        ProjectionRunner.start(
-            client.log(log),
-            projection,
-            e -> e instanceof LogMovedException || e instanceof FencedException)) {
-      long began = System.nanoTime();
-      while (!turns.isClosed()) {
-        long head = turns.head(log);
-        long before = runner.metrics().position();
-        if (reaches(runner, head) && !hasRequests(projection)) {
-          turns.applied(log, head);
-          if (!turns.movesSoon(log, TURN)) {
-            return;
-          }
-        }
-        // Do not yield while an event is being retried: its attempt count would be reset.
-        boolean goesOn = runner.metrics().position() > before;
-        if (goesOn && System.nanoTime() - began > TURN.toNanos() && turns.othersWait()) {
-          return;
-        }
-      }
-    }
-  }
-
-  private static boolean reaches(ProjectionRunner<?> runner, long position) {
-    try {
-      runner.await(position, TURN);
-      return true;
-    } catch (DeadlineExceededException e) {
-      return false;
-    }
-  }
-
-  /** Whether an action on a parked source is pending. If so, pauses briefly. */
-  private boolean hasRequests(Projection<T> projection) throws InterruptedException {
-    boolean any =
-        checkpoints(projection).stream()
-            .flatMap(one -> one.parked().stream())
-            .anyMatch(source -> source.action() != ParkedAction.NONE);
-    if (any) {
-      turns.pause(AWAY.dividedBy(10));
-    }
-    return any;
-  }
-
-  private static List<Checkpoint> checkpoints(Projection<?> projection) {
-    return projection.store().checkpoints(projection.name(), projection.generation());
+    workers.close();
   }
 }

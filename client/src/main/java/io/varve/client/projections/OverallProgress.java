@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes a projection's position across all partitions: from memory for local ones, from
- * checkpoints for the others. Not thread-safe.
+ * Computes a projection's position across all partitions: from memory for local ones that were
+ * verified recently, from checkpoints for the others. Not thread-safe.
  */
 final class OverallProgress {
 
@@ -36,6 +36,7 @@ final class OverallProgress {
   /** Returns the current progress; empty if the checkpoints cannot be read. */
   Optional<Reached> now() {
     Map<Integer, LocalProgress.Local> locals = here.locals();
+    locals.values().removeIf(local -> !local.isFresh());
     long reached = Long.MAX_VALUE;
     List<ParkedSource> parked = new ArrayList<>();
     for (LocalProgress.Local local : locals.values()) {

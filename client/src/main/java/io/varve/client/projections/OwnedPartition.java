@@ -1,12 +1,14 @@
 package io.varve.client.projections;
 
 import io.varve.client.projections.CheckpointCommit.Change;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,9 @@ final class OwnedPartition<T> {
 
   private static final long PASSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** How often an idle checkpoint is compared with the store. */
+  static final Duration VERIFY_INTERVAL = Duration.ofSeconds(5);
+
   private final ProjectionPartition partition;
   private final CheckpointStore<T> store;
   private final LocalProgress progress;
@@ -33,6 +38,11 @@ final class OwnedPartition<T> {
   private long stored;
   private long position;
   private long storedNanos;
+  private long verifiedNanos;
+
+  /** Whether the last commit kept the position, so that the next could not detect its loss. */
+  private boolean unverifiable;
+
   private long commits;
   private boolean blocked;
 
@@ -67,20 +77,52 @@ final class OwnedPartition<T> {
    * @throws FencedException if another runner owns the partition
    */
   void claim() {
-    Checkpoint checkpoint = token == 0 ? store.claimNext(partition) : store.claim(partition, token);
+    load(token == 0 ? store.claimNext(partition) : store.claim(partition, token));
+  }
+
+  /** Continues from a checkpoint that was just claimed. */
+  void load(Checkpoint checkpoint) {
     token = checkpoint.token();
     stored = checkpoint.position();
     position = stored;
     storedNanos = System.nanoTime();
+    verifiedNanos = storedNanos;
+    unverifiable = false;
     blocked = false;
     parked.clear();
     checkpoint.parked().forEach(this::park);
-    progress.begin(number(), this, local());
+    progress.begin(number(), this);
+    report();
   }
 
-  /** Rereads the parked sources, including newly requested actions. */
-  List<ParkedSource> parkedInStore() {
-    return store.claim(partition, token).parked();
+  /**
+   * Rereads the checkpoint, and returns its parked sources with their requested actions.
+   *
+   * @throws CheckpointStoreException if it is not what was last committed
+   */
+  List<ParkedSource> verify() {
+    Checkpoint found = store.claim(partition, token);
+    if (found.position() != stored
+        || !firstPositions(found.parked()).equals(firstPositions(parked.values()))) {
+      throw new CheckpointStoreException(
+          "the stored checkpoint (position %d) is not the last committed one (%d): the database has failed over or was restored"
+              .formatted(found.position(), stored),
+          null);
+    }
+    verifiedNanos = System.nanoTime();
+    unverifiable = false;
+    return found.parked();
+  }
+
+  private static Map<String, Long> firstPositions(Collection<ParkedSource> sources) {
+    return sources.stream()
+        .collect(Collectors.toMap(ParkedSource::source, ParkedSource::firstPosition));
+  }
+
+  void verifyIfDue() {
+    if (System.nanoTime() - verifiedNanos > VERIFY_INTERVAL.toNanos()) {
+      verify();
+    }
   }
 
   /** Stops reporting this partition as local. */
@@ -96,10 +138,21 @@ final class OwnedPartition<T> {
    * @throws Exception any exception from the work; nothing is stored
    */
   void commit(long to, List<Change> changes, TransactionalWork<? super T> work) throws Exception {
-    store.commit(new CheckpointCommit(partition, token, stored, to, changes), work);
+    if (unverifiable) {
+      verify();
+    }
+    try {
+      store.commit(new CheckpointCommit(partition, token, stored, to, changes), work);
+    } catch (FencedException e) {
+      // Only a greater token fences. A smaller one or another position means lost transactions.
+      verify();
+      throw new CheckpointStoreException("the database has lost the claim of " + partition, e);
+    }
     commits++;
+    unverifiable = to == stored;
     stored = to;
     storedNanos = System.nanoTime();
+    verifiedNanos = storedNanos;
   }
 
   /** How many commits have succeeded. */
@@ -183,7 +236,7 @@ final class OwnedPartition<T> {
   }
 
   private LocalProgress.Local local() {
-    return new LocalProgress.Local(position, List.copyOf(parked.values()), blocked);
+    return new LocalProgress.Local(position, List.copyOf(parked.values()), blocked, verifiedNanos);
   }
 
   @Override

@@ -6,8 +6,8 @@ public enum ParkedAction {
   NONE,
   /** Replay the parked events, starting with the failed one. */
   RESUME,
-  /** Skip the failed event, then replay the rest. */
+  /** Skip the failed event, unless it is an erasure notice, then replay the rest. */
   SKIP_EVENT,
-  /** Skip all events parked so far. */
+  /** Skip all events parked so far, except erasure notices. */
   SKIP_ALL
 }

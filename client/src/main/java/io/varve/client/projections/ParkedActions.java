@@ -1,11 +1,13 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.Filter;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.projections.CheckpointCommit.Release;
 import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
+import io.varve.sources.SystemType;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,10 @@ final class ParkedActions<T> {
 
   /** How often the store is polled for requests made through other runners. */
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** No action skips these. */
+  private static final Optional<Filter> NOTICES =
+      Optional.of(Filter.types(SystemType.NOTICE.type()));
 
   private final VarveClient client;
   private final Projection<T> projection;
@@ -62,7 +68,7 @@ final class ParkedActions<T> {
     }
     asked = false;
     askedNanos = System.nanoTime();
-    for (ParkedSource source : partition.parkedInStore()) {
+    for (ParkedSource source : partition.verify()) {
       if (source.action() != ParkedAction.NONE && partition.parked(source.source()).isPresent()) {
         partition.park(source);
         perform(source);
@@ -74,28 +80,27 @@ final class ParkedActions<T> {
   private void perform(ParkedSource source) throws Exception {
     switch (source.action()) {
       case NONE -> {}
-      case SKIP_ALL -> {
-        release(source);
-        counters.skipped.add(source.events());
-      }
-      case SKIP_EVENT -> {
-        ParkedSource rest =
-            source.from(
-                source.firstPosition() + 1,
-                source.events() - 1,
-                source.error(),
-                ParkedAction.RESUME);
-        if (source.events() == 1) {
-          release(source);
-        } else {
-          partition.commit(new Park(rest, ParkedAction.SKIP_EVENT));
-          partition.park(rest);
-        }
-        counters.skipped.increment();
-        asked = true;
-      }
-      case RESUME -> replay(source);
+      case SKIP_EVENT -> skipEvent(source);
+      case RESUME, SKIP_ALL -> replay(source);
     }
+  }
+
+  private void skipEvent(ParkedSource source) throws Exception {
+    boolean notice =
+        ParkedEvents.read(client, NOTICES, source, partition.position()).stream()
+            .anyMatch(
+                event -> event.isErasureNotice() && event.position() == source.firstPosition());
+    int skipped = notice ? 0 : 1;
+    ParkedSource rest =
+        source.from(
+            source.firstPosition() + skipped,
+            source.events() - skipped,
+            source.error(),
+            ParkedAction.RESUME);
+    partition.commit(new Park(rest, ParkedAction.SKIP_EVENT));
+    partition.park(rest);
+    counters.skipped.add(skipped);
+    asked = true;
   }
 
   private void release(ParkedSource source) throws Exception {
@@ -104,19 +109,26 @@ final class ParkedActions<T> {
     LOG.info("{} unparked source '{}'", partition, Printable.line(source.source()));
   }
 
-  /** Replays one slice per round, so that other sources are not starved. */
+  /**
+   * Replays one slice per round, so that other sources are not starved; only notices if skipping.
+   */
   private void replay(ParkedSource source) throws Exception {
+    ParkedAction action = source.action();
+    boolean skipping = action == ParkedAction.SKIP_ALL;
     List<Event> events =
-        ParkedEvents.read(client, projection.filter(), source, partition.position());
+        ParkedEvents.read(
+            client, skipping ? NOTICES : projection.filter(), source, partition.position());
     ParkedSource left = source;
     for (Event event : events) {
       if (event.position() > partition.position()) {
         break;
       }
-      if (event.isMissing()) {
-        projection.missing(event);
-        left = left.from(event.position() + 1, left.events(), left.error(), ParkedAction.RESUME);
-        partition.commit(new Park(left, ParkedAction.RESUME));
+      if (event.isMissing() || (skipping && !event.isErasureNotice())) {
+        if (!skipping) {
+          projection.missing(event);
+        }
+        left = left.from(event.position() + 1, left.events(), left.error(), action);
+        partition.commit(new Park(left, action));
         partition.park(left);
         continue;
       }
@@ -128,7 +140,7 @@ final class ParkedActions<T> {
         ParkedSource again =
             left.from(
                 event.position(), left.events(), String.valueOf(failure.get()), ParkedAction.NONE);
-        partition.commit(new Park(again, ParkedAction.RESUME));
+        partition.commit(new Park(again, action));
         partition.park(again);
         LOG.warn(
             "{} could not replay position {} of '{}'",
@@ -143,6 +155,7 @@ final class ParkedActions<T> {
     if (events.size() < ParkedEvents.SLICE
         || events.get(events.size() - 1).position() >= partition.position()) {
       release(left);
+      counters.skipped.add(skipping ? left.events() : 0);
     } else {
       asked = true;
     }
@@ -151,13 +164,13 @@ final class ParkedActions<T> {
   /** Applies one parked event with retries, and returns the final failure, if any. */
   private Optional<Throwable> replay(Event event, ParkedSource from) throws Exception {
     ParkedSource after =
-        from.from(event.position() + 1, from.events() - 1, from.error(), ParkedAction.RESUME);
+        from.from(event.position() + 1, from.events() - 1, from.error(), from.action());
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     for (int tries = 1; ; tries++) {
       try {
         handler.commit(
             partition.position(),
-            List.of(new Park(after, ParkedAction.RESUME)),
+            List.of(new Park(after, from.action())),
             List.of(event),
             List.of(0));
         partition.park(after);

@@ -1,7 +1,9 @@
 package io.varve.client.projections;
 
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A source whose events are parked (dead-lettered) because one of them could not be applied. The
@@ -45,21 +47,39 @@ public record ParkedSource(
     }
   }
 
-  static ParkedSource of(Event failed, int partition, Throwable why) {
+  static ParkedSource of(Event failed, int partition, String error) {
     return new ParkedSource(
         failed.source(),
         partition,
         failed.position(),
         failed.position(),
         1,
-        String.valueOf(why),
+        error,
         ParkedAction.NONE);
   }
 
-  /** Returns a copy with one more parked event. */
+  /**
+   * Returns a copy with one more parked event. If that erases the failed event, the source resumes,
+   * and the error is dropped because it may quote the event.
+   */
   ParkedSource extended(Event event) {
+    Optional<ErasureNotice> notice = ErasureNotice.of(event);
+    boolean erased = notice.filter(of -> of.positions().contains(firstPosition)).isPresent();
+    boolean covered = erased || notice.filter(of -> of.upToVersion() > 0).isPresent();
     return new ParkedSource(
-        source, partition, firstPosition, event.position(), events + 1, error, action);
+        source,
+        partition,
+        firstPosition,
+        event.position(),
+        events + 1,
+        covered ? "the failed event was erased" : error,
+        erased && action == ParkedAction.NONE ? ParkedAction.RESUME : action);
+  }
+
+  /** Returns a copy with an erasure notice that could not be applied. */
+  ParkedSource withFailedNotice(Event notice, String why) {
+    return new ParkedSource(
+        source, partition, firstPosition, notice.position(), events + 1, why, action);
   }
 
   /** Returns a copy that starts at {@code position}; earlier events were replayed or skipped. */

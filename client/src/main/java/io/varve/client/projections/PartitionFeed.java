@@ -54,7 +54,11 @@ final class PartitionFeed implements AutoCloseable {
     this.progress = progress;
     this.stop = stop;
     SubscribeOptions.Builder options =
-        SubscribeOptions.builder().afterPosition(afterPosition).tellMissing().tellErasures();
+        SubscribeOptions.builder()
+            .name("projection " + projection + (projection.partitions() > 1 ? "/" + partition : ""))
+            .afterPosition(afterPosition)
+            .tellMissing()
+            .tellErasures();
     projection.filter().ifPresent(options::filter);
     this.items = client.follow(options.build());
   }

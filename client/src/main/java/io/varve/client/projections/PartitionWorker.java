@@ -10,9 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread of one owned partition: claims it, follows the log from its checkpoint and applies the
- * events. Other threads may call {@link #stop}, {@link #wake}, {@link #watch} and {@link
- * #interrupt}.
+ * Claims a partition, follows the log from its checkpoint and applies the events. Other threads may
+ * call {@link #stop}, {@link #wake} and {@link #watch}.
  *
  * <p>After a failure outside the handler, the worker discards its in-memory state, claims the
  * partition again with the same token and resumes from the stored checkpoint. That is correct
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the store's transaction type
  */
-final class PartitionWorker<T> implements Runnable {
+final class PartitionWorker<T> {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionWorker.class);
 
@@ -28,29 +27,16 @@ final class PartitionWorker<T> implements Runnable {
   private static final RetryPolicy RESTARTS =
       new RetryPolicy(Duration.ofMillis(50), Duration.ofSeconds(2), 2.0, Integer.MAX_VALUE);
 
-  /** Notified on the worker's thread just before it exits. */
-  @FunctionalInterface
-  interface Listener {
-    /**
-     * Called when the worker has ended.
-     *
-     * @param why empty after a requested stop, {@link FencedException} if another runner owns the
-     *     partition, otherwise a failure that is fatal to the projection
-     */
-    void ended(PartitionWorker<?> worker, Optional<Throwable> why);
-  }
-
   private final VarveClient client;
   private final Projection<T> projection;
   private final LocalProgress progress;
   private final Counters counters;
-  private final Listener listener;
+  private final Runnable reopen;
   private final StopSignal stop = new StopSignal();
   private final OwnedPartition<T> partition;
   private final ParkedActions<T> parkedActions;
   private final HandlerCalls<T> handler;
   private final BatchApplier<T> applier;
-  private final Thread thread;
 
   // The worker's thread only.
   /** Restarts since the worker last made progress or was idle. */
@@ -61,25 +47,19 @@ final class PartitionWorker<T> implements Runnable {
 
   private long commitsAtRestart;
   private boolean claimed;
+  private Optional<Checkpoint> alreadyClaimed = Optional.empty();
 
   /**
-   * Creates a worker without starting it.
+   * Creates a worker.
    *
    * @param token the lease's fencing token, or 0 to use the store's next one
    */
-  PartitionWorker(
-      VarveClient client,
-      Projection<T> projection,
-      int number,
-      long token,
-      LocalProgress progress,
-      Counters counters,
-      Listener listener) {
-    this.client = client;
-    this.projection = projection;
-    this.progress = progress;
-    this.counters = counters;
-    this.listener = listener;
+  PartitionWorker(WorkerContext<T> context, int number, long token) {
+    this.client = context.client();
+    this.projection = context.projection();
+    this.progress = context.progress();
+    this.counters = context.counters();
+    this.reopen = context.reopen();
     this.partition =
         new OwnedPartition<>(
             new ProjectionPartition(projection.name(), projection.generation(), number),
@@ -91,16 +71,6 @@ final class PartitionWorker<T> implements Runnable {
         new ParkedActions<>(client, projection, partition, handler, counters, stop);
     this.applier =
         new BatchApplier<>(projection, partition, parkedActions, handler, counters, stop);
-    this.thread = new Thread(this, "varve-projection-" + partition);
-    this.thread.setDaemon(true);
-  }
-
-  int number() {
-    return partition.number();
-  }
-
-  void start() {
-    thread.start();
   }
 
   /** Asks the worker to stop after the current commit. Does not block. */
@@ -108,18 +78,9 @@ final class PartitionWorker<T> implements Runnable {
     stop.give();
   }
 
-  /** Interrupts a stuck handler. */
-  void interrupt() {
-    thread.interrupt();
-  }
-
   /** See {@link HandlerCalls#watch}. */
   void watch() {
     handler.watch();
-  }
-
-  boolean isCurrentThread() {
-    return Thread.currentThread() == thread;
   }
 
   /** Signals that an action was requested for a parked source. */
@@ -127,40 +88,36 @@ final class PartitionWorker<T> implements Runnable {
     parkedActions.wake();
   }
 
-  /** Waits up to {@code within} for the thread to exit, and returns whether it has. */
-  boolean hasEnded(Duration within) {
-    try {
-      thread.join(Math.max(1, within.toMillis()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return !thread.isAlive();
+  /** Like {@link #run()}, from a checkpoint that the caller has just claimed. */
+  Optional<Throwable> run(Checkpoint checkpoint) {
+    alreadyClaimed = Optional.of(checkpoint);
+    return run();
   }
 
-  @Override
-  public void run() {
-    Optional<Throwable> why = Optional.empty();
+  /**
+   * Works until stopped.
+   *
+   * @return empty after a requested stop, {@link FencedException} if another runner owns the
+   *     partition, otherwise a failure that is fatal to the projection
+   */
+  Optional<Throwable> run() {
     try {
       while (!stop.isGiven()) {
         try {
           session();
-        } catch (FencedException e) {
-          throw e;
-        } catch (CheckpointStoreException | VarveException e) {
+        } catch (CheckpointStoreException | UnknownGenerationException | VarveException e) {
           failed(e);
         }
       }
+      return Optional.empty();
     } catch (FencedException e) {
       counters.fenced.increment();
       LOG.info("{} was fenced: {}", partition, e.getMessage());
-      why = Optional.of(e);
+      return Optional.of(e);
     } catch (Throwable e) {
-      if (!stop.isGiven()) {
-        why = Optional.of(e);
-      }
+      return stop.isGiven() ? Optional.empty() : Optional.of(e);
     } finally {
       partition.end();
-      listener.ended(this, why);
     }
   }
 
@@ -201,12 +158,17 @@ final class PartitionWorker<T> implements Runnable {
   /** Claims the partition and consumes one subscription until stopped. */
   private void session() throws Exception {
     claimed = false;
-    partition.claim();
+    claim();
     claimed = true;
+    if (stop.isGiven()) {
+      return;
+    }
     parkedActions.wake();
     try (PartitionFeed feed =
-        new PartitionFeed(client, projection, number(), partition.position(), progress, stop)) {
+        new PartitionFeed(
+            client, projection, partition.number(), partition.position(), progress, stop)) {
       while (!stop.isGiven()) {
+        partition.verifyIfDue();
         parkedActions.perform();
         Optional<PartitionFeed.Batch> batch = feed.next(partition.position());
         if (batch.isPresent()) {
@@ -217,6 +179,16 @@ final class PartitionWorker<T> implements Runnable {
       }
     }
     partition.storePosition();
+  }
+
+  private void claim() {
+    try {
+      alreadyClaimed.ifPresentOrElse(partition::load, partition::claim);
+    } catch (UnknownGenerationException lost) {
+      reopen.run();
+      partition.claim();
+    }
+    alreadyClaimed = Optional.empty();
   }
 
   /** Advances past filtered-out events while the subscription delivers nothing. */

@@ -1,16 +1,11 @@
 package io.varve.client.projections;
 
-import io.varve.client.VarveClient;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This runner's workers, one per owned partition. Thread-safe.
@@ -18,18 +13,12 @@ import org.slf4j.LoggerFactory;
  * @param <T> the store's transaction type
  */
 final class PartitionWorkers<T> implements Leases.Holder {
-
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionWorkers.class);
-
-  private final VarveClient client;
-  private final Projection<T> projection;
-  private final LocalProgress progress;
-  private final Counters counters;
+  private final WorkerContext<T> context;
   private final Consumer<Optional<Throwable>> ended;
+  private final WorkerThreads threads = new WorkerThreads();
 
   // Guarded by this.
-  private final Map<Integer, PartitionWorker<T>> workers = new LinkedHashMap<>();
-  private final List<PartitionWorker<T>> ending = new ArrayList<>();
+  private final Map<Integer, PartitionWorker<T>> workers = new HashMap<>();
   private final List<Integer> fenced = new ArrayList<>();
 
   /**
@@ -37,50 +26,26 @@ final class PartitionWorkers<T> implements Leases.Holder {
    *
    * @param ended called on a worker's thread when it ends, with its failure, if any
    */
-  PartitionWorkers(
-      VarveClient client,
-      Projection<T> projection,
-      LocalProgress progress,
-      Counters counters,
-      Consumer<Optional<Throwable>> ended) {
-    this.client = client;
-    this.projection = projection;
-    this.progress = progress;
-    this.counters = counters;
+  PartitionWorkers(WorkerContext<T> context, Consumer<Optional<Throwable>> ended) {
+    this.context = context;
     this.ended = ended;
   }
 
-  /**
-   * Starts a partition's worker.
-   *
-   * @param token the fencing token from the lease; 0 = take the store's next
-   */
-  void start(int partition, long token) {
-    PartitionWorker<T> worker =
-        new PartitionWorker<>(
-            client, projection, partition, token, progress, counters, this::ended);
-    synchronized (this) {
-      PartitionWorker<T> before = workers.put(partition, worker);
-      if (before != null) {
-        // The previous worker is fenced but stuck in a handler; it exits when that returns.
-        ending.add(before);
-        before.stop();
-      }
-    }
-    worker.start();
-  }
-
+  /** Starts a partition's worker; the token 0 stands for the store's next one. */
   @Override
-  public void acquired(int partition, long token) {
-    start(partition, token);
+  public synchronized void acquired(int partition, long token) {
+    // A previous worker is fenced but stuck in a handler; it exits when that returns.
+    end(partition);
+    PartitionWorker<T> worker = new PartitionWorker<>(context, partition, token);
+    workers.put(partition, worker);
+    threads.start(
+        "varve-projection-" + context.projection() + "/" + partition,
+        () -> ended(partition, worker, worker.run()));
   }
 
   @Override
   public synchronized void end(int partition) {
-    PartitionWorker<T> worker = workers.get(partition);
-    if (worker != null) {
-      worker.stop();
-    }
+    Optional.ofNullable(workers.get(partition)).ifPresent(PartitionWorker::stop);
   }
 
   @Override
@@ -99,9 +64,8 @@ final class PartitionWorkers<T> implements Leases.Holder {
   }
 
   /** Whether the caller is a worker thread, that is, a handler. */
-  synchronized boolean isCurrentThread() {
-    return Stream.concat(workers.values().stream(), ending.stream())
-        .anyMatch(PartitionWorker::isCurrentThread);
+  boolean isCurrentThread() {
+    return threads.isCurrent();
   }
 
   /** Returns the partitions that were fenced since the last call. */
@@ -111,38 +75,20 @@ final class PartitionWorkers<T> implements Leases.Holder {
     return taken;
   }
 
-  /** On the worker's thread. */
-  private void ended(PartitionWorker<?> worker, Optional<Throwable> why) {
+  private void ended(int partition, PartitionWorker<T> worker, Optional<Throwable> why) {
     synchronized (this) {
-      ending.remove(worker);
-      boolean current = workers.remove(worker.number(), worker);
-      if (current && why.isPresent() && why.get() instanceof FencedException) {
-        fenced.add(worker.number());
+      if (workers.remove(partition, worker) && why.orElse(null) instanceof FencedException) {
+        fenced.add(partition);
       }
     }
     ended.accept(why);
   }
 
-  /**
-   * Stops all workers and waits for them.
-   *
-   * @param timeout the total time to wait before interrupting the remaining handlers
-   * @param afterInterrupt how long to wait for each interrupted handler
-   */
-  void stopAll(Duration timeout, Duration afterInterrupt) {
-    List<PartitionWorker<T>> last;
+  /** Stops all workers and waits for them. */
+  void stopAll() {
     synchronized (this) {
-      last = new ArrayList<>(workers.values());
-      last.addAll(ending);
+      workers.values().forEach(PartitionWorker::stop);
     }
-    last.forEach(PartitionWorker::stop);
-    long until = System.nanoTime() + timeout.toNanos();
-    for (PartitionWorker<T> worker : last) {
-      if (!worker.hasEnded(Duration.ofNanos(until - System.nanoTime()))) {
-        LOG.warn("a handler of {} did not return in time; interrupting it", projection);
-        worker.interrupt();
-        boolean unused = worker.hasEnded(afterInterrupt);
-      }
-    }
+    threads.join();
   }
 }

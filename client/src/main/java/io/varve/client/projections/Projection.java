@@ -32,44 +32,14 @@ public final class Projection<T> {
   static final Duration MIN_LEASE = Duration.ofMillis(200);
   static final Duration MAX_LEASE = Duration.ofHours(1);
 
-  private final String name;
-  private final CheckpointStore<T> store;
-  private final TransactionalHandler<? super T> handler;
-  private final int generation;
-  private final Optional<Filter> filter;
-  private final int partitions;
-  private final boolean shared;
-  private final Duration lease;
-  private final int batchEvents;
-  private final RetryPolicy retry;
-  private final int maxParkedSources;
-  private final long maxParkedEvents;
-  private final boolean blocksAtParkingLimit;
-  private final int storeAttempts;
-  private final Duration handlerTimeout;
-  private final Optional<MetricRegistry> metrics;
-  private final ErasureHandler<? super T> onErased;
-  private final Optional<Consumer<Event>> onMissing;
+  /** A private copy, which never changes. */
+  private final Builder<T> settings;
 
-  private Projection(Builder<T> builder, TransactionalHandler<? super T> handler) {
-    this.name = builder.name;
-    this.store = builder.store;
+  private final TransactionalHandler<? super T> handler;
+
+  private Projection(Builder<T> settings, TransactionalHandler<? super T> handler) {
+    this.settings = settings;
     this.handler = handler;
-    this.generation = builder.generation;
-    this.filter = builder.filter;
-    this.partitions = builder.partitions;
-    this.shared = builder.shared;
-    this.lease = builder.lease;
-    this.batchEvents = builder.batchEvents;
-    this.retry = builder.retry;
-    this.maxParkedSources = builder.maxParkedSources;
-    this.maxParkedEvents = builder.maxParkedEvents;
-    this.blocksAtParkingLimit = builder.blocksAtParkingLimit;
-    this.storeAttempts = builder.storeAttempts;
-    this.handlerTimeout = builder.handlerTimeout;
-    this.metrics = builder.metrics;
-    this.onErased = builder.onErased;
-    this.onMissing = builder.onMissing;
   }
 
   /**
@@ -84,61 +54,44 @@ public final class Projection<T> {
 
   /** Returns a builder with this projection's settings, for example to change the generation. */
   public Builder<T> toBuilder() {
-    Builder<T> builder = new Builder<>(name, store);
-    builder.handler = Optional.of(handler);
-    builder.generation = generation;
-    builder.filter = filter;
-    builder.partitions = partitions;
-    builder.shared = shared;
-    builder.lease = lease;
-    builder.batchEvents = batchEvents;
-    builder.retry = retry;
-    builder.maxParkedSources = maxParkedSources;
-    builder.maxParkedEvents = maxParkedEvents;
-    builder.blocksAtParkingLimit = blocksAtParkingLimit;
-    builder.storeAttempts = storeAttempts;
-    builder.handlerTimeout = handlerTimeout;
-    builder.metrics = metrics;
-    builder.onErased = onErased;
-    builder.onMissing = onMissing;
-    return builder;
+    return settings.copy();
   }
 
   /** Returns the projection's name. */
   public String name() {
-    return name;
+    return settings.name;
   }
 
   /** Returns the generation number, starting at 1. */
   public int generation() {
-    return generation;
+    return settings.generation;
   }
 
   /** Returns the checkpoint store. */
   public CheckpointStore<T> store() {
-    return store;
+    return settings.store;
   }
 
   /** Returns the event filter; empty if all events are selected. */
   public Optional<Filter> filter() {
-    return filter;
+    return settings.filter;
   }
 
   /** Returns the number of partitions. */
   public int partitions() {
-    return partitions;
+    return settings.partitions;
   }
 
   /** Returns whether several runners can share the partitions. */
   public boolean shared() {
-    return shared;
+    return settings.shared;
   }
 
   /** Dispatches an event or erasure notice to its handler; skips erased events. */
   void apply(Event event, T transaction) throws Exception {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
     if (notice.isPresent()) {
-      onErased.onErased(notice.get(), transaction);
+      settings.onErased.onErased(notice.get(), transaction);
     } else if (!event.isErased()) {
       handler.handle(event, transaction);
     }
@@ -146,7 +99,8 @@ public final class Projection<T> {
 
   /** Reports expired events to {@code onMissing}; throws if that is not set. */
   void missing(Event missing) {
-    onMissing
+    settings
+        .onMissing
         .orElseThrow(
             () ->
                 new EventsGoneException(
@@ -155,45 +109,54 @@ public final class Projection<T> {
         .accept(missing);
   }
 
+  /** Whether a newer generation is known to be live. */
+  boolean isRetired() {
+    try {
+      return settings.store.liveGeneration(name()).orElse(0) > generation();
+    } catch (RuntimeException unknown) {
+      return false;
+    }
+  }
+
   Duration lease() {
-    return lease;
+    return settings.lease;
   }
 
   int batchEvents() {
-    return batchEvents;
+    return settings.batchEvents;
   }
 
   RetryPolicy retry() {
-    return retry;
+    return settings.retry;
   }
 
   int maxParkedSources() {
-    return maxParkedSources;
+    return settings.maxParkedSources;
   }
 
   long maxParkedEvents() {
-    return maxParkedEvents;
+    return settings.maxParkedEvents;
   }
 
   boolean blocksAtParkingLimit() {
-    return blocksAtParkingLimit;
+    return settings.blocksAtParkingLimit;
   }
 
   int storeAttempts() {
-    return storeAttempts;
+    return settings.storeAttempts;
   }
 
   Duration handlerTimeout() {
-    return handlerTimeout;
+    return settings.handlerTimeout;
   }
 
   Optional<MetricRegistry> metrics() {
-    return metrics;
+    return settings.metrics;
   }
 
   @Override
   public String toString() {
-    return name + "/" + generation;
+    return settings.name + "/" + settings.generation;
   }
 
   static boolean isReserved(Event event) {
@@ -231,6 +194,27 @@ public final class Projection<T> {
       this.store = Objects.requireNonNull(store, "store");
     }
 
+    private Builder<T> copy() {
+      Builder<T> builder = new Builder<>(name, store);
+      builder.handler = handler;
+      builder.generation = generation;
+      builder.filter = filter;
+      builder.partitions = partitions;
+      builder.shared = shared;
+      builder.lease = lease;
+      builder.batchEvents = batchEvents;
+      builder.retry = retry;
+      builder.maxParkedSources = maxParkedSources;
+      builder.maxParkedEvents = maxParkedEvents;
+      builder.blocksAtParkingLimit = blocksAtParkingLimit;
+      builder.storeAttempts = storeAttempts;
+      builder.handlerTimeout = handlerTimeout;
+      builder.metrics = metrics;
+      builder.onErased = onErased;
+      builder.onMissing = onMissing;
+      return builder;
+    }
+
     /** Selects the events to apply. Default: all. */
     public Builder<T> filter(Filter filter) {
       this.filter = Optional.of(filter);
@@ -252,8 +236,10 @@ public final class Projection<T> {
     /**
      * Sets the callback that deletes the projection's copies of erased events, in the checkpoint's
      * transaction. It receives, in log order, the notices of all sources that the filter can match,
-     * even for events that were never applied. If it throws, the notice is retried, then its source
-     * is parked. The event handler never receives an erased event. Default: log a warning.
+     * even for events that were never applied. A parked source's notice is delivered at once, and
+     * again when the source is resumed or skipped, so the callback must be idempotent. If it
+     * throws, the notice is retried, then its source is parked. The event handler never receives an
+     * erased event. Default: log a warning.
      */
     public Builder<T> onErased(ErasureHandler<? super T> onErased) {
       this.onErased = Objects.requireNonNull(onErased, "onErased");
@@ -307,7 +293,8 @@ public final class Projection<T> {
     /**
      * Sets how long an unresponsive runner keeps its partitions of a shared projection; 200 ms to 1
      * h, default 30 s. Every third of this duration, heartbeats add one small event per partition
-     * and one per runner, which stay in the log.
+     * and one per runner, which stay in the log. With a {@link LogsRunner}, it is how long an
+     * unresponsive runner keeps the logs that it was processing.
      */
     public Builder<T> lease(Duration lease) {
       if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
@@ -412,7 +399,7 @@ public final class Projection<T> {
      */
     public Projection<T> build() {
       return new Projection<>(
-          this,
+          copy(),
           handler.orElseThrow(
               () ->
                   new IllegalStateException(

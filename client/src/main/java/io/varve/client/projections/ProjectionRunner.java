@@ -11,10 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * short or use another executor.
  *
  * <p><b>Errors.</b> After a failure the runner retries, parks a source, or ends. It waits for an
- * unavailable log or database. It ends on a permanent failure: the log was replaced, a newer
+ * unavailable log or database. If the database loses transactions, it continues from the stored
+ * checkpoint within 15 seconds. It ends on a permanent failure: the log was replaced, a newer
  * generation is live, a newer application version wrote an unreadable event, the store keeps
  * returning errors, or the client was closed. The cause is logged and reported by {@link #done()}.
  *
@@ -45,36 +44,35 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private static final Duration IDLE = Duration.ofSeconds(1);
   private static final Duration WAITED_FOR = Duration.ofMillis(100);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(5);
 
   private final VarveClient client;
   private final Projection<T> projection;
   private final CheckpointStore<T> store;
-  private final LocalProgress progress = new LocalProgress(this::signal);
-  private final Counters counters = new Counters();
-  private final Waiters waiters = new Waiters(progress);
+  private final LocalProgress progress = new LocalProgress(this::progressed);
+  private final Counters counters = new Counters(Optional.empty());
+  private final Waiters waiters = new Waiters(progress::awaited);
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final Optional<Leases> leases;
   private final Thread thread;
-  private final RunnerMetrics metrics;
+  private final Gauges gauges;
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
-  private final Predicate<Throwable> handledByCaller;
+  private final UUID logIdentity;
 
   // Guarded by this.
   private boolean signalled;
   private boolean closing;
   private Optional<RuntimeException> failure = Optional.empty();
 
-  private ProjectionRunner(
-      VarveClient client, Projection<T> projection, Predicate<Throwable> handledByCaller) {
-    this.handledByCaller = handledByCaller;
+  private ProjectionRunner(VarveClient client, Projection<T> projection, UUID logIdentity) {
+    this.logIdentity = logIdentity;
     this.client = client;
     this.projection = projection;
     this.store = projection.store();
-    this.metrics = new RunnerMetrics(projection, counters, progress);
-    this.workers = new PartitionWorkers<>(client, projection, progress, counters, this::ended);
+    this.gauges = new Gauges(projection, projection.name());
+    this.workers =
+        new PartitionWorkers<>(
+            new WorkerContext<>(client, projection, progress, counters, this::reopen), this::ended);
     this.overall = new OverallProgress(projection, progress, WAITED_FOR);
     String id = UUID.randomUUID().toString();
     this.leases =
@@ -95,36 +93,50 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws io.varve.client.VarveException if the log is unreachable
    */
   public static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection) {
-    return start(client, projection, failure -> false);
-  }
-
-  /** Starts a runner that neither logs nor lists the failures that its caller handles. */
-  static <T> ProjectionRunner<T> start(
-      VarveClient client, Projection<T> projection, Predicate<Throwable> handledByCaller) {
     Head head = client.head();
-    projection
-        .store()
-        .open(
-            projection.name(),
-            projection.generation(),
-            projection.partitions(),
-            projection.shared(),
-            head.logIdentity());
-    ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection, handledByCaller);
+    ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection, head.logIdentity());
+    runner.open();
     runner.progress.head(head.position());
-    runner.metrics.show();
-    FailedProjections.started(client, projection.name());
+    runner.gauges.register(runner::metrics);
+    FailedProjections.started(client, "", projection);
     runner.thread.start();
     return runner;
   }
 
+  private void open() {
+    store.open(
+        projection.name(),
+        projection.generation(),
+        projection.partitions(),
+        projection.shared(),
+        logIdentity);
+  }
+
+  private void reopen() {
+    // A rebuild that was forgotten may have left its rows, and would apply their events twice.
+    if (store.liveGeneration(projection.name()).orElse(Integer.MAX_VALUE)
+        < projection.generation()) {
+      throw new ProjectionException(
+          "the rebuild "
+              + projection
+              + " was forgotten, or the database has lost it: empty its tables and start it again");
+    }
+    open();
+  }
+
   /**
-   * Returns the causes of this client's failed runners by projection name, for health checks. A
-   * projection stays listed until any generation of it is started with this client. A runner that
-   * was closed, or whose generation was replaced, is not listed.
+   * Returns the causes of failed live generations by projection name, for health checks. It covers
+   * the runners of this client and of those derived from it. A generation stays listed until it is
+   * started again with the same client, or is replaced. While any runner has failed, this reads its
+   * store.
    */
   public static Map<String, Throwable> failures(VarveClient client) {
-    return FailedProjections.of(client);
+    return FailedProjections.ofLiveGenerations(client);
+  }
+
+  /** Like {@link #failures}, for generations that are not live yet, which no reader depends on. */
+  public static Map<String, Throwable> failedRebuilds(VarveClient client) {
+    return FailedProjections.ofRebuilds(client);
   }
 
   /** Returns the projection that this runner runs. */
@@ -155,9 +167,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws IllegalArgumentException if the position is negative
    */
   public CompletableFuture<Applied> await(long position) {
-    if (position < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + position);
-    }
+
     CompletableFuture<Applied> future = waiters.add(position);
     signal();
     return future;
@@ -170,24 +180,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws ProjectionException if the runner ends first, or the thread is interrupted
    */
   public Applied await(long position, Duration deadline) {
-    CompletableFuture<Applied> future = await(position);
     try {
-      return future.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      future.cancel(false);
-      throw new DeadlineExceededException(
-          "projection " + projection + " has not come to position " + position + " in " + deadline,
-          e);
+      return Waiters.get(await(position), "projection " + projection, position, deadline);
     } catch (InterruptedException e) {
-      future.cancel(false);
       Thread.currentThread().interrupt();
       throw new ProjectionException("interrupted while waiting for position " + position, e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RuntimeException cause) {
-        cause.addSuppressed(e);
-        throw cause;
-      }
-      throw new ProjectionException("waiting for position " + position + " failed", e.getCause());
     }
   }
 
@@ -216,7 +213,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Like {@link #resume}, but skips the failed event.
+   * Like {@link #resume}, but skips the failed event, unless it is an erasure notice.
    *
    * @return whether the source is parked
    */
@@ -225,7 +222,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Requests that all parked events of a source be skipped. Later events are applied normally.
+   * Requests that all parked events of a source be skipped, except erasure notices. Later events
+   * are applied normally.
    *
    * @return whether the source is parked
    */
@@ -278,23 +276,21 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     int live = store.liveGeneration(projection.name()).orElse(0);
     if (live != projection.generation()) {
       refuseIfFailed();
-      store.switchOver(projection.name(), live, projection.generation(), deadline, work);
+      try {
+        store.switchOver(projection.name(), live, projection.generation(), deadline, work);
+      } catch (ProjectionException e) {
+        // Another process may have been first.
+        if (e instanceof CheckpointStoreException || !isLive()) {
+          throw e;
+        }
+      }
     }
   }
 
   private void refuseIfParked() {
     List<ParkedSource> parked = parked();
     if (!parked.isEmpty()) {
-      throw new ProjectionException(
-          "projection "
-              + projection
-              + " is not made live: it has parked sources ("
-              + parked.size()
-              + "), such as '"
-              + parked.get(0).source()
-              + "' for "
-              + parked.get(0).error()
-              + ". Resume or skip them, or call switchOverDespiteParked");
+      throw StoreChecks.parked(projection.toString(), parked.size(), parked.get(0));
     }
   }
 
@@ -307,7 +303,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   /** Returns a snapshot of this runner's metrics. */
   public ProjectionMetrics metrics() {
-    return metrics.now();
+    return progress.metrics(counters);
   }
 
   /**
@@ -325,7 +321,10 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       return;
     }
     try {
-      thread.join(CLOSE_TIMEOUT.plus(INTERRUPT_TIMEOUT.multipliedBy(2)).toMillis());
+      thread.join(
+          WorkerThreads.CLOSE_TIMEOUT
+              .plus(WorkerThreads.INTERRUPT_TIMEOUT.multipliedBy(2))
+              .toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -346,11 +345,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         why instanceof RuntimeException unchecked
             ? unchecked
             : new ProjectionException("projection " + projection + " cannot go on: " + why, why);
-    if (why instanceof FencedException && isRetired()) {
+    if (projection.isRetired()) {
       LOG.info("projection {} ends: a newer generation is live", projection);
-    } else if (!handledByCaller.test(why)) {
+    } else {
       LOG.error("projection {} failed permanently", projection, why);
-      FailedProjections.failed(client, projection.name(), told);
+      FailedProjections.failed(client, "", projection, told);
     }
     synchronized (this) {
       if (failure.isEmpty()) {
@@ -362,6 +361,12 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     waiters.fail(told);
   }
 
+  private void progressed() {
+    if (progress.awaited() > 0) {
+      signal();
+    }
+  }
+
   private synchronized void signal() {
     signalled = true;
     notifyAll();
@@ -370,7 +375,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private void run() {
     try {
       if (leases.isEmpty()) {
-        workers.start(0, 0);
+        workers.acquired(0, 0);
       }
       long headNanos = System.nanoTime();
       long ticked = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
@@ -404,19 +409,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private void tick(Leases of) throws InterruptedException {
     List<Integer> fenced = workers.takeFenced();
     fenced.forEach(of::lost);
-    if (!fenced.isEmpty() && isRetired()) {
+    if (!fenced.isEmpty() && projection.isRetired()) {
       fail(StoreChecks.retired(projection.name(), projection.generation()));
       return;
     }
     of.tick();
-  }
-
-  private boolean isRetired() {
-    try {
-      return store.liveGeneration(projection.name()).orElse(0) > projection.generation();
-    } catch (RuntimeException unknown) {
-      return false;
-    }
   }
 
   private void askForHead() {
@@ -455,7 +452,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     synchronized (this) {
       closing = true;
     }
-    workers.stopAll(CLOSE_TIMEOUT, INTERRUPT_TIMEOUT);
+    workers.stopAll();
     try {
       if (leases.isPresent()) {
         leases.get().close();
@@ -463,7 +460,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     } catch (InterruptedException | RuntimeException e) {
       LOG.debug("could not release the leases; they will expire", e);
     }
-    metrics.hide();
+    gauges.unregister();
     Optional<RuntimeException> why;
     synchronized (this) {
       why = failure;

@@ -1,7 +1,6 @@
 package io.varve.client.projections;
 
 import java.time.Duration;
-import java.util.UUID;
 
 /** Validation and error messages shared by all checkpoint stores. */
 final class StoreChecks {
@@ -11,58 +10,19 @@ final class StoreChecks {
   static void notRetired(String projection, int generation, int live) {
     if (live > generation) {
       throw new ProjectionException(
-          "generation "
-              + generation
-              + " of projection '"
-              + projection
-              + "' was replaced by "
-              + live
-              + ": run that one, or rebuild as a newer generation");
-    }
-  }
-
-  static void same(
-      String projection,
-      int generation,
-      int knownPartitions,
-      boolean knownShared,
-      UUID knownIdentity,
-      int partitions,
-      boolean shared,
-      UUID identity) {
-    String which = "generation " + generation + " of projection '" + projection + "'";
-    if (!knownIdentity.equals(identity)) {
-      throw new ProjectionException(
-          which
-              + " has positions of log "
-              + knownIdentity
-              + ", but the cluster now holds log "
-              + identity
-              + " (it was restored or replaced): rebuild as a new generation");
-    }
-    if (knownPartitions != partitions || knownShared != shared) {
-      throw new ProjectionException(
-          which
-              + " was made "
-              + (knownShared ? "shared by " + knownPartitions + " partitions" : "unshared")
-              + ", and now declares "
-              + (shared ? partitions + " partitions" : "that it is unshared")
-              + ": this is fixed for a generation; rebuild as a new one");
+          "generation %d of projection '%s' was replaced by %d: run that one, or rebuild as a newer generation"
+              .formatted(generation, projection, live));
     }
   }
 
   static void maySwitch(String projection, int from, int to, int live, boolean toIsKnown) {
     if (live != from) {
       throw new ProjectionException(
-          "generation "
-              + from
-              + " of projection '"
-              + projection
-              + "' is not live: "
-              + (live == 0 ? "none is" : live + " is"));
+          "generation %d of projection '%s' is not live: %s is"
+              .formatted(from, projection, live == 0 ? "none" : live));
     }
     if (!toIsKnown) {
-      throw unknown(projection + "/" + to);
+      throw new UnknownGenerationException(projection + "/" + to);
     }
     if (to <= from) {
       throw new ProjectionException(
@@ -71,26 +31,13 @@ final class StoreChecks {
   }
 
   static String tooSlow(String projection, int to, long at, long goal, Duration deadline) {
-    return "generation "
-        + to
-        + " of projection '"
-        + projection
-        + "' has come to position "
-        + at
-        + " of "
-        + goal
-        + " within "
-        + deadline
-        + "; nothing was changed";
+    return "generation %d of projection '%s' has come to position %d of %d within %s; nothing was changed"
+        .formatted(to, projection, at, goal, deadline);
   }
 
   static ProjectionException live(String projection, int generation) {
     return new ProjectionException(
         "generation " + generation + " of projection '" + projection + "' is live");
-  }
-
-  static ProjectionException unknown(String what) {
-    return new ProjectionException("the store does not know " + what + ": open it first");
   }
 
   static FencedException retired(ProjectionPartition partition) {
@@ -118,5 +65,11 @@ final class StoreChecks {
                 + position
                 + ", not at "
                 + commit.fromPosition());
+  }
+
+  static ProjectionException parked(String projection, int count, ParkedSource first) {
+    return new ProjectionException(
+        "projection %s is not made live: it has parked sources (%d), such as '%s' for %s. Resume or skip them, or call switchOverDespiteParked"
+            .formatted(projection, count, first.source(), first.error()));
   }
 }

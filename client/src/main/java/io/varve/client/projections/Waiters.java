@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.DeadlineExceededException;
 import io.varve.client.OverloadedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +10,10 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The futures that await a position. Thread-safe; never runs caller code under its lock. */
@@ -21,15 +26,19 @@ final class Waiters {
 
   private final PriorityQueue<Waiter> waiting =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::position));
-  private final LocalProgress progress;
+  private final LongConsumer awaited;
   private long highest;
   private @Nullable Throwable over;
 
-  Waiters(LocalProgress progress) {
-    this.progress = progress;
+  /** Reports the highest awaited position to {@code awaited}, or 0 if there is none. */
+  Waiters(LongConsumer awaited) {
+    this.awaited = awaited;
   }
 
   CompletableFuture<Applied> add(long position) {
+    if (position < 0) {
+      throw new IllegalArgumentException("a position is never negative: " + position);
+    }
     CompletableFuture<Applied> future = new CompletableFuture<>();
     Throwable failure;
     synchronized (this) {
@@ -46,7 +55,7 @@ final class Waiters {
       if (failure == null) {
         waiting.add(new Waiter(position, future));
         highest = Math.max(highest, position);
-        progress.awaited(highest);
+        awaited.accept(highest);
       }
     }
     if (failure != null) {
@@ -55,8 +64,38 @@ final class Waiters {
     return future;
   }
 
+  /** Whether nobody waits any longer. */
   synchronized boolean isEmpty() {
+    while (!waiting.isEmpty() && waiting.peek().future().isDone()) {
+      waiting.remove();
+    }
+    if (waiting.isEmpty()) {
+      highest = 0;
+      awaited.accept(0);
+    }
     return waiting.isEmpty();
+  }
+
+  /**
+   * Blocks for a future of {@link #add}, as {@link ProjectionRunner#await(long, Duration)} does.
+   */
+  static Applied get(
+      CompletableFuture<Applied> future, String what, long position, Duration deadline)
+      throws InterruptedException {
+    try {
+      return future.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new DeadlineExceededException(
+          what + " has not come to position " + position + " in " + deadline, e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        cause.addSuppressed(e);
+        throw cause;
+      }
+      throw new ProjectionException("waiting for position " + position + " failed", e.getCause());
+    } finally {
+      future.cancel(false);
+    }
   }
 
   /** Completes the futures that await {@code position} or an earlier one. */
@@ -66,10 +105,7 @@ final class Waiters {
       while (!waiting.isEmpty() && waiting.peek().position() <= position) {
         done.add(waiting.remove());
       }
-      if (waiting.isEmpty()) {
-        highest = 0;
-        progress.awaited(0);
-      }
+      boolean unused = isEmpty();
     }
     for (Waiter waiter : done) {
       Set<String> withheld = new HashSet<>();
@@ -89,7 +125,7 @@ final class Waiters {
       over = over == null ? why : over;
       all = List.copyOf(waiting);
       waiting.clear();
-      progress.awaited(0);
+      awaited.accept(0);
     }
     all.forEach(waiter -> waiter.future().completeExceptionally(why));
   }

@@ -215,4 +215,15 @@ abstract class CheckpointStoreContract<T> {
     store.forget("p", 1);
     assertThat(store.checkpoints("p", 1)).isEmpty();
   }
+
+  @Test
+  void rebuildAfterARestoreNeedNotReachTheOldPositions() throws Exception {
+    CheckpointStore<T> store = opened();
+    store.commit(commit(store.claimNext(ONE).token(), 0, 7), transaction -> {});
+    store.open("p", 2, 1, false, UUID.randomUUID());
+
+    store.switchOver("p", 1, 2, Duration.ZERO, transaction -> {});
+
+    assertThat(store.liveGeneration("p")).hasValue(2);
+  }
 }

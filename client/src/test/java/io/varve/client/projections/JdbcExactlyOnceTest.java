@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each event is applied exactly once, whatever breaks between the database and a projection. */
 @Tag("integration")
@@ -240,5 +242,27 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                 log().stream().filter(event -> !event.source().endsWith("/s3")).toList(),
                 database.applied(name)))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE varve_checkpoint SET log_position = 0",
+        "UPDATE varve_checkpoint SET log_position = 0, owner_token = 0",
+        "DELETE FROM varve_checkpoint; DELETE FROM varve_generation; DELETE FROM varve_projection"
+      })
+  void runnerContinuesFromWhatTheDatabaseHasKept(String loss) {
+    ProjectionRunner<Connection> runner = start(projection(name, database.store()).build());
+    runner.await(fill(), TIMEOUT);
+    String failover = "BEGIN; " + loss + "; DELETE FROM applied; COMMIT";
+
+    database.execute(failover);
+    runner.await(append("busy"), TIMEOUT);
+    assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
+
+    database.execute(failover);
+    Eventually.holds(
+        "an idle runner to notice",
+        () -> AppliedChecker.check(log(), database.applied(name)).isEmpty());
   }
 }

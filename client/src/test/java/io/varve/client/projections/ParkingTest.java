@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.testing.Eventually;
@@ -12,9 +13,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An event that cannot be applied stops its source, and nothing else. */
 @Tag("integration")
@@ -178,6 +182,59 @@ class ParkingTest extends ProjectionTestBase {
     assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(database.positions(name)).containsExactly(last);
     assertThat(runner.metrics().skipped()).isEqualTo(3);
+  }
+
+  @Test
+  void erasureReachesAParkedSourceAndResumesIt() {
+    append("a");
+    bad.add(append("a"));
+    ProjectionRunner<Connection> runner = start(erasing(() -> false));
+    runner.await(append("a"), TIMEOUT);
+    assertThat(database.positions(name)).hasSize(1);
+
+    client.erasures().erase(new Erasures.Selection.Source(source("a")), "asked");
+    runner.await(client.head().position(), TIMEOUT);
+
+    assertThat(database.positions(name)).isEmpty();
+    Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
+    assertThat(database.positions(name)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SKIP_EVENT, false", "SKIP_ALL, false", "SKIP_ALL, true"})
+  void noSkipDiscardsANotice(ParkedAction skip, boolean parkedBefore) {
+    AtomicBoolean broken = new AtomicBoolean(true);
+    long first = append("a");
+    if (parkedBefore) {
+      bad.add(append("a"));
+    }
+    ProjectionRunner<Connection> runner = start(erasing(broken::get));
+    runner.await(client.head().position(), TIMEOUT);
+    client.erasures().erase(new Erasures.Selection.Positions(List.of(first)), "asked");
+    runner.await(client.head().position(), TIMEOUT);
+
+    database.store().request(name, 1, source("a"), skip);
+    Eventually.holds(() -> runner.parked().get(0).action() == ParkedAction.NONE);
+    assertThat(runner.parked().get(0).error()).contains("cannot delete");
+    broken.set(false);
+    database.store().request(name, 1, source("a"), skip);
+
+    Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
+    assertThat(database.positions(name)).isEmpty();
+  }
+
+  private Projection<Connection> erasing(BooleanSupplier broken) {
+    return projection()
+        .onErased(
+            (notice, connection) -> {
+              if (notice.source().equals(source("a"))) {
+                if (broken.getAsBoolean()) {
+                  throw new IllegalStateException("cannot delete");
+                }
+                Database.run(connection, "DELETE FROM applied");
+              }
+            })
+        .build();
   }
 
   @Test

@@ -1,26 +1,21 @@
 package io.varve.client.projections;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import org.junit.jupiter.api.BeforeEach;
+import io.varve.testing.databases.PostgresServer;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What every store must do, done by PostgreSQL. */
 @Tag("system")
-class PostgresCheckpointStoreTest extends CheckpointStoreContract<Connection> {
+class PostgresCheckpointStoreTest extends JdbcStoreContract {
+  @RegisterExtension static final PostgresServer SERVER = new PostgresServer();
 
-  @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
-
-  private JdbcCheckpointStore store = JdbcCheckpointStore.of(new org.h2.jdbcx.JdbcDataSource());
-
-  @BeforeEach
-  void open() throws SQLException {
-    store = JdbcCheckpointStore.of(POSTGRES.database()).createTables().createTables();
+  @Override
+  DataSource empty() throws Exception {
+    return SERVER.database();
   }
 
   @Override
-  CheckpointStore<Connection> store() {
-    return store;
+  boolean ignoresCase() {
+    return false;
   }
 }

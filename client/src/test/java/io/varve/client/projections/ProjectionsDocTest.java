@@ -3,8 +3,10 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
+import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
+import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -220,6 +222,49 @@ class ProjectionsDocTest extends ProjectionTestBase {
     runner.await(deposit(account, 2), TIMEOUT);
     assertThat(runner.metrics().partitions()).isEqualTo(8);
     assertThat(registry.getGauges()).containsKey("varve.projection." + name + ".1.lag");
+  }
+
+  // snippet: tenants
+  static LogsRunner<Connection> start(
+      VarveClient client, JdbcCheckpointStore store, int generation) {
+    return LogsRunner.start(
+        client,
+        "tenant-",
+        log ->
+            Projection.builder("invoices." + log, store)
+                .generation(generation)
+                .handler((event, connection) -> insert(connection, generation, log, event))
+                .build());
+  }
+
+  // end
+
+  private static void insert(Connection connection, int generation, String log, Event event)
+      throws SQLException {
+    add(connection, generation == 1 ? "account" : "account_2", log, event.position());
+  }
+
+  private static void replaceView(Connection connection, int generation) throws SQLException {
+    Database.run(
+        connection, "CREATE OR REPLACE VIEW balance AS SELECT * FROM account_" + generation);
+  }
+
+  @Test
+  void rebuildsAllTenants() throws Exception {
+    account = "tenant-acme";
+    client.logs().create(account);
+    client.log(account).append(event("invoice"));
+    JdbcCheckpointStore store = database.store();
+    closeLater(start(client, store, 1)).await(account, 1, TIMEOUT);
+
+    // snippet: tenants-rebuild
+    LogsRunner<Connection> rebuilt = start(client, store, 2);
+    rebuilt.awaitAll(Duration.ofHours(1)); // generation 1 keeps running
+    rebuilt.switchOver(Duration.ofSeconds(60), connection -> replaceView(connection, 2));
+    // end
+
+    rebuilt.close();
+    assertThat(balance("balance")).isOne();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -181,5 +182,32 @@ class RebuildTest extends ProjectionTestBase {
     assertThat(store.liveGeneration(name)).hasValue(2);
     append("a");
     Eventually.holds("the old one to end", () -> live.done().isCompletedExceptionally());
+  }
+
+  @Test
+  void onlyAFailedLiveGenerationCountsAsAFailureUntilItIsRetired() throws Exception {
+    append("a");
+    Projection<Connection> first = generation(1);
+    VarveClient view = client.log("default");
+    ProjectionRunner<Connection> live = closeLater(ProjectionRunner.start(view, first));
+    ProjectionRunner<Connection> broken = start(generation(2));
+    live.await(append("a"), TIMEOUT);
+    broken.await(append("a"), TIMEOUT);
+
+    database.store().forget(name, 2);
+    append("a");
+    Eventually.holds(() -> broken.done().isDone());
+    assertThat(ProjectionRunner.failedRebuilds(client).get(name)).hasMessageContaining("forgotten");
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
+
+    database.store().claimNext(new ProjectionPartition(name, 1, 0));
+    append("a");
+    Eventually.holds(() -> live.done().isDone());
+    ProjectionRunner<Connection> rebuilt = start(generation(3));
+    assertThat(ProjectionRunner.failures(client)).containsKey(name);
+
+    rebuilt.switchOver(TIMEOUT, connection -> {});
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
+    assertThat(ProjectionRunner.failedRebuilds(client)).doesNotContainKey(name);
   }
 }

@@ -1,7 +1,12 @@
 package io.varve.client.projections;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.SchemaMode;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
@@ -29,6 +34,32 @@ class SharedProjectionTest extends ProjectionTestBase {
 
   private Database database;
 
+  /** A seeded bug: it commits for whoever owns the checkpoint, wherever that stands. */
+  private static final class Unfenced extends ForwardingStore<Connection> {
+    private final JdbcCheckpointStore store;
+
+    Unfenced(JdbcCheckpointStore store) {
+      super(store);
+      this.store = store;
+    }
+
+    @Override
+    public void commit(CheckpointCommit commit, TransactionalWork<? super Connection> work)
+        throws Exception {
+      ProjectionPartition partition = commit.partition();
+      Checkpoint now =
+          store.checkpoints(partition.projection(), partition.generation()).get(partition.number());
+      store.commit(
+          new CheckpointCommit(
+              partition,
+              now.token(),
+              now.position(),
+              Math.max(now.position(), commit.toPosition()),
+              commit.changes()),
+          work);
+    }
+  }
+
   /** One process's worth: a runner, and the gate that stops all of it. */
   private final class Instance implements AutoCloseable {
     final Gate gate = new Gate();
@@ -40,7 +71,7 @@ class SharedProjectionTest extends ProjectionTestBase {
       runner =
           ProjectionRunner.start(
               own,
-              Projection.builder(name, fencing ? store : store.withoutFencing())
+              Projection.builder(name, fencing ? store : new Unfenced(store))
                   .filter(filter())
                   .retry(QUICK)
                   .partitions(PARTITIONS)
@@ -240,5 +271,38 @@ class SharedProjectionTest extends ProjectionTestBase {
     commits.open();
     other.await(last, TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
+  }
+
+  @Test
+  void leasesPassAClosedLogButOtherEventsOfTheirSourcesDoNot() {
+    client.logs().create(name);
+    VarveClient log = client.log(name);
+    log.schemas().add("Happened", "true");
+    log.schemas().setMode(SchemaMode.CLOSED);
+    long position =
+        log.append(NewEvent.builder("a", "Happened").data("{}").build()).orThrow().lastPosition();
+
+    try (var runner =
+        ProjectionRunner.start(
+            log,
+            Projection.builder(name, database.store())
+                .partitions(1)
+                .lease(LEASE)
+                .handler(event -> {})
+                .build())) {
+      runner.await(position, TIMEOUT);
+      Eventually.holds("a renewal", () -> log.version("$projection/" + name + "/1/lease/0") > 1);
+    }
+
+    assertThat(log.readAsync(ReadOptions.builder().limit(1_000).build()).join())
+        .map(Event::type)
+        .contains(LeaseLog.RELEASED);
+    assertThatThrownBy(
+            () ->
+                log.append(
+                    NewEvent.builder("$projection/x", LeaseLog.TAKEN)
+                        .data("more than a number")
+                        .build()))
+        .hasMessageContaining("closed");
   }
 }

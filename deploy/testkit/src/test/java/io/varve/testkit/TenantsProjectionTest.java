@@ -16,9 +16,7 @@ import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionPartition;
 import io.varve.client.projections.ProjectionRunner;
-import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.SnippetPage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -135,27 +133,6 @@ class TenantsProjectionTest {
       client.logs().drop("watched-7");
       assertThat(watch.next()).isEqualTo(new LogWatch.Changes(List.of(), List.of("watched-7")));
     }
-  }
-
-  @Test
-  void theManualsRunnerAppliesATenantsEvent(VarveClient client) throws Exception {
-    // snippet: tenants
-    var runner =
-        LogsRunner.start(
-            client,
-            "tenant-",
-            log ->
-                Projection.builder("invoices." + log, store)
-                    .handler((event, transaction) -> apply(log, event))
-                    .build());
-    // end
-    try (runner) {
-      runner.await("tenant-acme", append(client, "tenant-acme", "s"), LONG);
-    }
-    assertThat(applied).containsOnlyKeys("tenant-acme");
-    SnippetPage.assertShows(
-        Checkout.file("docs/logs.md"),
-        Checkout.file("deploy/testkit/src/test/java/io/varve/testkit/TenantsProjectionTest.java"));
   }
 
   @Test

@@ -1,0 +1,140 @@
+package io.varve.client.projections;
+
+import static io.varve.client.internal.JdbcStatements.query;
+import static io.varve.client.internal.JdbcStatements.update;
+import static io.varve.client.projections.JdbcTables.inLists;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Makes a generation of one or more projections live: see {@link CheckpointStore#switchOver}. */
+final class JdbcSwitchOver {
+  private static final long POLL_MILLIS = 10;
+
+  /** Positions from before a restore of the log set no goal. */
+  private static final String PROGRESS =
+      """
+      SELECT p.projection,
+        (SELECT MIN(c.log_position) FROM varve_checkpoint c WHERE c.projection = p.projection AND c.generation = ?),
+        (SELECT MAX(c.log_position) FROM varve_checkpoint c WHERE c.projection = p.projection AND c.generation = p.live_generation
+          AND NOT EXISTS (SELECT 1 FROM varve_generation a JOIN varve_generation b ON a.projection = b.projection
+            WHERE a.projection = c.projection AND a.generation = c.generation AND b.generation = ? AND a.log_identity <> b.log_identity))
+      FROM varve_projection p WHERE p.live_generation < ? AND p.projection""";
+
+  /** A projection whose new generation is not live yet. */
+  record Pending(String projection, long reached, long goal) {}
+
+  private final JdbcTransactions transactions;
+  private final int to;
+  private final Duration deadline;
+  private final long endNanos;
+
+  JdbcSwitchOver(JdbcTransactions transactions, int to, Duration deadline) {
+    this.transactions = transactions;
+    this.to = to;
+    this.deadline = deadline;
+    this.endNanos = System.nanoTime() + deadline.toNanos();
+  }
+
+  static List<Pending> pending(Connection connection, List<String> projections, int to)
+      throws SQLException {
+    List<Pending> pending = new ArrayList<>();
+    for (String names : inLists(projections)) {
+      pending.addAll(
+          query(
+              connection,
+              row -> new Pending(row.getString(1), row.getLong(2), row.getLong(3)),
+              PROGRESS + names,
+              to,
+              to,
+              to));
+    }
+    return pending;
+  }
+
+  /**
+   * Switches over.
+   *
+   * @param lock excludes other switch-overs and returns the projections; none = nothing to do
+   */
+  void run(
+      JdbcTransactions.Transaction<List<String>> lock, TransactionalWork<? super Connection> work)
+      throws Exception {
+    while (!transactions.runWithWork(
+        connection -> attempt(connection, lock.in(connection), work))) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  private boolean attempt(
+      Connection connection, List<String> projections, TransactionalWork<? super Connection> work)
+      throws Exception {
+    if (projections.isEmpty()) {
+      return true;
+    }
+    // These row locks pause the old generation.
+    for (String names : inLists(projections)) {
+      update(
+          connection,
+          "UPDATE varve_checkpoint SET owner_token = ? WHERE generation < ? AND projection" + names,
+          LocalProjection.RETIRED,
+          to);
+    }
+    while (!hasCaughtUp(connection, projections)) {
+      if (JdbcTables.isSqlite(connection)) {
+        // The only write lock would pause the new generation too.
+        connection.rollback();
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+    for (String names : inLists(projections)) {
+      update(
+          connection,
+          "UPDATE varve_projection SET live_generation = ? WHERE live_generation < ? AND projection"
+              + names,
+          to,
+          to);
+    }
+    if (connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
+      // On this connection, the work's first DDL statement would commit the switch-over.
+      JdbcTransactions.lend(
+          connection, unused -> transactions.runWithWork(other -> runApart(other, work)));
+    } else if (JdbcTransactions.lend(connection, work)) {
+      JdbcTransactions.requireWhole(pending(connection, projections, to).isEmpty());
+    }
+    return true;
+  }
+
+  /** A marker row shows whether the work rolled back, which a savepoint cannot once DDL has run. */
+  private static boolean runApart(Connection connection, TransactionalWork<? super Connection> work)
+      throws Exception {
+    String marker = "switch-over " + UUID.randomUUID();
+    JdbcGenerations.insert(connection, marker, 0);
+    JdbcTransactions.lend(connection, work);
+    JdbcTransactions.requireWhole(
+        update(connection, "DELETE FROM varve_projection WHERE projection = ?", marker) == 1);
+    return true;
+  }
+
+  private boolean hasCaughtUp(Connection connection, List<String> projections)
+      throws SQLException, TimeoutException {
+    Optional<Pending> behind =
+        pending(connection, projections, to).stream()
+            .filter(one -> one.reached < one.goal)
+            .findFirst();
+    if (behind.isPresent() && System.nanoTime() - endNanos >= 0) {
+      throw new TimeoutException(
+          StoreChecks.tooSlow(
+              behind.get().projection, to, behind.get().reached, behind.get().goal, deadline));
+    }
+    return behind.isEmpty();
+  }
+}

@@ -1,0 +1,24 @@
+package io.varve.client.projections;
+
+import java.util.UUID;
+
+/** What is fixed for a generation: see {@link CheckpointStore#open}. */
+record Layout(int partitions, boolean shared, UUID logIdentity) {
+  /** Checks what a runner declares against this, the stored layout. */
+  void require(Layout declared, String projection, int generation) {
+    String which = "generation " + generation + " of projection '" + projection + "'";
+    if (!logIdentity.equals(declared.logIdentity)) {
+      throw new ProjectionException(
+          "%s has positions of log %s, but the cluster now holds log %s (it was restored or replaced): rebuild as a new generation"
+              .formatted(which, logIdentity, declared.logIdentity));
+    }
+    if (!equals(declared)) {
+      throw new ProjectionException(
+          "%s was made %s, and now declares %s: this is fixed for a generation; rebuild as a new one"
+              .formatted(
+                  which,
+                  shared ? "shared by " + partitions + " partitions" : "unshared",
+                  declared.shared ? declared.partitions + " partitions" : "that it is unshared"));
+    }
+  }
+}

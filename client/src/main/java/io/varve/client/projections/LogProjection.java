@@ -1,0 +1,56 @@
+package io.varve.client.projections;
+
+import java.util.Optional;
+
+/**
+ * The projection of one log of a prefix.
+ *
+ * @param pattern its name with {@code PREFIX*} in place of the log's; empty if it neither starts
+ *     nor ends with that
+ * @param database present if runners can share the log
+ * @param <T> the store's transaction type
+ */
+record LogProjection<T>(
+    Projection<T> projection, Optional<String> pattern, Optional<JdbcLogs> database) {
+  static <T> LogProjection<T> of(Projection<T> projection, String prefix, String log) {
+    if (projection.shared()) {
+      throw new ProjectionException(
+          "projection "
+              + projection
+              + " has partitions; under a prefix, runners share whole logs without them");
+    }
+    return new LogProjection<>(
+        projection,
+        pattern(projection.name(), prefix, log),
+        projection.store() instanceof JdbcCheckpointStore jdbc ? jdbc.logs() : Optional.empty());
+  }
+
+  static Optional<String> pattern(String name, String prefix, String log) {
+    if (name.endsWith(log)) {
+      return Optional.of(name.substring(0, name.length() - log.length()) + prefix + "*");
+    }
+    return name.startsWith(log)
+        ? Optional.of(prefix + "*" + name.substring(log.length()))
+        : Optional.empty();
+  }
+
+  /** Equal for projections whose checkpoints one query can read. */
+  record Location(Object store, int generation) {
+    static Location of(Projection<?> projection) {
+      return new Location(
+          projection.store() instanceof JdbcCheckpointStore jdbc
+              ? jdbc.dataSource()
+              : projection.store(),
+          projection.generation());
+    }
+  }
+
+  boolean hasCheckpointOf(Projection<?> other) {
+    return projection.name().equals(other.name())
+        && Location.of(projection).equals(Location.of(other));
+  }
+
+  ProjectionPartition partition() {
+    return new ProjectionPartition(projection.name(), projection.generation(), 0);
+  }
+}

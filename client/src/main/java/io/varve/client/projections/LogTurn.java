@@ -1,0 +1,93 @@
+package io.varve.client.projections;
+
+import io.varve.client.VarveClient;
+import io.varve.client.projections.LocalProgress.Local;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Applies one log's events until it is idle, or others have waited long enough.
+ *
+ * @param <T> the store's transaction type
+ */
+final class LogTurn<T> {
+  /** The time slice of a log with a backlog, and how long an idle log keeps its worker. */
+  private static final Duration SLICE = Duration.ofSeconds(2);
+
+  final String log;
+  final PartitionWorker<T> worker;
+
+  private final LogProjection<T> opened;
+  private final LogScheduler scheduler;
+  private final LocalProgress progress = new LocalProgress(this::progressed);
+  private final Counters counters;
+  private final long beganNanos = System.nanoTime();
+
+  // The worker's thread only.
+  private long work = -1;
+  private boolean worked;
+  private long workedNanos;
+
+  /** The polling thread only. */
+  private long renewedNanos = beganNanos;
+
+  LogTurn(
+      VarveClient client,
+      String log,
+      LogProjection<T> opened,
+      LogScheduler scheduler,
+      Counters totals,
+      Runnable reopen) {
+    this.log = log;
+    this.opened = opened;
+    this.scheduler = scheduler;
+    this.counters = new Counters(Optional.of(totals));
+    this.worker =
+        new PartitionWorker<>(
+            new WorkerContext<>(client, opened.projection(), progress, counters, reopen), 0, 0);
+  }
+
+  /** Runs the turn on this thread, and returns the worker's failure, if any. */
+  Optional<Throwable> run(Optional<Checkpoint> claimed) {
+    Gauges gauges = new Gauges(opened.projection(), opened.projection().name());
+    gauges.register(() -> progress.metrics(counters));
+    try {
+      return claimed.isPresent() ? worker.run(claimed.get()) : worker.run();
+    } finally {
+      gauges.unregister();
+    }
+  }
+
+  Projection<T> projection() {
+    return opened.projection();
+  }
+
+  void renewIfDue(String runner) {
+    if (System.nanoTime() - renewedNanos > opened.projection().lease().toNanos() / 3) {
+      renewedNanos = System.nanoTime();
+      opened.database().ifPresent(database -> database.renew(opened.partition(), runner));
+    }
+  }
+
+  /** Never called between the retries of an event, whose count a new turn would reset. */
+  private void progressed() {
+    Local state = progress.locals().get(0);
+    scheduler.progressed(log, state);
+    long head = scheduler.head(log);
+    progress.head(head);
+    progress.awaited(head);
+
+    long now = System.nanoTime();
+    long done = state.position() + counters.applied.sum();
+    if (done != work) {
+      worked = work >= 0;
+      work = done;
+      workedNanos = now;
+    }
+    boolean idle = state.position() >= head && !state.hasRequests();
+    boolean usedUp = (worked || state.blocked()) && now - beganNanos > SLICE.toNanos();
+    if (scheduler.othersWait() ? idle || usedUp : idle && now - workedNanos > SLICE.toNanos()) {
+      worker.stop();
+    }
+  }
+}

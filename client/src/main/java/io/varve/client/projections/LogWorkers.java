@@ -1,0 +1,296 @@
+package io.varve.client.projections;
+
+import io.varve.client.LogMovedException;
+import io.varve.client.LogNotFoundException;
+import io.varve.client.LogWatch;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threads of a {@link LogsRunner}: one watches the heads, one polls the database, and the
+ * others take turns. Thread-safe.
+ *
+ * @param <T> the stores' transaction type
+ */
+final class LogWorkers<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(LogsRunner.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final String id = UUID.randomUUID().toString();
+  final LogScheduler scheduler = new LogScheduler(id);
+  final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  private final VarveClient client;
+  private final String prefix;
+  private final String name;
+  private final Function<String, Projection<T>> projections;
+  private final LogWatch watch;
+  private final WorkerThreads threads = new WorkerThreads();
+  private final Counters counters = new Counters(Optional.empty());
+  private final Map<String, LogTurn<T>> turns = new ConcurrentHashMap<>();
+
+  /** Guarded by this. */
+  private Optional<Gauges> gauges = Optional.empty();
+
+  private interface Loop {
+    void run() throws InterruptedException;
+  }
+
+  LogWorkers(VarveClient client, String prefix, Function<String, Projection<T>> projections) {
+    this.client = client;
+    this.prefix = prefix;
+    this.name = "varve-logs-" + prefix;
+    this.projections = projections;
+    this.watch = client.logs().watch(prefix);
+  }
+
+  void start(int atATime) {
+    FailedProjections.started(client, name);
+    start("watch", this::follow);
+    start("poll", this::poll);
+    for (int i = 0; i < atATime; i++) {
+      start(String.valueOf(i), this::work);
+    }
+  }
+
+  private void start(String role, Loop loop) {
+    threads.start(
+        name + role,
+        () -> {
+          try {
+            loop.run();
+          } catch (InterruptedException | RuntimeException | Error e) {
+            RuntimeException failure = unchecked(e);
+            if (end(failure)) {
+              LOG.error("the projections of the logs {}* failed permanently", prefix, e);
+              FailedProjections.failed(client, name, e);
+              done.completeExceptionally(failure);
+            }
+          }
+        });
+  }
+
+  private static RuntimeException unchecked(Throwable failure) {
+    return failure instanceof RuntimeException unchecked
+        ? unchecked
+        : new ProjectionException(failure.toString(), failure);
+  }
+
+  ProjectionMetrics metrics() {
+    return scheduler.metrics(counters);
+  }
+
+  void wake(String log) {
+    scheduler.wake(log);
+    Optional.ofNullable(turns.get(log)).ifPresent(turn -> turn.worker.wake());
+  }
+
+  void close() {
+    boolean first = end(new ProjectionException("the runner was closed"));
+    if (!threads.isCurrent()) {
+      threads.join();
+    }
+    if (first) {
+      done.complete(null);
+    }
+  }
+
+  private boolean end(RuntimeException why) {
+    boolean first = scheduler.end(why);
+    watch.close();
+    turns.values().forEach(turn -> turn.worker.stop());
+    synchronized (this) {
+      gauges.ifPresent(Gauges::unregister);
+      gauges = Optional.empty();
+    }
+    return first;
+  }
+
+  private void follow() throws InterruptedException {
+    while (true) {
+      LogWatch.Changes changes = watch.next();
+      changes.moved().forEach(scheduler::watched);
+      changes.dropped().forEach(this::dropped);
+    }
+  }
+
+  private void dropped(String log) {
+    scheduler.dropped(log);
+    FailedProjections.dropped(client, log);
+  }
+
+  private void poll() throws InterruptedException {
+    LogPoller poller = new LogPoller(scheduler);
+    while (scheduler.pause(poller.interval())) {
+      turns.values().forEach(this::supervise);
+      poller.poll();
+    }
+  }
+
+  private void supervise(LogTurn<T> turn) {
+    try {
+      turn.worker.watch();
+      turn.renewIfDue(id);
+    } catch (CheckpointStoreException e) {
+      LOG.warn("cannot renew the lease of log {}: {}", turn.log, e.getMessage());
+    } catch (ProjectionException stuck) {
+      turns.remove(turn.log);
+      turn.worker.stop();
+      fail(turn.log, turn.projection(), stuck);
+      start("replacement", this::work);
+    }
+  }
+
+  private void work() throws InterruptedException {
+    for (Optional<LogScheduler.Turn> turn = scheduler.take();
+        turn.isPresent();
+        turn = scheduler.take()) {
+      String log = turn.get().log();
+      try {
+        take(turn.get(), projections.apply(log));
+      } catch (RuntimeException e) {
+        LOG.error("cannot create the projection of log {}", log, e);
+        FailedProjections.failed(client, log, e);
+        scheduler.failed(log, e);
+      } finally {
+        scheduler.endTurn(log);
+      }
+    }
+  }
+
+  private void take(LogScheduler.Turn turn, Projection<T> projection) throws InterruptedException {
+    String log = turn.log();
+    Optional<LogProjection<?>> before =
+        turn.opened().filter(known -> known.hasCheckpointOf(projection));
+    boolean shared = false;
+    try {
+      LogProjection<T> opened =
+          before
+              .map(known -> new LogProjection<>(projection, known.pattern(), known.database()))
+              .orElseGet(() -> LogProjection.of(projection, prefix, log));
+      shared = opened.database().isPresent();
+      if (before.isEmpty()) {
+        open(log, opened);
+      }
+      if (shared) {
+        runLeased(turn, opened, opened.database().get());
+      } else {
+        run(log, opened, Optional.empty());
+      }
+    } catch (LogNotFoundException e) {
+      dropped(log);
+    } catch (RuntimeException e) {
+      if (e instanceof LogMovedException
+          || (e instanceof FencedException && (shared || scheduler.firstFence(log)))) {
+        // The watch and the lease decide whose log it is: a former owner can claim late.
+        LOG.info("the projection of log {} is being handed over: {}", log, e.getMessage());
+      } else if (isPassing(e)) {
+        LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
+      } else {
+        fail(log, projection, e);
+        return;
+      }
+      scheduler.opened(log, Optional.empty());
+      boolean unused = scheduler.pause(RETRY_DELAY);
+    }
+  }
+
+  private static boolean isPassing(RuntimeException e) {
+    return e instanceof VarveException
+        ? FailureAction.ofLogOrStore(e) != FailureAction.STOP
+        : e instanceof CheckpointStoreException && Causes.isPassing(e);
+  }
+
+  /** Also without work: it detects a restore, or two logs that share a name. */
+  private void open(String log, LogProjection<T> opened) {
+    Projection<T> projection = opened.projection();
+    UUID identity = client.log(log).head().logIdentity();
+    try {
+      opened
+          .database()
+          .ifPresentOrElse(
+              database -> database.open(projection, opened.pattern(), identity),
+              () ->
+                  projection
+                      .store()
+                      .open(projection.name(), projection.generation(), 1, false, identity));
+    } catch (ProjectionException e) {
+      if (!(e instanceof CheckpointStoreException)) {
+        endIfSwitchedOver(opened);
+      }
+      throw e;
+    }
+    scheduler.opened(log, Optional.of(opened));
+    FailedProjections.started(client, log, projection);
+    synchronized (this) {
+      if (gauges.isEmpty() && !scheduler.hasEnded()) {
+        gauges = Optional.of(new Gauges(projection, opened.pattern().orElse(prefix + "*")));
+        gauges.get().register(this::metrics);
+      }
+    }
+  }
+
+  private void endIfSwitchedOver(LogProjection<T> opened) {
+    int generation = opened.projection().generation();
+    if (opened.pattern().isEmpty() || opened.database().isEmpty()) {
+      return;
+    }
+    FencedException retired = StoreChecks.retired(opened.pattern().get(), generation);
+    if (opened.database().get().switchedTo(opened.pattern().get()) > generation && end(retired)) {
+      LOG.info("{}", retired.getMessage());
+      done.completeExceptionally(retired);
+    }
+  }
+
+  private void runLeased(LogScheduler.Turn turn, LogProjection<T> opened, JdbcLogs database) {
+    Optional<Checkpoint> claimed =
+        database.take(opened.partition(), id, turn.expiredLease(), turn.goal());
+    if (claimed.isEmpty()) {
+      scheduler.defer(turn.log());
+      return;
+    }
+    try {
+      run(turn.log(), opened, claimed);
+    } finally {
+      try {
+        database.release(opened.partition(), id);
+      } catch (CheckpointStoreException e) {
+        LOG.warn(
+            "cannot release the lease of log {}, which will expire: {}",
+            turn.log(),
+            e.getMessage());
+      }
+    }
+  }
+
+  private void run(String log, LogProjection<T> opened, Optional<Checkpoint> claimed) {
+    LogTurn<T> turn =
+        new LogTurn<>(client.log(log), log, opened, scheduler, counters, () -> open(log, opened));
+    turns.put(log, turn);
+    try {
+      Optional<Throwable> failure = scheduler.hasEnded() ? Optional.empty() : turn.run(claimed);
+      if (failure.isPresent()) {
+        throw unchecked(failure.get());
+      }
+    } finally {
+      turns.remove(log);
+    }
+  }
+
+  private void fail(String log, Projection<T> projection, RuntimeException why) {
+    if (!scheduler.hasEnded() && !projection.isRetired()) {
+      LOG.error("the projection of log {} failed permanently", log, why);
+      FailedProjections.failed(client, log, projection, why);
+    }
+    scheduler.failed(log, why);
+  }
+}

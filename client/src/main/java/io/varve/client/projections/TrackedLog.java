@@ -1,0 +1,82 @@
+package io.varve.client.projections;
+
+import io.varve.client.LogDescription;
+import io.varve.client.projections.LocalProgress.Local;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link LogsRunner} knows of one log. Guarded by its {@link LogScheduler}. */
+final class TrackedLog {
+  long head;
+  boolean inOtherCluster;
+
+  /** Empty until a turn has checked the log against its checkpoint. */
+  Optional<LogProjection<?>> opened = Optional.empty();
+
+  Local state = new Local(0, List.of(), false, System.nanoTime());
+  boolean woken;
+  boolean inTurn;
+  boolean fenced;
+  @Nullable RuntimeException failure;
+
+  private @Nullable UUID identity;
+  private JdbcLogs.Lease lease = new JdbcLogs.Lease("", -1);
+  private long leaseSeenNanos;
+
+  void watched(LogDescription log) {
+    head = log.head();
+    if (!log.identity().equals(identity) || inOtherCluster != log.movedTo().isPresent()) {
+      identity = log.identity();
+      inOtherCluster = log.movedTo().isPresent();
+      fenced = false;
+      opened = Optional.empty();
+    }
+  }
+
+  /** Takes over what the database had at {@code readNanos}. */
+  void polled(Optional<JdbcLogs.Stored> found, long readNanos) {
+    Optional<Checkpoint> checkpoint = found.map(JdbcLogs.Stored::checkpoint);
+    state =
+        new Local(
+            checkpoint.map(Checkpoint::position).orElse(0L),
+            checkpoint.map(Checkpoint::parked).orElse(List.of()),
+            false,
+            readNanos);
+    if (checkpoint.filter(stored -> stored.token() != LocalProjection.RETIRED).isEmpty()) {
+      opened = Optional.empty();
+    } else if (!found.get().lease().equals(lease)) {
+      lease = found.get().lease();
+      leaseSeenNanos = System.nanoTime();
+    }
+  }
+
+  boolean needsTurn() {
+    return failure == null
+        && !inOtherCluster
+        && !inTurn
+        && (opened.isEmpty() || woken || head > state.position() || state.hasRequests());
+  }
+
+  boolean isPolled() {
+    return opened.flatMap(LogProjection::database).isPresent();
+  }
+
+  /** Whether {@code await} may rely on {@link #state}. */
+  boolean isFresh() {
+    return !isPolled() || state.isFresh();
+  }
+
+  boolean isLeasedToOther(String runner) {
+    return !lease.runner().isEmpty() && !lease.runner().equals(runner) && expiredLease() < 0;
+  }
+
+  /** The lease's renewals if they have not changed for a lease period of this clock, else -1. */
+  long expiredLease() {
+    long silent = System.nanoTime() - leaseSeenNanos;
+    return opened.filter(log -> silent > log.projection().lease().toNanos()).isPresent()
+        ? lease.renewals()
+        : -1;
+  }
+}

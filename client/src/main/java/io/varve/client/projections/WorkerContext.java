@@ -1,0 +1,16 @@
+package io.varve.client.projections;
+
+import io.varve.client.VarveClient;
+
+/**
+ * What a runner gives its workers.
+ *
+ * @param reopen registers the generation again, after the database has lost its rows
+ * @param <T> the store's transaction type
+ */
+record WorkerContext<T>(
+    VarveClient client,
+    Projection<T> projection,
+    LocalProgress progress,
+    Counters counters,
+    Runnable reopen) {}

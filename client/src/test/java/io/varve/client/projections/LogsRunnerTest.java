@@ -1,0 +1,155 @@
+package io.varve.client.projections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.codahale.metrics.MetricRegistry;
+import io.varve.testing.Eventually;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Several runners of a prefix, on one database. */
+@Tag("integration")
+class LogsRunnerTest extends ProjectionTestBase {
+  private final Database database = closeLater(Database.h2());
+  private final Tenants tenants = new Tenants(client, database);
+
+  private LogsRunner<Connection> start(
+      int generation, UnaryOperator<Projection.Builder<Connection>> change) {
+    return closeLater(
+        LogsRunner.start(
+            client,
+            tenants.prefix,
+            log -> change.apply(tenants.projection(log, generation, database.store())).build()));
+  }
+
+  private static Projection.Builder<Connection> failing(Projection.Builder<Connection> projection) {
+    return projection.handler(
+        event -> {
+          throw new IllegalStateException("a bug");
+        });
+  }
+
+  @Test
+  void pausedRunnerLosesItsLogAndAppliesNothingTwice() throws Exception {
+    Gate gate = new Gate();
+    JdbcCheckpointStore gated = JdbcCheckpointStore.of(gate.before(database.dataSource()));
+    var paused =
+        closeLater(
+            LogsRunner.start(
+                client, tenants.prefix, log -> tenants.projection(log, 1, gated).build()));
+    closeLater(gate::open);
+    paused.await(tenants.prefix + "a", tenants.append("a"), TIMEOUT);
+    gate.close();
+    tenants.append("a");
+
+    var other = start(1, projection -> projection.lease(Duration.ofSeconds(1)));
+    other.awaitAll(TIMEOUT);
+    gate.open();
+    paused.await(tenants.prefix + "a", tenants.append("a"), TIMEOUT);
+
+    tenants.assertComplete(1);
+    assertThat(tenants.failures()).isEmpty();
+  }
+
+  @Test
+  void idleLogsContinueFromWhatTheDatabaseHasKept() throws Exception {
+    var runner = closeLater(tenants.start(1));
+    List.of("a", "a", "b").forEach(tenants::append);
+    runner.awaitAll(TIMEOUT);
+    Eventually.holds(() -> runner.metrics().partitions() == 0);
+
+    String ofB = " WHERE projection LIKE '%-b'";
+    database.execute(
+        "BEGIN; DELETE FROM noted WHERE n = 2 OR log_hash = "
+            + (tenants.prefix + "b").hashCode()
+            + "; UPDATE varve_checkpoint SET log_position = 1, owner_token = 0; DELETE FROM varve_checkpoint"
+            + ofB
+            + "; DELETE FROM varve_projection"
+            + ofB
+            + "; DELETE FROM varve_lease"
+            + ofB
+            + "; COMMIT");
+
+    Eventually.holds(() -> database.number("SELECT COUNT(*) FROM noted") == 3);
+    tenants.assertComplete(1);
+  }
+
+  @Test
+  void parkedSourceIsSeenAndResumedThroughAnotherRunner() throws Exception {
+    String log = tenants.prefix + "a";
+    MetricRegistry registry = new MetricRegistry();
+    try (var broken = start(1, LogsRunnerTest::failing)) {
+      assertThat(broken.await(log, tenants.append("a")).join().parked()).containsExactly("order");
+    }
+    var runner = start(1, projection -> projection.metrics(registry));
+
+    assertThat(runner.await(log, 1).join().parked()).containsExactly("order");
+    assertThat(runner.parked()).containsOnlyKeys(log);
+    assertThat(
+            registry
+                .getGauges()
+                .get("varve.projection.noted." + tenants.prefix + "*.1.parkedSources")
+                .getValue())
+        .isEqualTo(1L);
+    database.store().request("noted." + log, 1, "order", ParkedAction.RESUME);
+    Eventually.holds(() -> runner.parked().isEmpty());
+    tenants.assertComplete(1);
+    assertThat(runner.metrics().applied()).isOne();
+  }
+
+  @Test
+  void switchOverIsRefusedForParkedSourcesAndUnlikeNames() throws Exception {
+    List.of("a", "b").forEach(tenants::append);
+    var live = closeLater(tenants.start(1));
+    live.awaitAll(TIMEOUT);
+    var unlike =
+        closeLater(
+            LogsRunner.start(
+                client,
+                tenants.prefix,
+                log ->
+                    Projection.builder("n" + log.hashCode(), database.store())
+                        .handler(event -> {})
+                        .build()));
+
+    assertThatThrownBy(
+            () -> start(2, LogsRunnerTest::failing).switchOver(TIMEOUT, connection -> {}))
+        .hasMessageContaining("has parked sources");
+    assertThatThrownBy(() -> unlike.switchOver(TIMEOUT, connection -> {}))
+        .hasMessageContaining("cannot switch over with the others");
+
+    tenants.append("a");
+    live.awaitAll(TIMEOUT);
+    tenants.assertComplete(1);
+  }
+
+  @Test
+  void logThatARebuildSeesFirstStillReachesTheLiveGeneration() throws Exception {
+    tenants.append("a");
+    try (var live = tenants.start(1)) {
+      live.awaitAll(TIMEOUT);
+    }
+    tenants.append("new");
+    closeLater(tenants.start(2)).awaitAll(TIMEOUT);
+
+    closeLater(tenants.start(1)).awaitAll(TIMEOUT);
+
+    tenants.assertComplete(1);
+  }
+
+  @Test
+  void tablesOfVersion04WorkForOneRunner() throws Exception {
+    database.execute("DROP TABLE varve_lease");
+    var runner = closeLater(tenants.start(1));
+
+    runner.await(tenants.prefix + "a", tenants.append("a"), TIMEOUT);
+
+    tenants.assertComplete(1);
+    assertThatThrownBy(runner::isLive).hasMessageContaining("all tables of ddl()");
+  }
+}
