@@ -77,9 +77,13 @@ class Attempt implements Decision {
           gone.type === OwnType.ERASED
             ? `the event at position ${gone.position} is erased`
             : `events up to position ${gone.position} have expired`;
+        const narrow =
+          selection.source === undefined && gone.type === OwnType.MISSING
+            ? '. A filter by tag alone may have matched any expired event: add its event types, source type or source'
+            : '';
         throw new VarveError(
           'EVENTS_GONE',
-          `the decision reads ${selection.source ?? 'a filter'}, but ${how}; set includeGone to decide all the same`,
+          `the decision reads ${selection.source ?? 'a filter'}, but ${how}; set includeGone to decide all the same${narrow}`,
         );
       }
       return events;

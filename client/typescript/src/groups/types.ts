@@ -151,7 +151,7 @@ export interface ConsumeOptions {
   untilIdle?: boolean;
   /** Stops the consumer: running handlers get one ack timeout at most, and all other deliveries are handed back. */
   signal?: AbortSignal;
-  /** Handles erasure notices, which pass every filter. Default: the main handler gets them, with one warning. */
+  /** Handles erasure notices, of the sources that the filter can match. Default: the main handler gets them, with one warning. */
   onErased?: (notice: ErasureNotice, context: HandlerContext) => unknown;
   /** Handles gap markers for events that expired unacknowledged. Default: the main handler gets them, with one warning. */
   onMissing?: Handler;

@@ -8,8 +8,8 @@ import java.util.Optional;
  * The delivery settings of a consumer group. Start from {@link #defaults()}. The node validates the
  * ranges.
  *
- * @param filter the events to deliver; empty = all. Erasure notices always match; system sources
- *     only if the filter names them
+ * @param filter the events to deliver; empty = all. The erasure notices of all sources that it can
+ *     match arrive too; system sources only if the filter names them
  * @param timeToAnswer the ack timeout of a delivery; 100 ms to a day
  * @param attempts the number of failures of one event after which its source is parked
  *     (dead-lettered); 1 to 1,000,000

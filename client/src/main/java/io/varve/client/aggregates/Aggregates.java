@@ -1,9 +1,12 @@
 package io.varve.client.aggregates;
 
+import io.varve.client.AppendId;
+import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.EventsGoneException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
@@ -15,6 +18,7 @@ import io.varve.client.serialization.EventWith;
 import io.varve.client.text.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,10 +59,30 @@ public final class Aggregates<S> {
     this.aggregate = builder.aggregate;
     this.codec = builder.codec;
     this.retry = builder.retry;
-    this.cache = new StateCache<>(builder.cacheSize);
-    this.snapshots = builder.snapshots;
+    this.cache = new StateCache<S>(builder.cacheSize).forLog(client.logName());
+    this.snapshots = builder.snapshots.map(store -> store.forLog(client.logName()).orElse(store));
     this.snapshotEvery = builder.snapshotEvery;
     this.appliesUnknown = appliesUnknown(aggregate);
+  }
+
+  private Aggregates(Aggregates<S> shared, String log) {
+    this.client = shared.client.log(log);
+    this.aggregate = shared.aggregate;
+    this.codec = shared.codec;
+    this.retry = shared.retry;
+    this.cache = shared.cache.forLog(log);
+    this.snapshots =
+        shared.snapshots.map(
+            store ->
+                store
+                    .forLog(log)
+                    .orElseThrow(
+                        () ->
+                            new IllegalStateException(
+                                store.getClass().getName()
+                                    + " would mix the snapshots of different logs: override its forLog")));
+    this.snapshotEvery = shared.snapshotEvery;
+    this.appliesUnknown = shared.appliesUnknown;
   }
 
   /** Whether the aggregate overrides {@link Aggregate#applyUnknown}. */
@@ -88,6 +112,17 @@ public final class Aggregates<S> {
   public static <S> Builder<S> builder(
       VarveClient client, EventTypes types, Aggregate<S> aggregate) {
     return new Builder<>(client, types, aggregate);
+  }
+
+  /**
+   * Returns a copy for another log of the client, such as a tenant's. It is cheap, and shares the
+   * cache.
+   *
+   * @throws IllegalStateException if the snapshot store does not implement {@link
+   *     SnapshotStore#forLog}
+   */
+  public Aggregates<S> forLog(String log) {
+    return log.equals(client.logName()) ? this : new Aggregates<>(this, log);
   }
 
   /**
@@ -131,41 +166,78 @@ public final class Aggregates<S> {
    * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
    */
   public UpdateResult<S> update(String source, Function<? super S, ? extends Iterable<?>> decide) {
+    return update(source, Optional.empty(), decide);
+  }
+
+  /**
+   * Like {@link #update(String, Function)}, but idempotent. If the append id has already landed,
+   * the result has that append, marked as replayed, and the source's current state; {@code decide}
+   * is not called.
+   *
+   * @param appendId from {@link VarveClient#newAppendId()}, stored before the first attempt
+   * @throws IllegalArgumentException if the id belongs to an append to another source
+   */
+  public UpdateResult<S> update(
+      String source, AppendId appendId, Function<? super S, ? extends Iterable<?>> decide) {
+    try {
+      return update(source, Optional.of(appendId), decide);
+    } catch (AppendIdReusedException concurrentRetry) {
+      return replayed(source, appendId).orElseThrow(() -> concurrentRetry);
+    }
+  }
+
+  private UpdateResult<S> update(
+      String source,
+      Optional<AppendId> appendId,
+      Function<? super S, ? extends Iterable<?>> decide) {
     Objects.requireNonNull(decide, "decide");
     Optional<StateCache.Entry<S>> cached = cache.get(source, client.logIdentity());
     boolean asked = cached.isEmpty();
     StateCache.Entry<S> entry = cached.orElseGet(() -> caughtUp(source));
     DecisionRetry retries = new DecisionRetry(retry);
-    for (int attempt = 1; ; attempt++) {
-      Optional<Decided<S>> found = decide(entry.state(), decide, asked);
-      if (found.isEmpty()) {
-        // The cached state may be stale, so catch up and decide again.
-        entry = caughtUp(source);
-        found = decide(entry.state(), decide, true);
+    int attempt = 1;
+    while (true) {
+      // After each read, which may have included the events of an earlier attempt.
+      Optional<UpdateResult<S>> replayed = appendId.flatMap(id -> replayed(source, id));
+      if (replayed.isPresent()) {
+        return replayed.get();
       }
-      Decided<S> decided = found.orElseThrow();
-      if (decided.events().isEmpty()) {
-        return new UpdateResult.Unchanged<>(entry.state());
-      }
-      AppendResult result =
-          client.append(
-              AppendRequest.builder()
-                  .events(decided.events())
-                  .expectVersion(source, entry.state().version())
-                  .build());
-      if (result instanceof AppendResult.Appended appended) {
-        return new UpdateResult.Updated<>(landed(entry, decided, appended), appended, attempt);
-      }
-      if (!retries.mayFollow(attempt)) {
-        return new UpdateResult.Conflict<>(((AppendResult.Conflict) result).failed(), attempt);
-      }
-      if (attempt > 1) {
-        retries.pause(
-            "the update was decided again"); // a first conflict usually means a stale cache
+      // Empty if the cached state may be stale.
+      Optional<Decided<S>> decided = decide(entry.state(), decide, asked);
+      if (decided.isPresent()) {
+        if (decided.get().events().isEmpty()) {
+          return new UpdateResult.Unchanged<>(entry.state());
+        }
+        AppendRequest.Builder request =
+            AppendRequest.builder()
+                .events(decided.get().events())
+                .expectVersion(source, entry.state().version());
+        appendId.ifPresent(request::appendId);
+        AppendResult result = client.append(request.build());
+        if (result instanceof AppendResult.Appended appended) {
+          return new UpdateResult.Updated<>(
+              landed(entry, decided.get(), appended), appended, attempt);
+        }
+        if (!retries.mayFollow(attempt)) {
+          return new UpdateResult.Conflict<>(((AppendResult.Conflict) result).failed(), attempt);
+        }
+        // A first conflict usually means a stale cache.
+        if (attempt++ > 1) {
+          retries.pause("the update was decided again");
+        }
       }
       entry = caughtUp(source);
       asked = true;
     }
+  }
+
+  private Optional<UpdateResult<S>> replayed(String source, AppendId appendId) {
+    Optional<AppendResult.Appended> appended = client.getAppend(appendId).appended();
+    if (appended.isPresent() && !appended.get().versions().containsKey(source)) {
+      throw new IllegalArgumentException(
+          "the append id " + appendId.id() + " was used for another source");
+    }
+    return appended.map(earlier -> new UpdateResult.Updated<>(load(source), earlier, 1));
   }
 
   /** New events, and the state after them. */
@@ -265,29 +337,55 @@ public final class Aggregates<S> {
     S state = start.state();
     long version = start.version();
     long position = start.position();
-    boolean metGone = false;
+    boolean metErasure = false;
     ReadOptions rest =
         ReadOptions.builder().source(source).fromVersion(version + 1).tellMissing().build();
-    try (EventStream events = client.read(rest)) {
-      for (Event event : events) {
-        // Do not wait for the notice: it may have expired, and applyGone may throw at an earlier
-        // stub.
-        if (!metGone && (event.isErased() || event.isMissing() || event.isErasureNotice())) {
-          metGone = true;
-          if (start.version() > 0) {
+    try (EventStream stream = client.read(rest)) {
+      for (Iterator<Event> events = stream.iterator(); events.hasNext(); ) {
+        Event event = events.next();
+        if (!metErasure && isErasure(event)) {
+          metErasure = true;
+          if (start.version() > 0 || mayHaveSnapshot(source)) {
             forget(source);
+          }
+          if (start.version() > 0) {
             return caughtUp(nothing(source));
           }
-          if (mayHaveSnapshot(source)) {
+        }
+        if (event.isMissing() && start.version() > 0) {
+          // The snapshot stays: it may be the only record of the expired events.
+          cache.remove(source);
+          StateCache.Entry<S> snapshot = snapshotOrNothing(source);
+          return caughtUp(
+              snapshot.state().version() > start.version() ? snapshot : nothing(source));
+        }
+        try {
+          state = fold(state, event);
+        } catch (EventsGoneException gap) {
+          if (!metErasure && mayHaveSnapshot(source) && hasErasure(events)) {
             forget(source);
           }
+          throw gap;
         }
-        state = fold(state, event);
         version = event.version();
         position = event.position();
       }
     }
     return keep(new AggregateState<>(source, state, version, position), from.snapshotVersion());
+  }
+
+  /** A stub counts too, since its notice may have expired. */
+  private static boolean isErasure(Event event) {
+    return event.isErased() || event.isErasureNotice();
+  }
+
+  private static boolean hasErasure(Iterator<Event> events) {
+    while (events.hasNext()) {
+      if (isErasure(events.next())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A snapshot that is unusable, such as one of another fold version, can hold erased data too. */

@@ -22,4 +22,12 @@ public interface SnapshotStore<S> {
   default void delete(String source) throws Exception {
     throw new UnsupportedOperationException(getClass().getName() + " does not override delete");
   }
+
+  /**
+   * Returns the store for one log's snapshots; empty, by default, if this store cannot keep logs
+   * apart. {@link Aggregates#forLog} requires it.
+   */
+  default Optional<SnapshotStore<S>> forLog(String log) {
+    return Optional.empty();
+  }
 }

@@ -1,5 +1,6 @@
 package io.varve.client.aggregates;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,25 +18,38 @@ final class StateCache<S> {
    */
   record Entry<S>(AggregateState<S> state, Optional<UUID> identity, long snapshotVersion) {}
 
-  private final int capacity;
-  private final Map<String, Entry<S>> entries;
+  private record Key(String log, String source) {}
+
+  private final String log;
+  private final Map<Key, Entry<S>> entries;
+
+  private StateCache(String log, Map<Key, Entry<S>> entries) {
+    this.log = log;
+    this.entries = entries;
+  }
 
   StateCache(int capacity) {
-    this.capacity = capacity;
+    this.log = "";
     this.entries =
-        new LinkedHashMap<>(16, 0.75f, true) {
-          private static final long serialVersionUID = 1L;
+        Collections.synchronizedMap(
+            new LinkedHashMap<>(16, 0.75f, true) {
+              private static final long serialVersionUID = 1L;
 
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<String, StateCache.Entry<S>> eldest) {
-            return size() > StateCache.this.capacity;
-          }
-        };
+              @Override
+              protected boolean removeEldestEntry(Map.Entry<Key, StateCache.Entry<S>> eldest) {
+                return size() > capacity;
+              }
+            });
+  }
+
+  /** Returns a view for one log, which shares the capacity. */
+  StateCache<S> forLog(String name) {
+    return new StateCache<>(name, entries);
   }
 
   /** Returns the cached entry if it has this log identity. */
-  synchronized Optional<Entry<S>> get(String source, Optional<UUID> identity) {
-    @Nullable Entry<S> entry = entries.get(source);
+  Optional<Entry<S>> get(String source, Optional<UUID> identity) {
+    @Nullable Entry<S> entry = entries.get(new Key(log, source));
     if (entry == null || !entry.identity().equals(identity)) {
       return Optional.empty();
     }
@@ -43,9 +57,9 @@ final class StateCache<S> {
   }
 
   /** Caches a state unless a newer one from the same log is cached. */
-  synchronized void put(Entry<S> entry) {
+  void put(Entry<S> entry) {
     entries.merge(
-        entry.state().source(),
+        new Key(log, entry.state().source()),
         entry,
         (old, next) ->
             old.identity().equals(next.identity()) && old.state().version() > next.state().version()
@@ -53,11 +67,11 @@ final class StateCache<S> {
                 : next);
   }
 
-  synchronized void remove(String source) {
-    entries.remove(source);
+  void remove(String source) {
+    entries.remove(new Key(log, source));
   }
 
-  synchronized int size() {
+  int size() {
     return entries.size();
   }
 }

@@ -52,6 +52,7 @@ import java.util.function.Supplier;
 public final class Commands {
 
   private final Core core;
+  private final VarveClient client;
   private final Boundary boundary;
   private final RetryPolicy retry;
   private final Optional<Reaction> reaction;
@@ -61,7 +62,6 @@ public final class Commands {
 
   /** State shared by derived {@code Commands} instances. */
   private static final class Core {
-    final VarveClient client;
     final EventCodec codec;
     final CommandThreads threads;
     final Supplier<? extends EventSourceId> newSource;
@@ -69,7 +69,7 @@ public final class Commands {
     final boolean committedOnly;
 
     Core(Builder builder) {
-      this.client = builder.client;
+
       this.codec = builder.codec;
       this.threads = new CommandThreads(builder.executor);
       this.newSource = builder.newSource;
@@ -87,6 +87,7 @@ public final class Commands {
 
   private Commands(
       Core core,
+      VarveClient client,
       Boundary boundary,
       RetryPolicy retry,
       Optional<Reaction> reaction,
@@ -94,15 +95,16 @@ public final class Commands {
     this.conclusion = conclusion;
     this.reaction = reaction;
     this.core = core;
+    this.client = client;
     this.boundary = boundary;
     this.retry = retry;
-    BoundaryPosition position = new BoundaryPosition(core.client, boundary, core.threads);
+    BoundaryPosition position = new BoundaryPosition(client, boundary, core.threads);
     DecisionMaker decisions =
         new DecisionMaker(
-            core.client, core.codec, core.newSource, position, core.committedOnly, conclusion);
-    this.blocking = new CommandExecution(core.client, position, decisions, retry, reaction);
+            client, core.codec, core.newSource, position, core.committedOnly, conclusion);
+    this.blocking = new CommandExecution(client, position, decisions, retry, reaction);
     this.async =
-        new AsyncCommandExecution(core.client, position, decisions, core.threads, retry, reaction);
+        new AsyncCommandExecution(client, position, decisions, core.threads, retry, reaction);
   }
 
   /** Creates an instance for the client's log with the builder's defaults. */
@@ -115,10 +117,30 @@ public final class Commands {
     return new Builder(client);
   }
 
+  /**
+   * Returns a copy for another log of the client, such as a tenant's. It is cheap, and shares the
+   * codec and executor.
+   *
+   * @throws IllegalStateException if the boundary is the application's, whose positions belong to
+   *     this log; set it on the copy
+   */
+  public Commands forLog(String log) {
+    if (log.equals(client.logName())) {
+      return this;
+    }
+    if (boundary instanceof Boundary.Given) {
+      throw new IllegalStateException(
+          "the boundary's positions belong to the log "
+              + client.logName()
+              + ": call withBoundary after forLog");
+    }
+    return new Commands(core, client.log(log), boundary, retry, reaction, conclusion);
+  }
+
   /** Returns a copy with this boundary. */
   public Commands withBoundary(Boundary boundary) {
     return new Commands(
-        core, Objects.requireNonNull(boundary, "boundary"), retry, reaction, conclusion);
+        core, client, Objects.requireNonNull(boundary, "boundary"), retry, reaction, conclusion);
   }
 
   /**
@@ -129,7 +151,7 @@ public final class Commands {
    */
   public Commands withRetry(RetryPolicy retry) {
     return new Commands(
-        core, boundary, Objects.requireNonNull(retry, "retry"), reaction, conclusion);
+        core, client, boundary, Objects.requireNonNull(retry, "retry"), reaction, conclusion);
   }
 
   /**
@@ -138,7 +160,7 @@ public final class Commands {
    * positions.
    */
   public Commands reactingTo(Reaction to) {
-    return new Commands(core, boundary, retry, Optional.of(to), conclusion);
+    return new Commands(core, client, boundary, retry, Optional.of(to), conclusion);
   }
 
   /**
@@ -146,12 +168,12 @@ public final class Commands {
    * what it returns. The result is therefore never {@link CommandResult.Rejected}.
    */
   public Commands concluding(Conclusion last) {
-    return new Commands(core, boundary, retry, reaction, Optional.of(last));
+    return new Commands(core, client, boundary, retry, reaction, Optional.of(last));
   }
 
   /** The client of the log that commands are appended to. */
   public VarveClient client() {
-    return core.client;
+    return client;
   }
 
   /**
@@ -213,7 +235,7 @@ public final class Commands {
   }
 
   private Tracing.Span span(CommandModel model) {
-    return core.client.tracing().command(model.type());
+    return client.tracing().command(model.type());
   }
 
   private CommandModel model(Object command) {
@@ -289,7 +311,8 @@ public final class Commands {
 
     /** Builds the instance. */
     public Commands build() {
-      return new Commands(new Core(this), boundary, retry, Optional.empty(), Optional.empty());
+      return new Commands(
+          new Core(this), client, boundary, retry, Optional.empty(), Optional.empty());
     }
   }
 }

@@ -20,6 +20,9 @@ import java.util.function.BiFunction;
 /** Reads committed and pending events, and records each read as a condition. */
 final class LogDecision implements Decision {
 
+  private static final String NARROW =
+      ". A filter by tag alone may have matched any expired event: add its event types, source type or source";
+
   private final Class<?> command;
   private final VarveClient client;
   private final EventCodec codec;
@@ -71,7 +74,8 @@ final class LogDecision implements Decision {
           event,
           "command "
               + command.getName()
-              + " would decide without that, unless it reads by includingGone()");
+              + " would decide without that, unless it reads by includingGone()"
+              + (event.source().isEmpty() ? NARROW : ""));
     }
     return codec.decodeOrThrow(event);
   }

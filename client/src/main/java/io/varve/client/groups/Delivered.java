@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A delivered event and its context, passed to a handler. Not thread-safe, and valid only until the
@@ -27,6 +28,7 @@ public final class Delivered {
   private final Event event;
   private final Runnable moreTime;
   private final BooleanSupplier cancelled;
+  private final Consumer<VarveClient> checkCommandLog;
 
   /** The identities of the logs in which the handler has reacted. */
   private final List<Optional<UUID>> reactedIn = new ArrayList<>(0);
@@ -36,7 +38,9 @@ public final class Delivered {
       Delivery delivery,
       Event event,
       Runnable moreTime,
-      BooleanSupplier cancelled) {
+      BooleanSupplier cancelled,
+      Consumer<VarveClient> checkCommandLog) {
+    this.checkCommandLog = checkCommandLog;
     this.cancelled = cancelled;
     this.client = client;
     this.delivery = delivery;
@@ -52,6 +56,11 @@ public final class Delivered {
   /** The delivery that contains the event, with its log, number and attempt. */
   public Delivery delivery() {
     return delivery;
+  }
+
+  /** The name of the event's log. */
+  public String log() {
+    return delivery.log();
   }
 
   /** A client of the event's log. */
@@ -101,12 +110,16 @@ public final class Delivered {
    * redelivered. If a reaction had already landed, the result is {@link
    * CommandResult.Appended#replayed}, even if the command would now be rejected.
    *
+   * <p>The events go to the log of {@code commands}. In a group of a prefix, pass {@code
+   * commands.forLog(log())} to react in the event's log.
+   *
    * @throws ConflictException after a concurrency violation; unless it is caught, the event is
    *     redelivered
    * @throws IllegalStateException if the handler has already reacted in that log
    */
   public CommandResult execute(Commands commands, Object command) {
     VarveClient log = commands.client();
+    checkCommandLog.accept(log);
     CommandResult result = commands.reactingTo(firstReactionIn(log)).execute(command);
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));

@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
@@ -91,6 +92,7 @@ public final class GroupConsumer implements AutoCloseable {
   private final Optional<Duration> giveUpAfter;
   private final Consumer<Answer.Receipt> onReceipt;
   private final DeliveryQueue inbox;
+  private final AtomicBoolean warnedOfOtherLog = new AtomicBoolean();
   private final IntFunction<HandlerThread> handlerThreads;
   private final GroupStart start;
   private final Thread reader;
@@ -125,9 +127,24 @@ public final class GroupConsumer implements AutoCloseable {
     this.handlerThreads =
         number ->
             new HandlerThread(
-                group, number, inbox, ofPrefix ? client::log : log -> client, handler);
+                group,
+                number,
+                inbox,
+                ofPrefix ? client::log : log -> client,
+                ofPrefix ? this::warnOfOtherLog : (own, target) -> {},
+                handler);
     this.reader = new Thread(this::run, "varve-group-" + group);
     reader.setDaemon(true);
+  }
+
+  private void warnOfOtherLog(VarveClient own, VarveClient target) {
+    if (!own.logName().equals(target.logName()) && !warnedOfOtherLog.getAndSet(true)) {
+      LOG.warn(
+          "group {} executes a command in the log {}, in reaction to an event of {}. Unless that is intended, pass commands.forLog(delivered.log())",
+          group,
+          target.logName(),
+          own.logName());
+    }
   }
 
   /** Starts building a consumer of a group of the client's log. */
@@ -336,8 +353,8 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
-     * Registers the handler of erasure notices, which every group receives regardless of its
-     * filter.
+     * Registers the handler of erasure notices, which a group receives for every source that its
+     * filter can match.
      */
     public Builder onErased(Handler<ErasureNotice> handler) {
       this.onErased = Optional.of(handler);

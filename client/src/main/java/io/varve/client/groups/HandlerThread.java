@@ -5,6 +5,7 @@ import io.varve.client.Delivery;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ final class HandlerThread extends Thread {
   private final String group;
   private final DeliveryQueue inbox;
   private final Function<String, VarveClient> logs;
+  private final BiConsumer<VarveClient, VarveClient> checkCommandLog;
   private final GroupConsumer.RawHandler handler;
 
   HandlerThread(
@@ -25,11 +27,13 @@ final class HandlerThread extends Thread {
       int number,
       DeliveryQueue inbox,
       Function<String, VarveClient> logs,
+      BiConsumer<VarveClient, VarveClient> checkCommandLog,
       GroupConsumer.RawHandler handler) {
     super("varve-group-" + group + "-" + number);
     this.group = group;
     this.inbox = inbox;
     this.logs = logs;
+    this.checkCommandLog = checkCommandLog;
     this.handler = handler;
     setDaemon(true);
   }
@@ -67,7 +71,13 @@ final class HandlerThread extends Thread {
       try {
         VarveClient log = logs.apply(delivery.log());
         Delivered delivered =
-            new Delivered(log, delivery, event, () -> inbox.moreTime(held), () -> held.cancelled);
+            new Delivered(
+                log,
+                delivery,
+                event,
+                () -> inbox.moreTime(held),
+                () -> held.cancelled,
+                target -> checkCommandLog.accept(log, target));
         log.tracing()
             .process(group, delivery.log(), event, attempt)
             .run(() -> handler.handle(delivered));

@@ -3,7 +3,10 @@ package io.varve.client.aggregates;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.AppendId;
+import io.varve.client.Erasures;
 import io.varve.client.EventStream;
+import io.varve.client.EventsGoneException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
@@ -22,7 +25,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -306,6 +313,66 @@ class AggregatesTest {
     deposit(account, 5);
     deposit(account, 5);
     assertThat(counts.load(account).state()).isEqualTo(2);
+  }
+
+  @Test
+  void gapKeepsTheSnapshotUnlessAnErasureFollows() throws Exception {
+    JdbcDataSource h2 = new JdbcDataSource();
+    h2.setURL("jdbc:h2:mem:" + account + ";DB_CLOSE_DELAY=-1");
+    var store = JdbcSnapshotStore.of(h2, "account", Integer.class).createTable();
+    Supplier<Aggregates<Integer>> restarted =
+        () -> Aggregates.builder(client, TYPES, balance).snapshots(store, 3).build();
+    Aggregates<Integer> running = restarted.get();
+    for (int i = 0; i < 5; i++) {
+      running.update(account, state -> List.of(new Deposited(1)));
+    }
+    client.rules().trim(account, 4);
+
+    assertThatThrownBy(() -> restarted.get().load(account)).isInstanceOf(EventsGoneException.class);
+    assertThat(store.load(account)).map(Snapshot::state).hasValue(3);
+
+    client.erasures().erase(new Erasures.Selection.Source(account), "asked");
+    assertThatThrownBy(() -> restarted.get().load(account)).isInstanceOf(EventsGoneException.class);
+    assertThat(store.load(account)).isEmpty();
+  }
+
+  @Test
+  void updateWithAnAppendIdLandsOnce() {
+    AppendId id = client.newAppendId();
+    Function<Integer, List<?>> once = state -> state == 0 ? List.of(new Deposited(5)) : List.of();
+    // The retry overtakes the first attempt, after that has read the state.
+    AtomicBoolean overtaken = new AtomicBoolean();
+    UpdateResult.Updated<Integer> first =
+        updated(
+            accounts.update(
+                account,
+                id,
+                state -> {
+                  if (!overtaken.getAndSet(true)) {
+                    updated(Aggregates.of(client, TYPES, balance).update(account, id, once));
+                  }
+                  return List.of(new Deposited(6));
+                }));
+    UpdateResult.Updated<Integer> again = updated(accounts.update(account, id, once));
+
+    assertThat(List.of(first, again))
+        .allMatch(result -> result.appended().replayed() && result.after().state() == 5);
+    assertThatThrownBy(() -> accounts.update("other", id, once))
+        .hasMessageContaining("another source");
+  }
+
+  @Test
+  void copiesForOtherLogsKeepStatesApart() {
+    String log = RealNode.unique("tenant");
+    client.logs().create(log);
+
+    accounts.update(account, state -> List.of(new Deposited(1)));
+    accounts.forLog(log).update(account, state -> List.of(new Deposited(2), new Deposited(3)));
+
+    assertThat(accounts.forLog(log).load(account).state()).isEqualTo(5);
+    assertThat(accounts.load(account).state()).isOne();
+    assertThatThrownBy(() -> snapshotting(new Snapshots(), balance).forLog(log))
+        .hasMessageContaining("would mix");
   }
 
   // ---- the cache ----

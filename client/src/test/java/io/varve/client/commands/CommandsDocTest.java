@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Event;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
+import io.varve.client.aggregates.JdbcSnapshotStore;
 import io.varve.client.aggregates.UpdateResult;
+import io.varve.client.projections.JdbcCheckpointStore;
+import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -13,8 +16,10 @@ import io.varve.client.serialization.EventWith;
 import io.varve.client.serialization.JsonEventSerializer;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
 /** The snippets of {@code docs/commands.md}. */
@@ -278,5 +283,26 @@ class CommandsDocTest extends DocTest {
     }
     assertThat(results.get(0)).isInstanceOf(UpdateResult.Updated.class);
     assertThat(results.get(1)).isInstanceOf(UpdateResult.Unchanged.class);
+  }
+
+  @Test
+  void keepsSnapshotsInADatabase() throws Exception {
+    JdbcDataSource dataSource = new JdbcDataSource();
+    dataSource.setURL("jdbc:h2:mem:snapshots;DB_CLOSE_DELAY=-1");
+    EventTypes types = EventTypes.of(MoneyDeposited.class);
+    Aggregate<Integer> count = Aggregate.of(0, (before, event) -> before + 1);
+    String account = id("account").value();
+
+    // snippet: snapshots
+    var snapshots = JdbcSnapshotStore.of(dataSource, "account", Integer.class).createTable();
+    var accounts = Aggregates.builder(client, types, count).snapshots(snapshots, 100).build();
+
+    var checkpoints = JdbcCheckpointStore.of(dataSource).createTables();
+    var erasures = ProjectionRunner.start(client, snapshots.erasures(checkpoints, "default"));
+    // end
+
+    erasures.close();
+    accounts.update(account, state -> Collections.nCopies(100, new MoneyDeposited(BigDecimal.ONE)));
+    assertThat(snapshots.load(account).orElseThrow().state()).isEqualTo(100);
   }
 }

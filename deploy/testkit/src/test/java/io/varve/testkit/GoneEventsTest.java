@@ -359,4 +359,28 @@ class GoneEventsTest {
       client.rules().trim(lease, client.version(lease));
     }
   }
+
+  @Command
+  public record SignUp(EventSourceId source, boolean narrow) {
+    public Moved handle(Decision decision) {
+      FilterItem.Builder item = FilterItem.builder().tags(List.of("mail:ada"));
+      return new Moved(
+          ""
+              + decision
+                  .events(Filter.anyOf((narrow ? item.types(List.of("SignedUp")) : item).build()))
+                  .size());
+    }
+  }
+
+  @Test
+  void decisionByTagAloneIsToldHowToNarrowItsFilter(VarveClient client) {
+    move(client, "presence", "here");
+    client.rules().trim("presence", 1);
+    EventSourceId ada = EventSourceId.of("ada");
+
+    assertThatThrownBy(() -> Commands.of(client).execute(new SignUp(ada, false)))
+        .hasMessageContaining("add its event types");
+    assertThat(Commands.of(client).execute(new SignUp(ada, true)))
+        .isInstanceOf(CommandResult.Appended.class);
+  }
 }

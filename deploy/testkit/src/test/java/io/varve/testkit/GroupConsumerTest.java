@@ -3,6 +3,9 @@ package io.varve.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.varve.client.AppendRequest;
 import io.varve.client.Erasures;
 import io.varve.client.Filter;
@@ -14,6 +17,7 @@ import io.varve.client.GroupStatus;
 import io.varve.client.Groups;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.client.commands.Boundary;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -37,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The Java consumer of a group, against a node. */
 @VarveTest(freshLogPerTest = true)
@@ -280,5 +285,40 @@ class GroupConsumerTest {
     assertThat(varve.log("shop-late").groups().list())
         .extracting(Group::logs)
         .containsExactly("shop-");
+  }
+
+  @Test
+  void prefixGroupReactsInTheTenantsLogOrWarnsOnce(VarveClient varve) {
+    varve.logs().create("shop-a");
+    count(varve.log("shop-a"), 3, 1);
+    Groups shops = varve.groups().ofPrefix("shop-");
+    Commands shared = Commands.of(varve);
+    Logger logger = (Logger) LoggerFactory.getLogger(GroupConsumer.class);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.addAppender(logged);
+
+    try (GroupConsumer consumer =
+        consumer(varve, ONE_ATTEMPT.withFilter(Filter.types("Counted").under("s")))
+            .among(shops)
+            .on(
+                Counted.class,
+                (counted, delivered) -> {
+                  String source = delivered.event().source();
+                  delivered.execute(shared.forLog(delivered.log()), new Claim("claim-" + source));
+                  delivered.execute(shared, new Claim("elsewhere-" + source));
+                })
+            .start()) {
+      AwaitGroup.idle(shops, "g", Eventually.TIMEOUT);
+    } finally {
+      logger.detachAppender(logged);
+    }
+
+    assertThat(varve.log("shop-a").version("claim-s0")).isOne();
+    assertThat(varve.version("claim-s0")).isZero();
+    assertThat(varve.version("elsewhere-s0")).isOne();
+    assertThat(logged.list).filteredOn(line -> line.getMessage().contains("forLog")).hasSize(1);
+    assertThatThrownBy(() -> shared.withBoundary(Boundary.of(() -> 7)).forLog("shop-a"))
+        .hasMessageContaining("withBoundary after forLog");
   }
 }

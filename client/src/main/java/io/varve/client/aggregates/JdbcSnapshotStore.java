@@ -1,0 +1,235 @@
+package io.varve.client.aggregates;
+
+import static io.varve.client.internal.JdbcStatements.query;
+import static io.varve.client.internal.JdbcStatements.update;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.ErasureNotice;
+import io.varve.client.Filter;
+import io.varve.client.projections.JdbcCheckpointStore;
+import io.varve.client.projections.Projection;
+import io.varve.client.serialization.JsonEventSerializer;
+import io.varve.sources.SystemType;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one aggregate type's snapshots as JSON in the table {@code varve_snapshot}, for any number
+ * of logs. Tested with PostgreSQL, MariaDB, SQLite and H2. Statements time out after 10 s.
+ * Thread-safe.
+ *
+ * <p>A row's key is the SHA-256 of the aggregate's, log's and source's names. Run {@link #erasures}
+ * to delete the snapshots of erased sources that are never loaded again.
+ *
+ * @param <S> the state type. A state that does not equal itself after a round trip through JSON is
+ *     not saved
+ */
+public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
+
+  /** A state of a class that has changed is not guessed at, but folded again. */
+  private static final ObjectMapper JSON =
+      JsonEventSerializer.standardMapper()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  private final DataSource dataSource;
+  private final String aggregate;
+  private final Class<S> type;
+  private final String log;
+
+  private JdbcSnapshotStore(DataSource dataSource, String aggregate, Class<S> type, String log) {
+    this.dataSource = Objects.requireNonNull(dataSource, "dataSource");
+    this.aggregate = Objects.requireNonNull(aggregate, "aggregate");
+    this.type = Objects.requireNonNull(type, "type");
+    this.log = log;
+  }
+
+  /**
+   * Creates a store without connecting. {@link Aggregates} selects its client's log.
+   *
+   * @param aggregate distinguishes the aggregate types in the table
+   */
+  public static <S> JdbcSnapshotStore<S> of(
+      DataSource dataSource, String aggregate, Class<S> type) {
+    return new JdbcSnapshotStore<>(dataSource, aggregate, type, "default");
+  }
+
+  /**
+   * Returns the statement that creates the table. On MySQL, use LONGTEXT for states above 64 KiB.
+   */
+  public static String ddl() {
+    return """
+        CREATE TABLE IF NOT EXISTS varve_snapshot (
+          id           VARCHAR(64) NOT NULL PRIMARY KEY,
+          log_identity VARCHAR(36) NOT NULL,
+          version      BIGINT      NOT NULL,
+          log_position BIGINT      NOT NULL,
+          fold_version INTEGER     NOT NULL,
+          state        TEXT
+        )""";
+  }
+
+  /** Creates the table if it is missing, and returns this store. */
+  public JdbcSnapshotStore<S> createTable() throws SQLException {
+    try (Connection connection = connect()) {
+      String product = connection.getMetaData().getDatabaseProductName();
+      String ddl =
+          product.matches("MySQL|MariaDB")
+              ? ddl().replace("TEXT", "LONGTEXT CHARACTER SET utf8mb4")
+              : ddl();
+      try {
+        update(connection, ddl);
+      } catch (SQLException first) {
+        // Another process may be creating it.
+        try {
+          update(connection, ddl);
+        } catch (SQLException second) {
+          first.addSuppressed(second);
+          throw first;
+        }
+      }
+    }
+    return this;
+  }
+
+  @Override
+  public Optional<SnapshotStore<S>> forLog(String log) {
+    return Optional.of(new JdbcSnapshotStore<>(dataSource, aggregate, type, log));
+  }
+
+  @Override
+  public Optional<Snapshot<S>> load(String source) throws SQLException, IOException {
+    List<Snapshot<String>> found;
+    try (Connection connection = connect()) {
+      found =
+          query(
+              connection,
+              row ->
+                  new Snapshot<>(
+                      row.getString(1),
+                      row.getLong(2),
+                      row.getLong(3),
+                      UUID.fromString(row.getString(4)),
+                      row.getInt(5)),
+              "SELECT state, version, log_position, log_identity, fold_version FROM varve_snapshot WHERE id = ? AND state IS NOT NULL",
+              id(log, source));
+    }
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    Snapshot<String> json = found.get(0);
+    return Optional.of(
+        new Snapshot<>(
+            JSON.readValue(json.state(), type),
+            json.version(),
+            json.position(),
+            json.logIdentity(),
+            json.foldVersion()));
+  }
+
+  /** Keeps a newer snapshot, and refuses one from before an erasure. */
+  @Override
+  public void save(String source, Snapshot<S> snapshot) throws SQLException, IOException {
+    String state = JSON.writeValueAsString(snapshot.state());
+    if (!snapshot.state().equals(JSON.readValue(state, type))) {
+      throw new IOException(
+          type.getName() + " does not equal itself after a round trip through JSON");
+    }
+    String id = id(log, source);
+    String identity = snapshot.logIdentity().toString();
+    try (Connection connection = connect()) {
+      insertIfMissing(connection, id);
+      update(
+          connection,
+          "UPDATE varve_snapshot SET log_identity = ?, version = ?, log_position = ?, fold_version = ?, state = ? WHERE id = ? AND (version <= ? OR log_identity NOT IN ('', ?))",
+          identity,
+          snapshot.version(),
+          snapshot.position(),
+          snapshot.foldVersion(),
+          state,
+          id,
+          snapshot.version(),
+          identity);
+    }
+  }
+
+  @Override
+  public void delete(String source) throws SQLException {
+    try (Connection connection = connect()) {
+      update(connection, "UPDATE varve_snapshot SET state = NULL WHERE id = ?", id(log, source));
+    }
+  }
+
+  /**
+   * Returns a projection that deletes the snapshots of a log's erased sources. It is named {@code
+   * snapshots.AGGREGATE.LOG}, and suits {@link io.varve.client.projections.LogsRunner} too.
+   *
+   * @param checkpoints a store in this database
+   */
+  public Projection<Connection> erasures(JdbcCheckpointStore checkpoints, String log) {
+    return Projection.builder("snapshots." + aggregate + "." + log, checkpoints)
+        .filter(Filter.types(SystemType.NOTICE.type()))
+        .handler(event -> {})
+        .onErased((notice, connection) -> erase(connection, log, notice))
+        .onMissing(
+            gap ->
+                LoggerFactory.getLogger(JdbcSnapshotStore.class)
+                    .warn(
+                        "erasure notices of the log {} may have expired unseen; call forget for their sources",
+                        log))
+        .build();
+  }
+
+  /**
+   * The notice's version stays in the row, so that a save that was under way cannot restore the
+   * data.
+   */
+  private void erase(Connection connection, String log, ErasureNotice notice) throws SQLException {
+    String id = id(log, notice.source());
+    insertIfMissing(connection, id);
+    update(
+        connection,
+        "UPDATE varve_snapshot SET log_identity = '', version = ?, state = NULL WHERE id = ?",
+        notice.event().version(),
+        id);
+  }
+
+  private static void insertIfMissing(Connection connection, String id) throws SQLException {
+    update(
+        connection,
+        "INSERT INTO varve_snapshot (id, log_identity, version, log_position, fold_version) SELECT ?, '', 0, 0, 0 FROM (SELECT COUNT(*) AS n FROM varve_snapshot WHERE id = ?) found WHERE n = 0",
+        id,
+        id);
+  }
+
+  private String id(String log, String source) {
+    try {
+      byte[] names = String.join("\0", aggregate, log, source).getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(names));
+    } catch (NoSuchAlgorithmException everyJvmHasIt) {
+      throw new IllegalStateException(everyJvmHasIt);
+    }
+  }
+
+  private Connection connect() throws SQLException {
+    Connection connection = dataSource.getConnection();
+    try {
+      connection.setAutoCommit(true);
+      return connection;
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
+  }
+}
