@@ -1,7 +1,9 @@
 package io.varve.spring;
 
+import io.varve.client.ErasureNotice;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
+import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -13,48 +15,43 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
 
 /** Runs a consumer for each group that has a {@link GroupHandler}, while the application runs. */
-final class GroupConsumers implements SmartLifecycle {
+final class GroupConsumers implements SmartLifecycle, ApplicationListener<ContextRefreshedEvent> {
 
-  private final VarveClient client;
+  private final HandlerBeans handlerBeans;
   private final ConfigurableListableBeanFactory beans;
-  private final Binder properties;
+  private final Environment environment;
   private final List<ConsumerRunner> running = new CopyOnWriteArrayList<>();
   private final Map<String, String> ended = new ConcurrentSkipListMap<>();
 
   GroupConsumers(
-      VarveClient client, ConfigurableListableBeanFactory beans, Environment environment) {
-    this.client = client;
+      HandlerBeans handlerBeans, ConfigurableListableBeanFactory beans, Environment environment) {
+    this.handlerBeans = handlerBeans;
     this.beans = beans;
-    this.properties = Binder.get(environment);
+    this.environment = environment;
+  }
+
+  @Override
+  public void onApplicationEvent(ContextRefreshedEvent event) {
+    if (event.getApplicationContext() instanceof ConfigurableApplicationContext context) {
+      HandlerBeans.checkChild(context.getBeanFactory());
+    }
   }
 
   @Override
   public void start() {
     ended.clear();
     Map<String, List<HandlerMethod>> handlers =
-        HandlerMethod.of(beans).stream().collect(Collectors.groupingBy(HandlerMethod::group));
-    Map<String, GroupProperties> given = GroupProperties.bind(properties);
-    given.keySet().stream()
-        .filter(group -> !handlers.containsKey(group))
-        .findFirst()
-        .ifPresent(
-            group -> {
-              throw new IllegalStateException(
-                  "varve.groups."
-                      + group
-                      + " is set, and no method has @GroupHandler(\""
-                      + group
-                      + "\")");
-            });
-    GroupProperties defaults = GroupProperties.defaults();
+        handlerBeans.handlers().stream().collect(Collectors.groupingBy(HandlerMethod::group));
+    Map<String, GroupProperties> given = GroupPropertyNames.bind(environment, handlers.keySet());
     try {
-      handlers.forEach(
-          (group, methods) -> start(group, methods, given.getOrDefault(group, defaults)));
+      handlers.forEach((group, methods) -> start(group, methods, given.get(group)));
     } catch (RuntimeException e) {
       stop();
       throw e;
@@ -64,6 +61,26 @@ final class GroupConsumers implements SmartLifecycle {
   private void start(String group, List<HandlerMethod> methods, GroupProperties options) {
     if (!options.enabled()) {
       return;
+    }
+    VarveClient client = beans.getBeanProvider(VarveClient.class).getIfUnique();
+    if (client == null) {
+      throw new IllegalStateException(
+          "the group "
+              + group
+              + " has a @GroupHandler, and there are several VarveClient beans: make one @Primary");
+    }
+    for (Class<?> only : List.of(Delivered.class, ErasureNotice.class)) {
+      if (methods.stream()
+              .filter(handler -> handler.method().getParameterTypes()[0] == only)
+              .count()
+          > 1) {
+        throw new IllegalStateException(
+            "the group "
+                + group
+                + " has several @GroupHandler methods for "
+                + only.getSimpleName()
+                + ", and only one would be called");
+      }
     }
     if (options.log() != null && options.logPrefix() != null) {
       throw new IllegalStateException("varve.groups." + group + " has log and log-prefix: set one");

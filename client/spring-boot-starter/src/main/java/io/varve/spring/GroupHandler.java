@@ -15,6 +15,8 @@ import java.lang.annotation.Target;
  * <p>The method takes an event object or an {@link ErasureNotice}, optionally followed by {@link
  * Delivered}. A method that takes only {@link Delivered} receives all events without another
  * handler. It must return {@code void}: returning acknowledges the event, throwing refuses it.
+ * Startup fails if Spring would defer or skip the call, as with {@code @Async}, or if the bean is
+ * not a singleton.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,22 +1,21 @@
 package io.varve.spring;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
-import java.util.Map;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 
 /** The properties under {@code varve.groups.NAME}. */
 record GroupProperties(
@@ -28,7 +27,12 @@ record GroupProperties(
     @Nullable String logPrefix,
     @Nullable FilterProperties filter,
     @Nullable String start,
-    @Nullable Integer attempts) {
+    @Nullable Integer attempts,
+    @Nullable Duration timeToAnswer,
+    @Nullable Duration backoff,
+    @Nullable Duration maxBackoff,
+    @Nullable Integer maxBehind,
+    @Nullable Duration retryParked) {
   private static final Logger LOG = LoggerFactory.getLogger(GroupProperties.class);
   private static final int MAX_ATTEMPTS = 1_000_000;
 
@@ -46,46 +50,18 @@ record GroupProperties(
     }
   }
 
-  static GroupProperties defaults() {
-    return new Binder().bindOrCreate("defaults", GroupProperties.class);
-  }
-
-  /** Binds the properties by group name. */
-  static Map<String, GroupProperties> bind(Binder binder) {
-    Bindable<Map<String, GroupProperties>> groups =
-        Bindable.mapOf(String.class, GroupProperties.class);
-    try {
-      return binder
-          .bind(
-              "varve.groups",
-              groups,
-              new NoUnboundElementsBindHandler(
-                  BindHandler.DEFAULT, new UnboundElementsSourceFilter()))
-          .orElse(Map.of());
-    } catch (BindException e) {
-      // A misspelled filter is fatal because it would create a group that cannot be corrected.
-      if (!(e.getCause() instanceof UnboundConfigurationPropertiesException unknown)
-          || unknown.getUnboundProperties().stream().anyMatch(GroupProperties::isFilter)) {
-        throw e;
-      }
-      unknown
-          .getUnboundProperties()
-          .forEach(property -> LOG.warn("Ignoring the unknown property {}", property.getName()));
-      return binder.bind("varve.groups", groups).orElse(Map.of());
-    }
-  }
-
-  private static boolean isFilter(ConfigurationProperty property) {
-    return property.getName().toString().matches("varve\\.groups.+\\.filter.*");
-  }
-
   /** The settings of a new group. */
   GroupSettings settings() {
-    GroupSettings settings = GroupSettings.defaults();
-    if (filter != null) {
-      settings = settings.withFilter(filter.toFilter());
-    }
-    return attempts == null ? settings : settings.withAttempts(attempts);
+    GroupSettings base = GroupSettings.defaults();
+    Duration first = requireNonNullElse(backoff, base.backoff());
+    return new GroupSettings(
+        Optional.ofNullable(filter).map(FilterProperties::toFilter),
+        requireNonNullElse(timeToAnswer, base.timeToAnswer()),
+        requireNonNullElse(attempts, base.attempts()),
+        first,
+        requireNonNullElse(maxBackoff, Collections.max(List.of(first, base.maxBackoff()))),
+        requireNonNullElse(maxBehind, base.maxBehind()),
+        requireNonNullElse(retryParked, base.retryParked()));
   }
 
   GroupStart groupStart() {
@@ -93,13 +69,14 @@ record GroupProperties(
   }
 
   /**
-   * Compares the properties that are set with the group, if it exists. Different attempts are only
+   * Compares the properties that are set with the group, if it exists. Other differences are only
    * logged, so that an operator's update does not prevent restarts.
    *
    * @throws IllegalStateException if the group has a different filter
    */
   void checkExisting(Groups groups, String name) {
-    if (filter == null && attempts == null) {
+    if (Stream.of(filter, attempts, timeToAnswer, backoff, maxBackoff, maxBehind, retryParked)
+        .allMatch(Objects::isNull)) {
       return;
     }
     groups.list().stream()
@@ -116,12 +93,21 @@ record GroupProperties(
                   filter.toFilter(),
                   existing.filter().map(Filter::toString).orElse("no filter")));
     }
-    if (attempts != null && attempts != existing.attempts()) {
+    warnIfDifferent(name + ".attempts", attempts, existing.attempts());
+    warnIfDifferent(name + ".time-to-answer", timeToAnswer, existing.timeToAnswer());
+    warnIfDifferent(name + ".backoff", backoff, existing.backoff());
+    warnIfDifferent(name + ".max-backoff", maxBackoff, existing.maxBackoff());
+    warnIfDifferent(name + ".max-behind", maxBehind, existing.maxBehind());
+    warnIfDifferent(name + ".retry-parked", retryParked, existing.retryParked());
+  }
+
+  private static void warnIfDifferent(String property, @Nullable Object given, Object existing) {
+    if (given != null && !given.equals(existing)) {
       LOG.warn(
-          "varve.groups.{}.attempts is {}, but the group exists with {}, which applies. Change it with 'varve group update'",
-          name,
-          attempts,
-          existing.attempts());
+          "varve.groups.{} is {}, but the group exists with {}, which applies. Change it with 'varve group update'",
+          property,
+          given,
+          existing);
     }
   }
 }

@@ -49,6 +49,12 @@ final class HealthCheck {
     if (!ended.isEmpty()) {
       details.put("endedProjections", ended);
     }
+    Map<String, String> rebuilds = new TreeMap<>();
+    ProjectionRunner.failedRebuilds(client)
+        .forEach((name, cause) -> rebuilds.put(name, cause.toString()));
+    if (!rebuilds.isEmpty()) {
+      details.put("failedRebuilds", rebuilds);
+    }
     Map<String, String> endedConsumers =
         consumers.stream().findFirst().map(GroupConsumers::ended).orElse(Map.of());
     if (!endedConsumers.isEmpty()) {

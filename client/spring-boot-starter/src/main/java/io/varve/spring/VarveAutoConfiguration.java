@@ -54,9 +54,13 @@ public class VarveAutoConfiguration {
   }
 
   @Bean
-  @ConditionalOnSingleCandidate(VarveClient.class)
+  static HandlerBeans varveHandlerBeans(ConfigurableListableBeanFactory beans) {
+    return new HandlerBeans(beans);
+  }
+
+  @Bean
   GroupConsumers varveGroupConsumers(
-      VarveClient client, ConfigurableListableBeanFactory beans, Environment environment) {
-    return new GroupConsumers(client, beans, environment);
+      HandlerBeans handlers, ConfigurableListableBeanFactory beans, Environment environment) {
+    return new GroupConsumers(handlers, beans, environment);
   }
 }

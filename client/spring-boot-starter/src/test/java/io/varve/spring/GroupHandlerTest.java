@@ -120,7 +120,8 @@ class GroupHandlerTest {
             context ->
                 assertThat(context)
                     .getFailure()
-                    .hasStackTraceContaining("varve.groups.reciepts is set, and no method"));
+                    .hasStackTraceContaining(
+                        "varve.groups.reciepts.concurrency is set, and no method"));
   }
 
   private static ApplicationContextRunner receipts(
@@ -203,7 +204,7 @@ class GroupHandlerTest {
     "start=0, start must be first",
     "start=head create=false, create is false",
     "start=2 log-prefix=t, cannot be a position",
-    "filter.type=A, filter.type] were left unbound",
+    "filter.type=A, filter.type is no part of a filter",
     "filter.types=, filter is empty"
   })
   void invalidPropertiesFailStartup(String properties, String error, EmbeddedVarve varve) {

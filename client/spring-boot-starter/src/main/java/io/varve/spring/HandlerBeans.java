@@ -1,0 +1,173 @@
+package io.varve.spring;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the beans that have {@link GroupHandler} methods. As a post-processor, it also sees those
+ * whose definition does not reveal their class. A handler that went unnoticed would let its group
+ * acknowledge events unhandled.
+ */
+final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
+  private final ConfigurableListableBeanFactory beans;
+  private final Map<String, Class<?>> created = new ConcurrentHashMap<>();
+  private volatile Set<String> found = Set.of();
+  private volatile boolean searched;
+
+  HandlerBeans(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
+
+  /** Runs before other post-processors wrap the bean, and also for a factory's product. */
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    Class<?> type = ClassUtils.getUserClass(AopUtils.getTargetClass(bean));
+    if (!HandlerMethod.declaredBy(type).isEmpty()) {
+      if (searched && !found.contains(exposedName(name))) {
+        throw refused(
+            name, "is created after the consumers have started: make it an eager singleton");
+      }
+      created.put(exposedName(name), type);
+    }
+    return bean;
+  }
+
+  private static String exposedName(String name) {
+    return ScopedProxyUtils.isScopedTarget(name)
+        ? ScopedProxyUtils.getOriginalBeanName(name)
+        : name;
+  }
+
+  /**
+   * Returns the handlers, including those of parent contexts that run no consumers.
+   *
+   * @throws IllegalStateException if one cannot work
+   */
+  List<HandlerMethod> handlers() {
+    createHiddenLazyBeans();
+    Map<String, Class<?>> types = declaredIn(beans);
+    types.putAll(created);
+    found = Set.copyOf(types.keySet());
+    searched = true;
+    List<HandlerMethod> handlers = new ArrayList<>(handlers(beans, types));
+    for (var factory = beans.getParentBeanFactory();
+        factory instanceof ConfigurableListableBeanFactory parent && !runsConsumers(parent);
+        factory = parent.getParentBeanFactory()) {
+      handlers.addAll(handlers(parent, declaredIn(parent)));
+    }
+    return handlers;
+  }
+
+  /** Refuses handlers in a child context that has no starter of its own. */
+  static void checkChild(ConfigurableListableBeanFactory child) {
+    if (!runsConsumers(child)) {
+      declaredIn(child).keySet().stream()
+          .findFirst()
+          .ifPresent(
+              name -> {
+                throw refused(
+                    name,
+                    "is in a child context without auto-configuration: move it to the parent");
+              });
+    }
+  }
+
+  private static boolean runsConsumers(ConfigurableListableBeanFactory beans) {
+    return beans.getBeanNamesForType(GroupConsumers.class, false, false).length > 0;
+  }
+
+  private static Map<String, Class<?>> declaredIn(ConfigurableListableBeanFactory beans) {
+    Map<String, Class<?>> types = new LinkedHashMap<>();
+    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+      Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+      if (type != null && !HandlerMethod.declaredBy(type).isEmpty()) {
+        types.put(exposedName(name), type);
+      }
+    }
+    return types;
+  }
+
+  private static List<HandlerMethod> handlers(
+      ConfigurableListableBeanFactory beans, Map<String, Class<?>> types) {
+    List<HandlerMethod> handlers = new ArrayList<>();
+    types.forEach(
+        (name, type) -> {
+          if (!beans.containsBean(name)) {
+            throw refused(name, "is an inner bean: declare it on its own");
+          }
+          // Other scopes, such as "refresh", work behind a proxy.
+          String target = ScopedProxyUtils.getTargetBeanName(name);
+          if (beans.containsBeanDefinition(target)
+              ? Set.of("request", "session", "websocket")
+                  .contains(beans.getBeanDefinition(target).getScope())
+              : !beans.isSingleton(name)) {
+            throw refused(name, "has a scope in which no consumer runs: make it a singleton");
+          }
+          Object bean = beans.getBean(name);
+          HandlerMethod.declaredBy(type)
+              .forEach(
+                  (method, group) -> handlers.add(HandlerMethod.of(group, bean, method, beans)));
+        });
+    return handlers;
+  }
+
+  /** A lazy bean that is declared as an interface shows its class only when it is created. */
+  private void createHiddenLazyBeans() {
+    List<String> lazy =
+        Stream.of(beans.getBeanDefinitionNames())
+            .filter(
+                name ->
+                    !beans.containsSingleton(name)
+                        && !beans.getBeanDefinition(name).isAbstract()
+                        && beans.getMergedBeanDefinition(name).isSingleton())
+            .toList();
+    if (lazy.isEmpty() || !AutoConfigurationPackages.has(beans)) {
+      return;
+    }
+    ClassPathScanningCandidateComponentProvider scanner =
+        new ClassPathScanningCandidateComponentProvider(false);
+    scanner.setResourceLoader(new DefaultResourceLoader(beans.getBeanClassLoader()));
+    scanner.addIncludeFilter(
+        (type, types) ->
+            type.getAnnotationMetadata().hasAnnotatedMethods(GroupHandler.class.getName()));
+    for (String base : AutoConfigurationPackages.get(beans)) {
+      for (BeanDefinition candidate : scanner.findCandidateComponents(base)) {
+        Class<?> handler =
+            ClassUtils.resolveClassName(
+                Objects.requireNonNull(candidate.getBeanClassName()), beans.getBeanClassLoader());
+        for (String name : lazy) {
+          Class<?> declared = beans.getType(name, false);
+          if (declared != null && declared.isAssignableFrom(handler)) {
+            Object unused = beans.getBean(name);
+          }
+        }
+      }
+    }
+  }
+
+  private static IllegalStateException refused(String name, String why) {
+    return new IllegalStateException("the bean '" + name + "' has a @GroupHandler, and " + why);
+  }
+}
