@@ -12,6 +12,7 @@ import io.netty.util.NetUtil;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.http.Diagnosis;
 import io.varve.gateway.http.Routes;
 import io.varve.gateway.web.RapidResetGuard;
 import io.varve.gateway.web.Router;
@@ -64,7 +65,16 @@ public final class Gateway implements AutoCloseable {
    * @throws RuntimeException if the gateway cannot bind its address or read its keys
    */
   public static Gateway start(GatewayConfig config) {
-    return start(config, (logs, registry) -> new IdentityAndStreams(config, logs, registry));
+    return start(config, Diagnosis.NONE);
+  }
+
+  /** Like {@link #start(GatewayConfig)}, with the checks behind {@code GET /v1/doctor}. */
+  public static Gateway start(GatewayConfig config, Diagnosis diagnosis) {
+    return start(
+        config,
+        () -> client(config),
+        (logs, registry) -> new IdentityAndStreams(config, logs, registry),
+        diagnosis);
   }
 
   /** Starts a gateway with the given components and returns once it is listening. */
@@ -77,6 +87,14 @@ public final class Gateway implements AutoCloseable {
    */
   static Gateway start(
       GatewayConfig config, Supplier<VarveClient> clients, GatewayParts.Maker maker) {
+    return start(config, clients, maker, Diagnosis.NONE);
+  }
+
+  private static Gateway start(
+      GatewayConfig config,
+      Supplier<VarveClient> clients,
+      GatewayParts.Maker maker,
+      Diagnosis diagnosis) {
     Cluster own = new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), clients);
     ServedLogs logs = new ServedLogs(own, config.servedLogs(), clients);
     MetricRegistry registry = new MetricRegistry();
@@ -98,7 +116,7 @@ public final class Gateway implements AutoCloseable {
             config.limits(),
             registry);
     try {
-      Server server = server(config, router, routes, parts);
+      Server server = server(config, router, routes, parts, diagnosis);
       CertificateMetrics.register(registry, config);
       listen(server, config.listen());
       Gateway gateway = new Gateway(config, logs, routes, parts, server);
@@ -178,7 +196,7 @@ public final class Gateway implements AutoCloseable {
   }
 
   private static Server server(
-      GatewayConfig config, Router router, Routes routes, GatewayParts parts) {
+      GatewayConfig config, Router router, Routes routes, GatewayParts parts, Diagnosis diagnosis) {
     NamesInQueries.allow();
     ServerBuilder server = Server.builder();
     InetSocketAddress listen = config.listen();
@@ -216,7 +234,7 @@ public final class Gateway implements AutoCloseable {
     RapidResetGuard.allowFor(server, config.streams().maxStreams());
     parts.addTo(server, router);
     // Added last, because static pages are the fallback route.
-    routes.addTo(server, config.allowedOrigins());
+    routes.addTo(server, config.allowedOrigins(), diagnosis);
     return server.build();
   }
 }

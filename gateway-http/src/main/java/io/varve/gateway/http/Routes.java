@@ -91,7 +91,7 @@ public final class Routes implements AutoCloseable {
   }
 
   /** Adds the routes, limits and common response handling to a server. */
-  public void addTo(ServerBuilder server, Set<String> allowedOrigins) {
+  public void addTo(ServerBuilder server, Set<String> allowedOrigins, Diagnosis diagnosis) {
     server
         .maxRequestLength(limits.bodyBytes())
         .maxNumConnections(limits.connections())
@@ -106,7 +106,7 @@ public final class Routes implements AutoCloseable {
     log(server);
     groups(server);
     schemas(server);
-    operations(server);
+    operations(server, diagnosis);
     pages(server);
     Router.prepare(server, logs::knownIdentity, allowedOrigins);
   }
@@ -236,7 +236,9 @@ public final class Routes implements AutoCloseable {
   }
 
   /** Adds the operator routes. */
-  private void operations(ServerBuilder server) {
+  private void operations(ServerBuilder server, Diagnosis diagnosis) {
+    get(server, "/v1/doctor", Operation.of("doctor", new DoctorEndpoint(diagnosis, reading)));
+    read(server, "/v1/rules", Operation.of("rules", new RulesEndpoint(reading)));
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
     get(server, "/v1/logs", Operation.of("logs", new LogsEndpoint(logs, reading), "prefix"));
     post(

@@ -195,6 +195,10 @@ class OpenApiTest extends RouteTest {
     client.as(NOBODY).get("/v1/stats");
     client.get("/v1/stats/history");
     client.as(NOBODY).get("/v1/stats/history");
+    client.get("/v1/doctor");
+    client.as(NOBODY).get("/v1/doctor");
+    client.get("/v1/rules");
+    client.as(NOBODY).get("/v1/rules");
     client.get("/live");
     client.get("/ready");
     client.get("/metrics");

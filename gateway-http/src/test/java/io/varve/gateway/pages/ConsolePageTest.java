@@ -6,15 +6,20 @@ import io.varve.client.Answer;
 import io.varve.client.AppendRequest;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
+import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
+import io.varve.client.Rule;
 import io.varve.client.SchemaMode;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionStream;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
+import io.varve.client.projections.MemoryCheckpointStore;
+import io.varve.client.projections.Projection;
+import io.varve.client.projections.ProjectionRunner;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.ClientRecord;
@@ -201,6 +206,15 @@ class ConsolePageTest {
       page.open("/health", "Health");
       page.awaitText(".subscribers", "127.0.0.1");
     }
+    try (var runner =
+        ProjectionRunner.start(
+            client,
+            Projection.builder("seats", new MemoryCheckpointStore())
+                .handler(event -> {})
+                .build())) {
+      page.awaitText(".subscribers", "projection " + runner.projection());
+    }
+    page.awaitText(".findings", "this gateway runs no checks");
     page.awaitCount(".nodes tbody tr", 3);
     page.awaitText(".warnings", "There is no backup of the last two days. Run \"varve backup");
     assertThat(page.text(".nodes tbody td:nth-child(3)")).as("uptime").containsPattern("\\d");
@@ -357,6 +371,30 @@ class ConsolePageTest {
       there.awaitText(".group .badge", "1 failing");
       assertThat(there.text(".group")).contains("every 5");
     }
+  }
+
+  @Test
+  void rulesAndFiltersAreShownInWordsAndTypesUncut() {
+    String type = "CustomerBillingAddressVerificationRequestedByBackOffice";
+    client.rules().set(Rule.under("unused/").withMaxCount(5).withNewestPerKey());
+    client
+        .groups()
+        .create(
+            "worded", GroupSettings.defaults().withFilter(Filter.types("A", "B").under("order-")));
+    client.append(NewEvent.builder("long-type", type).build());
+
+    page.open("/rules", "Retention")
+        .awaitText(".rules", "when their source has 5 newer, or their key has a newer event");
+    browser.screenshot("console-rules");
+    page.open("/groups?group=worded", "Group worded")
+        .awaitText(".group", "A or B, from sources that begin with order-");
+    page.open("/log", "Log").awaitText(".events", type);
+
+    assertThat(
+            browser.run(
+                "return [...document.querySelectorAll('.event-type')].every((type) => type.scrollWidth <= type.clientWidth)"))
+        .isEqualTo(true);
+    client.groups().delete("worded");
   }
 
   @Test

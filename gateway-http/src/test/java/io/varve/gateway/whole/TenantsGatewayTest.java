@@ -158,7 +158,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
 
   @Test
   void aTenantSeesNeitherTheClusterNorOtherLogs() {
-    for (String path : List.of("/v1/cluster", "/v1/stats", "/v1/stats/history")) {
+    for (String path : List.of("/v1/cluster", "/v1/doctor", "/v1/stats", "/v1/stats/history")) {
       refused("403 PERMISSION_DENIED", "log", () -> tenant.get(path));
     }
     assertThat(tenant.get("/v1/logs").json().findValuesAsText("log")).containsExactly(mine);

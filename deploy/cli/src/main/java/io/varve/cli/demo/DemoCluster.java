@@ -1,6 +1,7 @@
 package io.varve.cli.demo;
 
 import io.varve.cli.demo.theatre.Theatres;
+import io.varve.cli.doctor.ClusterDiagnosis;
 import io.varve.config.HostAndPort;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
@@ -158,7 +159,7 @@ public final class DemoCluster implements AutoCloseable {
       if (closed) {
         throw new IllegalStateException("the cluster was closed");
       }
-      gateway = Gateway.start(config);
+      gateway = Gateway.start(config, ClusterDiagnosis.of(config));
     }
   }
 

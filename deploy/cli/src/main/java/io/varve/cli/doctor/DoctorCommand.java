@@ -107,9 +107,7 @@ public final class DoctorCommand implements Callable<Integer> {
             globals.deadline());
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
-      findings.addAll(ClusterCheckup.of(survey, named));
-      findings.addAll(MoveCheckup.of(survey, this::connect));
-      findings.addAll(GroupCheckup.of(survey, this::connect, globals.deadline()));
+      findings.addAll(ClusterDiagnosis.findings(survey, named, this::connect, globals.deadline()));
     }
     // Most severe first.
     findings.sort(Comparator.comparing(Finding::severity).reversed());

@@ -7,6 +7,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
+import io.varve.client.json.RuleJson;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -25,7 +26,8 @@ public final class RuleListCommand extends EventsCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     List<Rule> rules = client.rules().list();
-    rules.forEach(rule -> output.result(out -> RuleText.write(out, rule), RuleText.line(rule)));
+    rules.forEach(
+        rule -> output.result(out -> RuleJson.writeFields(out, rule), RuleText.line(rule)));
     if (rules.isEmpty() && !output.json()) {
       output.line("no rules: every event stays");
     }

@@ -10,6 +10,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
+import io.varve.client.json.RuleJson;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,7 +100,7 @@ public final class RuleSetCommand extends EventsCommand {
       output.result(
           out -> {
             out.writeStringField("outcome", "set");
-            RuleText.write(out, rule);
+            RuleJson.writeFields(out, rule);
           },
           RuleText.line(rule));
     } else {
@@ -107,7 +108,7 @@ public final class RuleSetCommand extends EventsCommand {
       output.result(
           out -> {
             out.writeStringField("outcome", "would-set");
-            RuleText.write(out, rule);
+            RuleJson.writeFields(out, rule);
             out.writeNumberField("wouldExpire", due);
           },
           RuleText.line(rule)
@@ -115,6 +116,7 @@ public final class RuleSetCommand extends EventsCommand {
               + Counts.of(due, "event")
               + " would expire now. "
               + RuleText.INVARIANTS
+              + "\nOnce any event has expired, decisions that read by tag alone fail: give their filters event types."
               + "\nNothing was done: add --yes.");
     }
     return ExitCode.DONE;

@@ -1,11 +1,9 @@
 package io.varve.cli.removal;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.DurationFlags;
 import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.text.Printable;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,16 +32,5 @@ final class RuleText {
 
   static String sources(String prefix) {
     return prefix.isEmpty() ? "all sources" : Printable.line(prefix) + "…";
-  }
-
-  static void write(JsonGenerator out, Rule rule) throws IOException {
-    out.writeStringField("prefix", rule.prefix());
-    if (rule.maxAge().isPresent()) {
-      out.writeNumberField("maxAgeSeconds", rule.maxAge().get().toSeconds());
-    }
-    if (rule.maxCount() > 0) {
-      out.writeNumberField("maxCount", rule.maxCount());
-    }
-    out.writeBooleanField("newestPerKey", rule.newestPerKey());
   }
 }

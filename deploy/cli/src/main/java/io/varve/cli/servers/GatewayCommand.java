@@ -4,6 +4,7 @@ import io.varve.cli.command.CauseMessages;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
+import io.varve.cli.doctor.ClusterDiagnosis;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
 import io.varve.config.Overrides;
@@ -75,7 +76,7 @@ public final class GatewayCommand implements Callable<Integer> {
 
   private static Gateway start(GatewayConfig settings) {
     try {
-      return Gateway.start(settings);
+      return Gateway.start(settings, ClusterDiagnosis.of(settings));
     } catch (RuntimeException e) {
       throw CommandException.refused("the gateway cannot start: " + CauseMessages.of(e));
     }

@@ -3,16 +3,21 @@ package io.varve.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
 import io.varve.cli.ReservedPorts;
 import io.varve.cli.SharedCluster;
 import io.varve.cli.demo.DemoPorts;
+import io.varve.gateway.Gateway;
+import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Ports;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -217,5 +222,22 @@ class DoctorCommandTest {
             .findFirst()
             .orElseThrow(() -> new AssertionError("no " + check + " in " + result));
     return found.get("severity").asText() + ": " + found.get("seen").asText();
+  }
+
+  @Test
+  void gatewayServesTheSameFindings(TestCluster cluster, Cli cli) throws Exception {
+    cli.wholeCluster();
+    GatewayConfig config =
+        GatewayConfig.of(cluster.targets(), IdentityOptions.open())
+            .withListen(Ports.awaitFree(0))
+            .withDeadline(Duration.ofSeconds(20));
+
+    try (Gateway gateway = Gateway.start(config, ClusterDiagnosis.of(config))) {
+      JsonNode served =
+          new ObjectMapper().readTree(gateway.uri().resolve("/v1/doctor").toURL().openStream());
+
+      assertThat(served.findValuesAsText("check"))
+          .contains("leader", "majority", "groups", "disk-space");
+    }
   }
 }

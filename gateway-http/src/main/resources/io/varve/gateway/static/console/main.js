@@ -11,6 +11,7 @@ import * as append from './views/append.js';
 import * as clients from './views/clients.js';
 import * as erase from './views/erase.js';
 import * as groups from './views/groups.js';
+import * as rules from './views/rules.js';
 import * as schemas from './views/schemas.js';
 import * as event from './views/event.js';
 import * as health from './views/health.js';
@@ -21,7 +22,7 @@ import * as source from './views/source.js';
 import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, schemas, clients, erase, access };
+const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, schemas, rules, clients, erase, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
@@ -158,7 +159,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', m: 'schemas', c: 'clients', e: 'erase', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', m: 'schemas', u: 'rules', c: 'clients', e: 'erase', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {

@@ -1,5 +1,5 @@
 // @ts-check
-// What is wrong with the nodes, and what to do about it.
+// Warnings from the nodes' metrics, beside the findings of varve doctor.
 
 const DAY_SECONDS = 86_400;
 
@@ -31,7 +31,6 @@ function* ofNode(node, nowSeconds) {
     yield [`${name} tells no figures (${node.error}).`, 'Start the node. If it runs, check the gateway’s setting "admin".'];
     return;
   }
-  if (!node.ready) yield [`${name} is not ready.`, '"varve doctor" says what it waits for.'];
   if ((node.freeBytes ?? Infinity) < 0.15 * (node.diskBytes ?? 0)) {
     yield [`The disk of ${name} is more than 85 % full.`, 'Enlarge it: appends are refused when no majority has room.'];
   }
@@ -55,9 +54,6 @@ function* ofNode(node, nowSeconds) {
 export function warnings(nodes, nowSeconds) {
   const all = nodes.flatMap((node) => [...ofNode(node, nowSeconds)]);
   const answering = nodes.filter((node) => node.reachable);
-  if (new Set(answering.map((node) => node.version)).size > 1) {
-    all.push(['The nodes run different releases.', 'Upgrade the others, then run "varve cluster activate".']);
-  }
   if (answering.length > 0 && answering.every((node) => (node.lastBackupSeconds ?? 0) < nowSeconds - 2 * DAY_SECONDS)) {
     all.push(['There is no backup of the last two days.', 'Run "varve backup TARGET" on a schedule.']);
   }

@@ -1,12 +1,13 @@
 // @ts-check
 // The consumer groups of the chosen log; and of one of them its lag, its consumers and its failing and parked sources.
 import { digits, duration, grouped, h, label, link, replace, time, toast } from '../dom.js';
+import { filterText } from '../filter-text.js';
 import { table } from '../table.js';
 
 const EVERY_MS = 3000;
 const MOST_SHOWN = 50;
 
-/** @typedef {{group: string, logPrefix?: string, filter?: unknown, attempts: number, timeToAnswerMillis: number, maxBehind: number, retryParkedMillis?: number}} Group */
+/** @typedef {{group: string, logPrefix?: string, filter?: import('../filter-text.js').Filter, attempts: number, timeToAnswerMillis: number, maxBehind: number, retryParkedMillis?: number}} Group */
 /** @typedef {{source: string, version: number, position: number, attempts: number, error: string}} Failing */
 /** @typedef {Failing & {since: string, events: number}} Parked */
 /** @typedef {{resumed?: number, skipped?: boolean}} Outcome */
@@ -100,7 +101,7 @@ function oneGroup(status, act) {
     status.stalledLogs.length > 0 && h('div', { class: 'notice bad', role: 'alert' },
       h('p', {}, `Nothing is delivered: ${grouped(status.maxBehind)} sources are parked, which is this group’s limit.`)),
     h('div', { class: 'card group' }, table([...SUMMARY, 'Done up to', 'Events', 'Retry parked'],
-      [[...summary(status), digits(status.checkpoint), status.filter ? label(JSON.stringify(status.filter)) : 'all',
+      [[...summary(status), digits(status.checkpoint), status.filter ? label(filterText(status.filter)) : 'all',
         status.retryParkedMillis ? `every ${duration(status.retryParkedMillis)}` : 'off']], '')),
     h('h2', {}, 'Consumers'),
     h('div', { class: 'card consumers' }, table(['Name', 'Open deliveries'], status.consumers.map(({ name, open }) => [label(name), digits(open)]), 'None is connected.')),

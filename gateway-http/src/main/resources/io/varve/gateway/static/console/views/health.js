@@ -5,6 +5,7 @@ import { bytes, duration, grouped, h, label, replace, time } from '../dom.js';
 import { table } from '../table.js';
 import { warnings } from '../warnings.js';
 
+const DOCTOR_INTERVAL_MS = 30_000;
 const RECORDS_LOG = 'default';
 const RECORDS = ['members', 'access', 'administration', 'backups', 'restores'];
 
@@ -28,9 +29,16 @@ function actRow(event) {
   ];
 }
 
+/** @param {{severity: string, check: string, node: string, seen: string, todo: string}} finding */
+function findingNotice({ severity, check, node, seen, todo }) {
+  return h('div', { class: severity === 'problem' ? 'notice bad' : 'notice' },
+    h('p', {}, h('b', {}, label(`${check}${node && ` of ${node}`}: ${seen}.`)), ' ', label(todo)));
+}
+
 /** @param {{api: import('../api.js').Api, live: EventTarget & {stats: any, cluster: any}, signal: AbortSignal, fail: Function}} context */
 export function show({ api, live, signal, fail }) {
   const advice = h('div', { class: 'warnings' });
+  const doctor = h('div', { class: 'findings' });
   const [figures, subscribers, acts] = ['nodes', 'subscribers', 'acts'].map((name) => h('div', { class: `card ${name}` }));
 
   function render() {
@@ -55,11 +63,23 @@ export function show({ api, live, signal, fail }) {
     }
   }
 
+  async function diagnose() {
+    try {
+      /** @type {{findings: Parameters<typeof findingNotice>[0][]}} */
+      const { findings } = await api.get('doctor', { log: '' }, { signal });
+      replace(doctor, findings.filter(({ severity }) => severity !== 'ok').map(findingNotice));
+    } catch (error) {
+      if (!signal.aborted) replace(doctor, fail(error));
+    }
+    if (!signal.aborted) setTimeout(diagnose, DOCTOR_INTERVAL_MS);
+  }
+
   live.addEventListener('change', render, { signal });
   render();
   load();
+  diagnose();
   return {
     title: 'Health',
-    element: h('div', {}, firstClusterNote(live, signal), advice, figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
+    element: h('div', {}, firstClusterNote(live, signal), doctor, advice, figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
   };
 }

@@ -1,0 +1,47 @@
+package io.varve.gateway.http;
+
+import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.Rule;
+import io.varve.client.json.RuleJson;
+import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Endpoint;
+import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** {@code GET /v1/rules}: a log's retention rules. */
+final class RulesEndpoint implements Endpoint {
+  private final Workers reading;
+
+  RulesEndpoint(Workers reading) {
+    this.reading = reading;
+  }
+
+  @Override
+  public CompletableFuture<HttpResponse> answer(Exchange exchange) {
+    Access.requireReadEverything(exchange.caller(), "to see retention rules");
+    return ServedLogs.of(exchange)
+        .call(
+            exchange.expectedIdentity(),
+            client -> reading.run(() -> json(client.head().logIdentity(), client.rules().list())));
+  }
+
+  private static HttpResponse json(UUID identity, List<Rule> rules) {
+    return HttpResponses.json(
+        identity,
+        HttpResponses.object(
+            identity,
+            out -> {
+              out.writeArrayFieldStart("rules");
+              for (Rule rule : rules) {
+                out.writeStartObject();
+                RuleJson.writeFields(out, rule);
+                out.writeEndObject();
+              }
+              out.writeEndArray();
+            }));
+  }
+}
