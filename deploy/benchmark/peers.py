@@ -86,16 +86,17 @@ class Peers:
 
 
 @contextlib.contextmanager
-def varve_driver(cluster, main="VarveWrites", arguments=()):
+def varve_driver(cluster, main="VarveWrites", arguments=(), jars=()):
     """The peers' load client, compiled against the Java client of the cluster's build."""
     home = cluster.launcher.parent
     lib = home / "lib" if (home / "lib").is_dir() else home / "deploy/target/varve/lib"
     classes = cluster.work / "driver"
+    libraries = ":".join([f"{lib}/*", *jars])
     sources = ["-sourcepath", CLIENT / "src/main/java", CLIENT / f"src/main/java/io/varve/peers/{main}.java"]
-    run([jdk("javac"), "-proc:none", "-cp", f"{lib}/*", "-d", classes, *sources])
+    run([jdk("javac"), "-proc:none", "-cp", libraries, "-d", classes, *sources])
     # As in the launcher.
     flags = [f"-Djava.library.path={lib}/native", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4"]
-    with client(*flags, "-cp", f"{classes}:{lib}/*", f"io.varve.peers.{main}", cluster.targets, *arguments) as process:
+    with client(*flags, "-cp", f"{classes}:{libraries}", f"io.varve.peers.{main}", cluster.targets, *arguments) as process:
         yield Driver(cluster.work.name, process, cluster.processes.values())
 
 

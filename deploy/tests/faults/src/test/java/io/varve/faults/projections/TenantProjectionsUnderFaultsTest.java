@@ -1,0 +1,224 @@
+package io.varve.faults.projections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.varve.client.Erasures;
+import io.varve.client.EventStream;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.JdbcStatements;
+import io.varve.client.projections.JdbcCheckpointStore;
+import io.varve.client.projections.LogsRunner;
+import io.varve.testing.Eventually;
+import io.varve.testing.databases.PostgresServer;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.Release;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three processes project 1,000 tenants into PostgreSQL. The tables must equal a replay. */
+@Tag("faults")
+class TenantProjectionsUnderFaultsTest {
+  private static final Duration LONG = Duration.ofMinutes(5);
+
+  @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  private final List<Process> instances = new ArrayList<>();
+  private final Random random = new Random(Long.getLong("varve.faults.seed", 1));
+  private ProcessCluster cluster;
+  private VarveClient client;
+  private HikariDataSource database;
+  private List<String> logs = List.of();
+
+  private void begin(int tenants) throws SQLException {
+    cluster = clusters.create(ProcessCluster.Options.plain()).start();
+    cluster.awaitReady();
+    client = VarveClient.builder().target(cluster.target()).deadline(LONG).build();
+    database = POSTGRES.database();
+    JdbcCheckpointStore.of(database).createTables();
+    try (Connection connection = database.getConnection()) {
+      execute(
+          connection,
+          "CREATE TABLE line_1 (log text, source text, version bigint); CREATE TABLE line_2 (LIKE line_1); CREATE VIEW line AS TABLE line_1");
+    }
+    logs = IntStream.range(0, tenants).mapToObj(n -> ShopInstance.PREFIX + n).toList();
+    client.logs().create(logs);
+    logs.forEach(log -> append(log, "customer", "SignedUp"));
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    for (Process instance : instances) {
+      instance.destroyForcibly().waitFor();
+    }
+    client.close();
+  }
+
+  @Test
+  void tablesEqualAReplayThroughKillsAFailoverErasuresAndARebuild() throws Exception {
+    begin(1_000);
+    for (int i = 0; i < 3; i++) {
+      startInstance(1, Optional.empty());
+    }
+    List<String> poisoned = logs.subList(0, 10);
+    poisoned.forEach(log -> append(log, "customer", ShopInstance.POISON));
+    appendSome(500);
+    Eventually.holds(
+        "parked sources",
+        LONG,
+        () -> rows("SELECT source FROM varve_parked").size() == poisoned.size());
+
+    instances.get(0).destroyForcibly();
+    startInstance(1, Optional.empty());
+    appendSome(300);
+    var leader = cluster.awaitLeader(LONG).node();
+    leader.kill();
+    appendSome(300);
+    leader.start();
+
+    POSTGRES.replicate();
+    poisoned.forEach(
+        log ->
+            client.log(log).erasures().erase(new Erasures.Selection.Source("customer"), "asked"));
+    createTenant("lost");
+    appendSome(300);
+    awaitReplay();
+    POSTGRES.failOver();
+    database.getHikariPoolMXBean().softEvictConnections();
+    // Nothing is appended, so only the stored checkpoints show the loss.
+    awaitReplay();
+
+    startInstance(2, Optional.empty());
+    try (LogsRunner<Connection> rebuilt = ShopInstance.start(client, database, 2)) {
+      AtomicBoolean switched = new AtomicBoolean();
+      instances.get(1).destroyForcibly();
+      createTenant("meanwhile");
+      rebuilt.awaitAll(LONG);
+      CompletableFuture<Void> writer =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!switched.get()) {
+                  appendSome(1);
+                }
+              });
+      try {
+        rebuilt.switchOver(
+            LONG,
+            connection -> {
+              assertThat(rows("SELECT log FROM (TABLE line_1 EXCEPT TABLE line_2) missing"))
+                  .isEmpty();
+              execute(connection, "CREATE OR REPLACE VIEW line AS TABLE line_2");
+            });
+      } finally {
+        switched.set(true);
+      }
+      writer.join();
+    }
+    createTenant("later");
+    awaitReplay();
+    assertThat(rows("SELECT source FROM varve_parked WHERE generation = 2")).isEmpty();
+  }
+
+  @Test
+  void releasedRunnerBesideANewOneAppliesNothingTwice() throws Exception {
+    Optional<Path> released = Release.of("6967b4a").distribution();
+    begin(5);
+    startInstance(1, released);
+    awaitReplay();
+
+    startInstance(1, Optional.empty());
+    Eventually.holds(
+        "the new runner to take a turn",
+        LONG,
+        () -> {
+          appendSome(20);
+          return !rows("SELECT runner FROM varve_lease WHERE renewals > 0").isEmpty();
+        });
+    appendSome(1_000);
+
+    awaitReplay();
+  }
+
+  private void startInstance(int generation, Optional<Path> release) throws IOException {
+    List<String> command =
+        ProcessCluster.varve(
+            List.of("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+            cluster.target(),
+            database.getJdbcUrl(),
+            "" + generation);
+    int classPath = command.indexOf("-cp") + 1;
+    release.ifPresent(
+        home -> command.set(classPath, home.resolve("lib") + "/*:" + command.get(classPath)));
+    command.set(classPath + 1, ShopInstance.class.getName());
+    instances.add(
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("instance-" + instances.size() + ".log").toFile())
+            .start());
+  }
+
+  private void createTenant(String name) {
+    client.logs().create(ShopInstance.PREFIX + name);
+    append(ShopInstance.PREFIX + name, "customer", "SignedUp");
+  }
+
+  private void appendSome(int events) {
+    for (int i = 0; i < events; i++) {
+      append(logs.get(random.nextInt(logs.size())), "order-" + random.nextInt(3), "Changed");
+    }
+  }
+
+  private void append(String log, String source, String type) {
+    client.log(log).append(NewEvent.builder(source, type).build()).orThrow();
+  }
+
+  private void awaitReplay() throws SQLException {
+    List<String> replay = new ArrayList<>();
+    for (var log : client.logs().list(ShopInstance.PREFIX)) {
+      try (EventStream events = client.log(log.name()).read(ReadOptions.builder().build())) {
+        events.stream()
+            .filter(event -> !event.isErased() && !event.isErasureNotice())
+            .forEach(
+                event -> replay.add(log.name() + " " + event.source() + " " + event.version()));
+      }
+    }
+    String lines = "SELECT concat_ws(' ', log, source, version) FROM line";
+    Eventually.holds(
+        "the replay's rows", LONG, () -> new HashSet<>(rows(lines)).equals(new HashSet<>(replay)));
+    assertThat(rows(lines)).doesNotHaveDuplicates();
+  }
+
+  private List<String> rows(String sql) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return JdbcStatements.query(connection, row -> row.getString(1), sql);
+    }
+  }
+
+  private static void execute(Connection connection, String sql) throws SQLException {
+    JdbcStatements.update(connection, sql);
+  }
+}
