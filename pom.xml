@@ -934,7 +934,9 @@
                     <artifact>::pom</artifact>
                     <artifact>net.jqwik:jqwik</artifact>
                     <artifact>:*spring-boot-starter*</artifact>
-                    <!-- Loaded at run time: by JUnit, gRPC and s3proxy. -->
+                    <!-- Loaded at run time: by JDBC, JUnit, gRPC and s3proxy. -->
+                    <artifact>:mariadb-java-client</artifact>
+                    <artifact>:postgresql</artifact>
                     <artifact>:varve-test-logging</artifact>
                     <artifact>:protobuf-java-util</artifact>
                     <artifact>:grpc-netty-shaded</artifact>

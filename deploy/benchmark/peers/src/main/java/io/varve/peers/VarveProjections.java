@@ -94,12 +94,12 @@ public final class VarveProjections {
           for (String log : logs) {
             runner.await(log, each, DEADLINE);
           }
-          return CommandDriver.perSecond(count * each, began);
+          return CommandDriver.perSecond((long) count * each, began);
         }
       }
       default -> throw new IllegalArgumentException("unknown variant: " + variant);
     }
-    return CommandDriver.perSecond(count * each, began);
+    return CommandDriver.perSecond((long) count * each, began);
   }
 
   private void inParallel(List<String> logs, Function<String, Callable<Integer>> task)
