@@ -112,6 +112,25 @@ public final class BackupCatalog {
             > 0;
   }
 
+  /** Whether a branch has no backups left, even of descendants, while a fork of it has. */
+  boolean isAbandoned(UUID branch) {
+    return backups.stream()
+            .map(backup -> backup.unconfirmedBranch().orElse(backup.logIdentity()))
+            .noneMatch(log -> log.equals(branch) || lineage.descends(log, branch))
+        && backups.stream()
+            .anyMatch(
+                backup ->
+                    lineage.sharedUpTo(backup.logIdentity(), branch).orElse(Long.MAX_VALUE)
+                        < backup.head());
+  }
+
+  /** Whether a branch was restored from a backup's log, which has not been backed up since. */
+  boolean hasReplaced(UUID branch, Backup backup) {
+    return lineage.descends(branch, backup.logIdentity())
+        && newestOfEachHistory().stream()
+            .noneMatch(newest -> newest.logIdentity().equals(backup.logIdentity()));
+  }
+
   /** Whether two backups are of the same history, or of forks of one. */
   public boolean areRelated(Backup one, Backup other) {
     return lineage.related(one.logIdentity(), other.logIdentity());

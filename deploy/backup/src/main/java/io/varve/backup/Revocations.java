@@ -63,16 +63,19 @@ public final class Revocations {
    * Verifies the revocation files of a backup's log and its related logs.
    *
    * @return a reader of the distinct revocations that a restored state of the backup lacks. Drops
-   *     in a history that forked before that state have the tag {@link ErasureRecord#OTHER_BRANCH}
+   *     and moves in another fork of the history have the tag {@link ErasureRecord#OTHER_BRANCH}
    * @throws BrokenBackupException if a file is damaged
    */
   public Restoration.LaterRecords lackedBy(Backup backup) throws IOException {
-    Restoration.LaterRecords records = (position, action) -> read(backup, position, action);
+    BackupCatalog catalog = new Backups(target).list(broken -> {});
+    Restoration.LaterRecords records =
+        (position, action) -> read(catalog, backup, position, action);
     records.read(0, event -> {});
     return records;
   }
 
-  private void read(Backup backup, long position, Consumer<RecordedEvent> action)
+  private void read(
+      BackupCatalog catalog, Backup backup, long position, Consumer<RecordedEvent> action)
       throws IOException {
     UUID log = backup.unconfirmedBranch().orElse(backup.logIdentity());
     Lineage lineage = Lineage.read(target);
@@ -92,12 +95,19 @@ public final class Revocations {
       long shared = lineage.sharedUpTo(log, list.getKey()).orElseThrow();
       boolean own = list.getKey().equals(log) || list.getKey().equals(backup.logIdentity());
       long after = own ? Math.min(position, shared) : 0;
-      boolean forked = !own && shared < position;
+      boolean abandoned = !own && catalog.isAbandoned(list.getKey());
+      boolean skipsDrops = abandoned || (!own && shared < backup.head());
+      // If that branch has replaced the backup's, the logs that it has moved live elsewhere.
+      boolean skipsMoves = abandoned || (skipsDrops && !catalog.hasReplaced(list.getKey(), backup));
       list.getValue()
           .read(
               event -> {
                 if (!repeats.get(index.getAndIncrement()) && event.getPosition() > after) {
-                  action.accept(forked ? ErasureRecord.inOtherBranch(event) : event);
+                  boolean move = event.getSource().equals(SystemSource.MOVES.source());
+                  action.accept(
+                      (move ? skipsMoves : skipsDrops)
+                          ? ErasureRecord.inOtherBranch(event)
+                          : event);
                 }
               });
     }

@@ -74,7 +74,7 @@ public final class KnownCopies {
                       + move.getPeer()
                       + " may keep a copy of "
                       + log
-                      + " from an aborted move: "
+                      + " from a move that was aborted or undone by --reopen: "
                       + command
                       + " --to HOST:PORT --abort' deletes it")
               : Optional.empty();

@@ -139,6 +139,9 @@ public final class MoveSteps {
     move.setState(MOVE_STATE_SEALED)
         .setNumber(request.getNumber())
         .setPeer(request.getPeer())
+        .setLineage(
+            NodeIdentity.bytes(
+                RestoreRecords.lineage(leader.readable(request.getLog()).orElseThrow())))
         .setImage(summary(request.getLog()));
   }
 

@@ -100,7 +100,7 @@ public final class Erasure {
             .filter(
                 name ->
                     record.coversExpired()
-                        || leader.readable(name).filter(record::isPendingIn).isPresent())
+                        || leader.readable(name).map(record::isPendingIn).orElse(true))
             .toList();
     return EraseResponse.newBuilder()
         .setErased(plan.command().getPositionsCount())

@@ -117,9 +117,9 @@ public record ErasureRecord(
         .event();
   }
 
-  /** Tags a drop as {@link #OTHER_BRANCH}; returns other events unchanged. */
+  /** Tags a drop or a move as {@link #OTHER_BRANCH}; returns other events unchanged. */
   public static RecordedEvent inOtherBranch(RecordedEvent event) {
-    return event.getType().equals(DROPPED)
+    return event.getType().equals(DROPPED) || event.getSource().equals(SystemSource.MOVES.source())
         ? event.toBuilder().addTags(OTHER_BRANCH).build()
         : event;
   }

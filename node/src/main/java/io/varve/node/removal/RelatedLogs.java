@@ -2,6 +2,7 @@ package io.varve.node.removal;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.records.RestoreRecords;
@@ -25,16 +26,23 @@ public final class RelatedLogs {
   public RelatedLogs(LeaderContext leader) {
     this.leader = leader;
     // A copy arrives as a moved log does, so no other change adds a relative.
-    this.families =
-        MoveRecord.ALL.follow(
-            leader.defaultLog(),
-            moves -> moves.anyMatch(move -> move.move().getArrival() > 0) ? scan() : List.of());
+    this.families = MoveRecord.ALL.follow(leader.defaultLog(), moves -> scan(moves.toList()));
   }
 
-  private List<List<String>> scan() {
-    return byLineage(leader.logs()).asMap().values().stream()
+  private List<List<String>> scan(List<MoveRecord> moves) {
+    if (moves.stream().noneMatch(record -> record.move().getArrival() > 0)) {
+      return List.of();
+    }
+    ListMultimap<UUID, String> byLineage = byLineage(leader.logs());
+    moves.stream()
+        .filter(
+            record ->
+                !record.move().getMovedTo().isEmpty() && !record.move().getLineage().isEmpty())
+        .forEach(
+            record -> byLineage.put(NodeIdentity.uuid(record.move().getLineage()), record.log()));
+    return byLineage.asMap().values().stream()
+        .map(names -> names.stream().distinct().toList())
         .filter(names -> names.size() > 1)
-        .map(List::copyOf)
         .toList();
   }
 
@@ -51,11 +59,14 @@ public final class RelatedLogs {
     return names;
   }
 
-  /** Each set of two or more related logs that this cluster serves. */
+  /** Each set of two or more related logs, served here or moved away, of which one is served. */
   public List<List<String>> families() {
     return families.get().stream()
-        .map(names -> names.stream().filter(name -> leader.readable(name).isPresent()).toList())
-        .filter(names -> names.size() > 1)
+        .map(names -> names.stream().filter(this::exists).toList())
+        .filter(
+            names ->
+                names.size() > 1
+                    && names.stream().anyMatch(name -> leader.readable(name).isPresent()))
         .toList();
   }
 
@@ -64,8 +75,12 @@ public final class RelatedLogs {
     return families.get().stream()
         .filter(names -> names.contains(log))
         .flatMap(List::stream)
-        .filter(name -> !name.equals(log) && leader.readable(name).isPresent())
+        .filter(name -> !name.equals(log) && exists(name))
         .toList();
+  }
+
+  private boolean exists(String log) {
+    return leader.logs().find(log).filter(entry -> !entry.dropped()).isPresent();
   }
 
   /** Replaces the names that a caller may not learn. */

@@ -1,6 +1,7 @@
 package io.varve.node.restore;
 
 import io.varve.node.records.MoveRecord;
+import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.OfflineCommands;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
@@ -16,7 +17,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Decides which logs of a restored store have moved away. The highest move number wins. Not
@@ -37,6 +40,7 @@ public final class MoveReplay {
           .thenComparingInt(move -> ORDER.indexOf(move.getState()));
 
   private final StoreCore core;
+  private final Set<String> movedInFork = new TreeSet<>();
   private final Map<String, LogMove> newest = new TreeMap<>();
 
   /**
@@ -50,7 +54,25 @@ public final class MoveReplay {
 
   /** Adds a record that the store lacks; ignores other events. */
   public void add(NewEvent event) {
-    MoveRecord.ALL.decode(event.getType(), event.getKey(), event.getData()).ifPresent(this::add);
+    boolean inFork = event.getTagsList().contains(ErasureRecord.OTHER_BRANCH);
+    MoveRecord.ALL
+        .decode(event.getType(), event.getKey(), event.getData())
+        .ifPresent(inFork ? this::noteFork : this::add);
+  }
+
+  private void noteFork(MoveRecord record) {
+    if (!record.move().getMovedTo().isEmpty()) {
+      movedInFork.add(record.log());
+    }
+  }
+
+  /** The logs that are served although a fork of this history has moved them. */
+  List<String> movedInFork() {
+    return movedInFork.stream()
+        .filter(
+            name ->
+                core.logs().find(name).filter(log -> !log.dropped() && log.isOpen()).isPresent())
+        .toList();
   }
 
   private void add(MoveRecord record) {

@@ -111,6 +111,7 @@ public final class Restoration {
    * @param erasedAgain the number of restored events that were erased again
    * @param droppedAgain the restored logs that were dropped again
    * @param droppedInFork the logs that were kept although a fork of this history has dropped them
+   * @param movedInFork the logs that are served although a fork of this history has moved them
    * @param toRepeat the erasures that only the operator can repeat
    * @param moved the restored logs that are not served, because they have moved or were sealed
    */
@@ -125,6 +126,7 @@ public final class Restoration {
       long erasedAgain,
       List<String> droppedAgain,
       List<String> droppedInFork,
+      List<String> movedInFork,
       List<ErasureReplay.ToRepeat> toRepeat,
       List<String> moved) {
 
@@ -227,6 +229,7 @@ public final class Restoration {
         });
     ErasureReplay replay;
     List<String> moved;
+    List<String> movedInFork;
     long head;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       note(core, logs, lineages, revoked);
@@ -234,6 +237,7 @@ public final class Restoration {
       MoveReplay moves = new MoveReplay(core);
       laterMoves.forEach(moves::add);
       moved = moves.finish();
+      movedInFork = moves.movedInFork();
       purge(core, logs.values());
       head = core.reader().head();
       beginRaftLog(core);
@@ -255,6 +259,7 @@ public final class Restoration {
         replay.erased(),
         replay.dropped(),
         replay.droppedInFork(),
+        movedInFork,
         replay.toRepeat(),
         moved);
   }

@@ -54,9 +54,20 @@ public final class BackupListCommand implements Callable<Integer> {
                     output.remark("varve: " + broken.getMessage());
                   });
       print(catalog.all(), output);
-      catalog
-          .newestOfEachHistory()
-          .forEach(newest -> BackupText.warnOfOrder(catalog, newest, output));
+      List<Backup> newest = catalog.newestOfEachHistory();
+      List<Backup> forks =
+          newest.stream()
+              .filter(
+                  one ->
+                      newest.stream()
+                          .anyMatch(other -> !other.equals(one) && catalog.areRelated(one, other)))
+              .toList();
+      if (!forks.isEmpty()) {
+        output.remark(
+            "varve: these are forks of one history, so restores need --backup: "
+                + BackupText.withLogs(forks));
+      }
+      newest.forEach(one -> BackupText.warnOfOrder(catalog, one, output));
     } catch (IOException e) {
       throw at.failed(e);
     }

@@ -56,6 +56,7 @@ final class RestoreReport {
           out.writeNumberField("erasedAgain", result.erasedAgain());
           Json.writeTexts(out, "droppedAgain", result.droppedAgain());
           Json.writeTexts(out, "droppedInFork", result.droppedInFork());
+          Json.writeTexts(out, "movedInFork", result.movedInFork());
           Json.writeTexts(out, "moved", result.moved());
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
           writeToRepeat(out, result.toRepeat());
@@ -166,6 +167,12 @@ final class RestoreReport {
     if (!result.droppedInFork().isEmpty()) {
       text.append("\nLogs that are kept, although a fork of this history has dropped them: ")
           .append(String.join(", ", result.droppedInFork()))
+          .append('.');
+    }
+    if (!result.movedInFork().isEmpty()) {
+      text.append(
+              "\nLogs that are served, although a fork of this history has moved them to another cluster, whose appends and erasures they lack: ")
+          .append(String.join(", ", result.movedInFork()))
           .append('.');
     }
     if (!result.moved().isEmpty()) {

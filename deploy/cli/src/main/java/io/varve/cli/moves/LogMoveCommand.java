@@ -272,8 +272,18 @@ public final class LogMoveCommand extends ClientCommand {
       reportAbort(true, "", output);
     } else if (move.getMovedTo().isEmpty()) {
       boolean unsealed = LogMover.unseal(side);
+      LogMove aborted = side.state();
       if (force) {
-        LogMover.confirmDiscard(side, side.state());
+        LogMover.confirmDiscard(side, aborted);
+      }
+      if (force && !unsealed && MoveStatus.isAborted(aborted)) {
+        report(
+            "unchanged",
+            "any copy in the cluster "
+                + aborted.getPeer()
+                + " now counts as deleted. Destroy its disks",
+            output);
+        return;
       }
       reportAbort(
           unsealed,
@@ -311,6 +321,13 @@ public final class LogMoveCommand extends ClientCommand {
         "lacks the events appended in the cluster "
             + move.getMovedTo()
             + ", and erasures made there are not repeated";
+    List<String> groups = side.groups().stream().map(group -> group.getName().getName()).toList();
+    if (!groups.isEmpty()) {
+      risk +=
+          ". New events reuse the lost events' versions, so where the groups "
+              + String.join(", ", groups)
+              + " have reacted to those in other logs, reactions to the new ones count as done and are not appended";
+    }
     if (!force) {
       throw CommandException.refused(
           "this copy of " + name + " " + risk + ". Nothing was done: add --force");

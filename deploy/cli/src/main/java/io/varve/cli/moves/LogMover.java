@@ -129,8 +129,16 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
       target.advance(step(MOVE_STEP_DISCARD, there.getNumber()));
     }
     LogMove here = source.state();
-    if (here.getPeer().equals(target.clusterId())
-        && (isReserved(there) || there.getState() == MOVE_STATE_UNSPECIFIED)) {
+    if (here.getPeer().equals(target.clusterId()) && MoveStatus.isAborted(here)) {
+      if (!isReserved(there)
+          && there.getArrival() > here.getArrival()
+          && there.getState() != MOVE_STATE_UNSPECIFIED
+          && !target.describe(false).getDropped()) {
+        throw CommandException.refused(
+            "the cluster at --to has a complete copy of "
+                + source.log()
+                + ", from before it was reopened here. Drop that copy there, and repeat this command");
+      }
       confirmDiscard(source, here);
     }
     return unsealed || isReserved(there);

@@ -138,6 +138,11 @@ public final class MoveSide {
    * nodes.
    */
   public List<Group> prefixGroups() {
+    return groups().stream().filter(group -> !group.getName().getLogPrefix().isEmpty()).toList();
+  }
+
+  /** The log's own groups, and those of its prefixes. */
+  List<Group> groups() {
     List<Group> groups = new ArrayList<>();
     String after = "";
     do {
@@ -148,8 +153,9 @@ public final class MoveSide {
       page.getGroupsList().stream()
           .filter(
               group ->
-                  !group.getName().getLogPrefix().isEmpty()
-                      && log.startsWith(group.getName().getLogPrefix()))
+                  group.getName().getLogPrefix().isEmpty()
+                      ? log.equals(group.getName().getLog())
+                      : log.startsWith(group.getName().getLogPrefix()))
           .forEach(groups::add);
       after = page.getNext();
     } while (!after.isEmpty());

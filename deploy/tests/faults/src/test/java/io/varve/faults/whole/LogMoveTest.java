@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.varve.cli.Cli;
@@ -51,6 +52,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cases of moves that random histories do not reach, and bugs that their checks must find. */
 @Tag("integration")
@@ -456,6 +459,61 @@ class LogMoveTest {
     new RemovalOperations(source).erase(empty, List.of(empty.written.get(0)));
     writes.react(empty, false);
     return empty;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void moveInAForkHoldsUnlessTheForkIsAbandoned(boolean abandoned) throws IOException {
+    String backups = directory.resolve("backups-a").toString();
+    String shared = source.run("backup", backups).done().get("backup").asText();
+    source.client.append(NewEvent.builder("a", "T").build());
+    String later = source.run("backup", backups).done().get("backup").asText();
+    String fork =
+        source.restore(List.of(backups, "--backup=" + shared)).get("logIdentity").asText();
+    move("--yes").done();
+    backUp(source);
+    if (abandoned) {
+      source.run("backup", "delete", backups, "--log=" + fork).done();
+    }
+
+    JsonNode report = source.restore(List.of(backups, "--backup=" + later));
+
+    assertThat(report.get(abandoned ? "movedInFork" : "moved")).hasToString("[\"tenant-a\"]");
+    assertThat(report.get(abandoned ? "moved" : "movedInFork")).isEmpty();
+  }
+
+  @Test
+  void reopenNamesItsGroupsAndTheTargetsCopyUntilThatIsDropped() {
+    source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
+    move("--yes").done();
+
+    assertThat(source.run("log", "move", log.name, "--reopen").err())
+        .contains("billing", "count as done");
+    source.run("log", "move", log.name, "--reopen", "--force").done();
+    assertThat(move("--abort").err()).contains("Drop that copy there");
+    assertThat(source.client.erasures().status().copies()).hasSize(1);
+
+    target.client.logs().drop(log.name);
+    move("--abort").done();
+    assertThat(source.client.erasures().status().copies()).isEmpty();
+  }
+
+  @Test
+  void erasureNamesARelativeThatHasMovedAway() {
+    source.run("log", "restore", backUp(source), "--from=tenant-a", "--as=copy", "--exact").done();
+    move("--yes").done();
+    move("--finish", "--force").done();
+
+    assertThat(
+            source
+                .run("erase", "--log=copy", "--source=ledger", "--reason=asked", "--yes")
+                .done()
+                .get("relatedLogs"))
+        .hasToString("[\"tenant-a\"]");
+    assertThat(source.client.erasures().status().copies())
+        .singleElement()
+        .asString()
+        .contains("tenant-a", "share history");
   }
 
   @Test

@@ -503,8 +503,24 @@ class RemovalAndRestoreTest {
         .hasToString("[\"tenant\"]");
     assertThat(live("tenant")).hasSize(2);
     assertThat(world.run("backup", target).err()).contains("forks of this history");
+    assertThat(world.run("backup", "list", target).err()).contains("forks of one history");
     assertThat(restoreLog().err()).contains("forks of one history", "--backup");
     assertThat(world.restore(List.of(target, shared)).get("droppedAgain"))
+        .hasToString("[\"tenant\"]");
+  }
+
+  @Test
+  void dropInAForkWhoseBackupsAreDeletedSparesEarlierStatesToo() throws IOException {
+    append(event("a", ""));
+    String shared = backUp();
+    world.restore(List.of(target, shared));
+    backUp();
+    String trial = world.restore(List.of(target, shared)).get("logIdentity").asText();
+    world.client.logs().drop("tenant");
+    backUp();
+    world.run("backup", "delete", target, "--log=" + trial).done();
+
+    assertThat(world.restore(List.of(target, shared)).get("droppedInFork"))
         .hasToString("[\"tenant\"]");
   }
 
