@@ -25,13 +25,22 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
 /** A method with {@link GroupHandler}, and its bean. */
 record HandlerMethod(String group, Object bean, Method method) {
 
+  /** Prototypes are checked whenever one is created. */
+  private static final Map<Class<?>, Map<Method, String>> DECLARED =
+      new ConcurrentReferenceHashMap<>();
+
   /** Returns a class's handler methods, each with its group. */
   static Map<Method, String> declaredBy(Class<?> type) {
+    return DECLARED.computeIfAbsent(type, HandlerMethod::find);
+  }
+
+  private static Map<Method, String> find(Class<?> type) {
     MethodIntrospector.MetadataLookup<String> group =
         method -> {
           GroupHandler handler =

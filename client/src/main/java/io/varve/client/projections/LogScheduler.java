@@ -73,7 +73,12 @@ final class LogScheduler {
 
   /** Sets what a turn has opened; empty makes the next turn open the log again. */
   void opened(String name, Optional<LogProjection<?>> opened) {
-    change(name, log -> log.opened = opened);
+    change(
+        name,
+        log -> {
+          log.opened = opened;
+          log.shared |= log.isPolled();
+        });
   }
 
   void progressed(String name, Local state) {

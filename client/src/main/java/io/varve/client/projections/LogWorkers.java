@@ -145,7 +145,7 @@ final class LogWorkers<T> {
     } catch (ProjectionException stuck) {
       turns.remove(turn.log);
       turn.worker.stop();
-      fail(turn.log, turn.projection(), stuck);
+      fail(turn.log, Optional.of(turn.projection()), stuck);
       start("replacement", this::work);
     }
   }
@@ -154,25 +154,25 @@ final class LogWorkers<T> {
     for (Optional<LogScheduler.Turn> turn = scheduler.take();
         turn.isPresent();
         turn = scheduler.take()) {
-      String log = turn.get().log();
       try {
-        take(turn.get(), projections.apply(log));
-      } catch (RuntimeException e) {
-        LOG.error("cannot create the projection of log {}", log, e);
-        FailedProjections.failed(client, log, e);
-        scheduler.failed(log, e);
+        take(turn.get());
       } finally {
-        scheduler.endTurn(log);
+        scheduler.endTurn(turn.get().log());
       }
+      // An interrupt that was meant for a handler must not end the runner.
+      boolean unused = Thread.interrupted();
     }
   }
 
-  private void take(LogScheduler.Turn turn, Projection<T> projection) throws InterruptedException {
+  private void take(LogScheduler.Turn turn) throws InterruptedException {
     String log = turn.log();
-    Optional<LogProjection<?>> before =
-        turn.opened().filter(known -> known.hasCheckpointOf(projection));
+    Optional<Projection<T>> created = Optional.empty();
     boolean shared = false;
     try {
+      Projection<T> projection = projections.apply(log);
+      created = Optional.of(projection);
+      Optional<LogProjection<?>> before =
+          turn.opened().filter(known -> known.hasCheckpointOf(projection));
       LogProjection<T> opened =
           before
               .map(known -> new LogProjection<>(projection, known.pattern(), known.database()))
@@ -196,7 +196,7 @@ final class LogWorkers<T> {
       } else if (isPassing(e)) {
         LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
       } else {
-        fail(log, projection, e);
+        fail(log, created, e);
         return;
       }
       scheduler.opened(log, Optional.empty());
@@ -286,10 +286,12 @@ final class LogWorkers<T> {
     }
   }
 
-  private void fail(String log, Projection<T> projection, RuntimeException why) {
-    if (!scheduler.hasEnded() && !projection.isRetired()) {
+  private void fail(String log, Optional<Projection<T>> projection, RuntimeException why) {
+    if (!scheduler.hasEnded() && projection.filter(Projection::isRetired).isEmpty()) {
       LOG.error("the projection of log {} failed permanently", log, why);
-      FailedProjections.failed(client, log, projection, why);
+      projection.ifPresentOrElse(
+          known -> FailedProjections.failed(client, log, known, why),
+          () -> FailedProjections.failed(client, log, why));
     }
     scheduler.failed(log, why);
   }

@@ -16,6 +16,10 @@ final class TrackedLog {
   Optional<LogProjection<?>> opened = Optional.empty();
 
   Local state = new Local(0, List.of(), false, System.nanoTime());
+
+  /** Whether its state is in a database, also while it is not opened. */
+  boolean shared;
+
   boolean woken;
   boolean inTurn;
   boolean fenced;
@@ -65,7 +69,7 @@ final class TrackedLog {
 
   /** Whether {@code await} may rely on {@link #state}. */
   boolean isFresh() {
-    return !isPolled() || state.isFresh();
+    return !shared || state.isFresh();
   }
 
   boolean isLeasedToOther(String runner) {

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.codahale.metrics.MetricRegistry;
 import io.varve.testing.Eventually;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +143,44 @@ class LogsRunnerTest extends ProjectionTestBase {
     closeLater(tenants.start(1)).awaitAll(TIMEOUT);
 
     tenants.assertComplete(1);
+  }
+
+  @Test
+  void stuckHandlerFailsOnlyItsLogAndATransientErrorNone() throws Exception {
+    Semaphore release = new Semaphore(0);
+    AtomicBoolean first = new AtomicBoolean(true);
+    var runner =
+        closeLater(
+            LogsRunner.start(
+                client,
+                tenants.prefix,
+                log -> {
+                  if (first.getAndSet(false)) {
+                    throw new CheckpointStoreException(
+                        "away", new SQLException("refused", "08001"));
+                  }
+                  var projection = tenants.projection(log, 1, database.store());
+                  return (log.endsWith("stuck")
+                          ? projection
+                              .handlerTimeout(Duration.ofMillis(100))
+                              .handler(event -> release.acquireUninterruptibly())
+                          : projection)
+                      .build();
+                },
+                1));
+    closeLater(release::release);
+
+    assertThatThrownBy(
+            () -> runner.await(tenants.prefix + "stuck", tenants.append("stuck"), TIMEOUT))
+        .hasStackTraceContaining("ignores an interrupt");
+    runner.await(tenants.prefix + "a", tenants.append("a"), TIMEOUT);
+    release.release();
+    Eventually.holds(() -> runner.metrics().partitions() == 0);
+    runner.await(tenants.prefix + "a", tenants.append("a"), TIMEOUT);
+
+    assertThat(tenants.failures()).containsOnlyKeys("noted." + tenants.prefix + "stuck");
+    client.logs().drop(tenants.prefix + "stuck");
+    Eventually.holds(() -> tenants.failures().isEmpty());
   }
 
   @Test
