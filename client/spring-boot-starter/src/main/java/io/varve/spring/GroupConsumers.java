@@ -115,7 +115,13 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     }
     methods.forEach(method -> method.addTo(builder));
     ConsumerRunner runner =
-        new ConsumerRunner(group, builder, () -> options.checkExisting(groups, group));
+        new ConsumerRunner(
+            group,
+            builder,
+            () -> {
+              options.checkExisting(groups, group);
+              options.createIfAtHead(groups, group);
+            });
     runner.start(error -> ended.put(group, error));
     running.add(runner);
   }

@@ -2,10 +2,14 @@ package io.varve.spring;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.Filter;
+import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
+import io.varve.client.LogNotFoundException;
+import io.varve.client.PermissionDeniedException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -64,6 +68,26 @@ record GroupProperties(
         requireNonNullElse(retryParked, base.retryParked()));
   }
 
+  /**
+   * Creates a group that starts at the head now, so that it misses nothing that the application
+   * appends.
+   */
+  void createIfAtHead(Groups groups, String name) {
+    try {
+      if (groupStart().equals(GroupStart.parse("head")) && existing(groups, name).isEmpty()) {
+        boolean unused = groups.create(name, settings(), groupStart());
+      }
+    } catch (FailedPreconditionException | LogNotFoundException | PermissionDeniedException e) {
+      // The consumer tries again, and reports what lasts.
+    }
+  }
+
+  private Optional<Group> existing(Groups groups, String name) {
+    return groups.list().stream()
+        .filter(group -> group.name().equals(name) && group.isPrefix() == (logPrefix != null))
+        .findFirst();
+  }
+
   GroupStart groupStart() {
     return start == null ? GroupStart.first() : GroupStart.parse(start);
   }
@@ -79,9 +103,7 @@ record GroupProperties(
         .allMatch(Objects::isNull)) {
       return;
     }
-    groups.list().stream()
-        .filter(group -> group.name().equals(name) && group.isPrefix() == (logPrefix != null))
-        .forEach(group -> compare(name, group.settings()));
+    existing(groups, name).ifPresent(group -> compare(name, group.settings()));
   }
 
   private void compare(String name, GroupSettings existing) {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -18,6 +19,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.type.classreading.MetadataReader;
+import org.springframework.core.type.filter.AbstractTypeHierarchyTraversingFilter;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -66,7 +69,7 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
    * @throws IllegalStateException if one cannot work
    */
   List<HandlerMethod> handlers() {
-    createHiddenLazyBeans();
+    createHiddenBeans();
     Map<String, Class<?>> types = declaredIn(beans);
     types.putAll(created);
     found = Set.copyOf(types.keySet());
@@ -133,33 +136,52 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
     return handlers;
   }
 
-  /** A lazy bean that is declared as an interface shows its class only when it is created. */
-  private void createHiddenLazyBeans() {
-    List<String> lazy =
-        Stream.of(beans.getBeanDefinitionNames())
+  /**
+   * A lazy bean, a prototype or a factory's product that is declared as an interface shows its
+   * class only when it is created.
+   */
+  private void createHiddenBeans() {
+    List<String> hidden =
+        Stream.of(beans.getBeanNamesForType(Object.class, true, false))
             .filter(
                 name ->
-                    !beans.containsSingleton(name)
-                        && !beans.getBeanDefinition(name).isAbstract()
-                        && beans.getMergedBeanDefinition(name).isSingleton())
+                    !ScopedProxyUtils.isScopedTarget(name)
+                        && (!beans.containsSingleton(name) || beans.isFactoryBean(name)))
             .toList();
-    if (lazy.isEmpty() || !AutoConfigurationPackages.has(beans)) {
+    if (hidden.isEmpty() || !AutoConfigurationPackages.has(beans)) {
       return;
     }
     ClassPathScanningCandidateComponentProvider scanner =
         new ClassPathScanningCandidateComponentProvider(false);
     scanner.setResourceLoader(new DefaultResourceLoader(beans.getBeanClassLoader()));
     scanner.addIncludeFilter(
-        (type, types) ->
-            type.getAnnotationMetadata().hasAnnotatedMethods(GroupHandler.class.getName()));
+        new AbstractTypeHierarchyTraversingFilter(true, true) {
+          @Override
+          protected boolean matchSelf(MetadataReader type) {
+            return type.getAnnotationMetadata().hasAnnotatedMethods(GroupHandler.class.getName());
+          }
+
+          @Override
+          protected @Nullable Boolean matchSuperClass(String name) {
+            return name.startsWith("java.") ? Boolean.FALSE : null;
+          }
+
+          @Override
+          protected @Nullable Boolean matchInterface(String name) {
+            return matchSuperClass(name);
+          }
+        });
     for (String base : AutoConfigurationPackages.get(beans)) {
       for (BeanDefinition candidate : scanner.findCandidateComponents(base)) {
         Class<?> handler =
             ClassUtils.resolveClassName(
                 Objects.requireNonNull(candidate.getBeanClassName()), beans.getBeanClassLoader());
-        for (String name : lazy) {
+        for (String name : hidden) {
           Class<?> declared = beans.getType(name, false);
-          if (declared != null && declared.isAssignableFrom(handler)) {
+          if (declared != null
+              && declared.isAssignableFrom(handler)
+              && HandlerMethod.declaredBy(declared).isEmpty()
+              && (beans.isSingleton(name) || beans.isPrototype(name))) {
             Object unused = beans.getBean(name);
           }
         }

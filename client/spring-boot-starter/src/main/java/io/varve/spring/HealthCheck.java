@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.Head;
+import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.ProjectionRunner;
@@ -40,10 +41,15 @@ final class HealthCheck {
    * @throws Exception if the cluster read fails or times out
    */
   Result ask() throws Exception {
-    Head head = head();
     Map<String, Object> details = new LinkedHashMap<>();
-    details.put("head", head.position());
-    details.put("logIdentity", head.logIdentity().toString());
+    try {
+      Head head = await(client.headAsync(ReadConsistency.linearizable()));
+      details.put("head", head.position());
+      details.put("logIdentity", head.logIdentity().toString());
+    } catch (PermissionDeniedException onlyOtherLogs) {
+      // This needs a majority too, and is open to every valid token.
+      var unused = await(client.logs().describeAsync(client.logName()));
+    }
     Map<String, String> ended = new TreeMap<>();
     ProjectionRunner.failures(client).forEach((name, cause) -> ended.put(name, cause.toString()));
     if (!ended.isEmpty()) {
@@ -64,10 +70,9 @@ final class HealthCheck {
         endedConsumers.isEmpty() && (ended.isEmpty() || !options.projections()), details);
   }
 
-  private Head head() throws Exception {
-    CompletableFuture<Head> head = client.headAsync(ReadConsistency.linearizable());
+  private <T> T await(CompletableFuture<T> answer) throws Exception {
     try {
-      return head.get(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
+      return answer.get(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException late) {
       throw new TimeoutException("no answer within varve.health.timeout, " + options.timeout());
     } catch (ExecutionException failed) {

@@ -163,6 +163,20 @@ class GroupHandlerTest {
   }
 
   @Test
+  void groupThatStartsAtTheHeadExistsOnceTheApplicationHasStarted(EmbeddedVarve varve) {
+    VarveClient log = logWithOrders(varve, "at-head");
+
+    receipts(varve, "at-head", "start=head")
+        .run(
+            context -> {
+              log.append(NewEvent.builder("eu/3", "OrderPlaced").data("{\"total\":1}").build());
+              AwaitGroup.done(log, "receipts");
+            });
+
+    assertThat(log.version("receipts")).isOne();
+  }
+
+  @Test
   void existingGroupIsComparedWithTheProperties(EmbeddedVarve varve) {
     VarveClient log = logWithOrders(varve, "existing");
     String labels = " filter.tags=t filter.source-type=s filter.stream-type=u filter.stream-id=i";

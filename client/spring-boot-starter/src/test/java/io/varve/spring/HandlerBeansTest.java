@@ -58,11 +58,15 @@ class HandlerBeansTest {
     }
   }
 
+  public interface Hiding {}
+
+  public static class Inheriting extends Plain implements Hiding {}
+
   static class LazyInterface {
     @Bean
     @Lazy
-    Service service() {
-      return new Plain();
+    Hiding service() {
+      return new Inheriting();
     }
   }
 
@@ -74,7 +78,7 @@ class HandlerBeansTest {
 
     @Override
     public Class<?> getObjectType() {
-      return Plain.class;
+      return Service.class;
     }
   }
 
@@ -216,6 +220,7 @@ class HandlerBeansTest {
         arguments(CustomDeferred.class, "@Async"),
         arguments(Cached.class, "@Cacheable"),
         arguments(Prototype.class, "make it a singleton"),
+        arguments(HiddenPrototype.class, "make it a singleton"),
         arguments(PerRequest.class, "make it a singleton"),
         arguments(Twice.class, "only one would be called"),
         arguments(TwoClients.class, "@Primary"));
@@ -233,10 +238,11 @@ class HandlerBeansTest {
     try (var parent = new AnnotationConfigApplicationContext(Plain.class)) {
       assertWorks(varve, "parent", application(varve).withParent(parent));
     }
-    application(varve, HiddenPrototype.class)
+    application(varve)
         .run(
             context -> {
-              assertThatThrownBy(() -> context.getBean(Service.class))
+              assertThatThrownBy(
+                      () -> context.getAutowireCapableBeanFactory().createBean(Plain.class))
                   .hasStackTraceContaining("after the consumers have started");
               new ApplicationContextRunner()
                   .withParent(context)
