@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * of logs. Tested with PostgreSQL, MariaDB, SQLite and H2. Statements time out after 10 s.
  * Thread-safe.
  *
- * <p>A row's key is the SHA-256 of the aggregate's, log's and source's names. Run {@link #erasures}
- * to delete the snapshots of erased sources that are never loaded again.
+ * <p>A row's key is a hash of the aggregate's, log's and source's names. Run {@link #erasures} to
+ * delete the snapshots of erased sources that are never loaded again.
  *
  * @param <S> the state type. A state that does not equal itself after a round trip through JSON is
  *     not saved
@@ -171,6 +171,13 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
     }
   }
 
+  /** Deletes a dropped log's snapshots, of all aggregate types. */
+  public void deleteLog(String log) throws SQLException {
+    try (Connection connection = connect()) {
+      update(connection, "DELETE FROM varve_snapshot WHERE id LIKE ?", hash(log) + "%");
+    }
+  }
+
   /**
    * Returns a projection that deletes the snapshots of a log's erased sources. It is named {@code
    * snapshots.AGGREGATE.LOG}, and suits {@link io.varve.client.projections.LogsRunner} too.
@@ -214,9 +221,14 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
   }
 
   private String id(String log, String source) {
+    return hash(log) + hash(aggregate + "\0" + source);
+  }
+
+  private static String hash(String name) {
     try {
-      byte[] names = String.join("\0", aggregate, log, source).getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(names));
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest, 0, 16);
     } catch (NoSuchAlgorithmException everyJvmHasIt) {
       throw new IllegalStateException(everyJvmHasIt);
     }

@@ -118,7 +118,7 @@ final class BatchApplier<T> {
       }
       partition.blocked(true);
       stop.pause(PartitionFeed.POLL.toMillis());
-      parkedActions.perform();
+      parkedActions.performWhileBlocked();
     }
   }
 
@@ -142,7 +142,9 @@ final class BatchApplier<T> {
       if (source.isEmpty() || event.isErasureNotice()) {
         toApply.add(i);
       }
-      source.ifPresent(before -> extended.put(event.source(), before.extended(event)));
+      source.ifPresent(
+          before ->
+              extended.put(event.source(), before.extended(event, before.error()).after(event)));
       if (source.isPresent() && event.isErasureNotice()) {
         noticed.add(event.source());
       }
@@ -192,7 +194,7 @@ final class BatchApplier<T> {
         }
         case WAIT -> {
           partition.blocked(true);
-          parkedActions.perform();
+          parkedActions.performWhileBlocked();
         }
         case RETRY ->
             LOG.info(
@@ -220,12 +222,8 @@ final class BatchApplier<T> {
 
   private ProjectionException full(Event event, HandlerFailure failure) {
     return new ProjectionException(
-        partition
-            + " cannot apply position "
-            + event.position()
-            + ", and has parked "
-            + partition.parkedSources()
-            + " sources already (maxParkedSources): mend the handler, start again, and resume them",
+        "%s cannot apply position %d, and has parked %d sources already (maxParkedSources): fix the handler, start again, and resume them"
+            .formatted(partition, event.position(), partition.parkedSources()),
         failure.getCause());
   }
 
@@ -234,7 +232,7 @@ final class BatchApplier<T> {
     ParkedSource source =
         partition
             .parked(event.source())
-            .map(before -> before.withFailedNotice(event, error))
+            .map(before -> before.extended(event, error))
             .orElseGet(() -> ParkedSource.of(event, partition.number(), error));
     partition.commit(
         event.position(), List.of(new Park(source, ParkedAction.NONE)), transaction -> {});

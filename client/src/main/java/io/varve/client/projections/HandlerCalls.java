@@ -121,14 +121,8 @@ final class HandlerCalls<T> {
 
   private synchronized ProjectionException overdue(String consequence, Throwable cause) {
     return new ProjectionException(
-        "the handler of "
-            + partition
-            + " took longer than "
-            + projection.handlerTimeout()
-            + " (handlerTimeout) for position "
-            + position
-            + ", and "
-            + consequence,
+        "the handler of %s took longer than %s (handlerTimeout) for position %d, and %s"
+            .formatted(partition, projection.handlerTimeout(), position, consequence),
         cause);
   }
 }

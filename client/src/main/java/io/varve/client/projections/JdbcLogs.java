@@ -172,9 +172,10 @@ final class JdbcLogs {
     return transactions.run(connection -> JdbcGenerations.live(connection, pattern)).orElse(0);
   }
 
-  boolean isLive(List<String> projections, int generation) {
-    return transactions.run(
-        connection -> JdbcSwitchOver.pending(connection, projections, generation).isEmpty());
+  boolean isLive(String pattern, List<String> projections, int generation) {
+    return Math.max(1, switchedTo(pattern)) == generation
+        && transactions.run(
+            connection -> JdbcSwitchOver.pending(connection, projections, generation).isEmpty());
   }
 
   /** Switches over the projections, which are listed once no more can be registered. */
@@ -191,11 +192,8 @@ final class JdbcLogs {
             connection -> {
               StoreChecks.notRetired(pattern, to, lockPrefix(connection, pattern));
               List<String> names = new ArrayList<>(projections.get());
-              if (JdbcSwitchOver.pending(connection, names, to).isEmpty()) {
-                return List.of();
-              }
               names.add(pattern);
-              return names;
+              return JdbcSwitchOver.pending(connection, names, to).isEmpty() ? List.of() : names;
             },
             work);
   }

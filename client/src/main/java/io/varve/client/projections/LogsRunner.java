@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -146,10 +145,7 @@ public final class LogsRunner<T> implements AutoCloseable {
 
   /** Returns the parked sources of a log. */
   public List<ParkedSource> parked(String log) {
-    Projection<T> projection = projections.apply(log);
-    return projection.store().checkpoints(projection.name(), projection.generation()).stream()
-        .flatMap(one -> one.parked().stream())
-        .toList();
+    return projections.apply(log).parked();
   }
 
   /** Returns the parked sources by log. Those of other runners may be five seconds old. */
@@ -179,19 +175,18 @@ public final class LogsRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Returns whether no log has an older live generation.
+   * Returns whether the prefix was last switched over to this generation; if never, whether this is
+   * generation 1.
    *
    * @throws ProjectionException if the projections do not qualify for {@link #switchOver}
    */
   public boolean isLive() {
-    return first()
-        .map(
-            first ->
-                first
-                    .database()
-                    .orElseThrow()
-                    .isLive(names(first), first.projection().generation()))
-        .orElse(true);
+    LogProjection<T> first = first();
+    List<String> names = names(first);
+    return first
+        .database()
+        .orElseThrow()
+        .isLive(first.pattern().orElseThrow(), names, first.projection().generation());
   }
 
   /**
@@ -202,6 +197,8 @@ public final class LogsRunner<T> implements AutoCloseable {
    *
    * <p>All projections must have the same generation and {@link JdbcCheckpointStore}, and names
    * that differ only by the log's name at their start or end, such as {@code "invoices." + log}.
+   *
+   * <p>If there are no logs, the projection of the log {@code PREFIX0} is created to learn these.
    *
    * @param deadline how long to wait for this generation. The old one is paused only for the events
    *     that arrive meanwhile
@@ -214,7 +211,7 @@ public final class LogsRunner<T> implements AutoCloseable {
     switchOverDespiteParked(
         deadline,
         transaction -> {
-          LogProjection<T> first = first().orElseThrow();
+          LogProjection<T> first = first();
           for (JdbcLogs.Stored log :
               first
                   .database()
@@ -244,7 +241,7 @@ public final class LogsRunner<T> implements AutoCloseable {
     } catch (DeadlineExceededException e) {
       throw new TimeoutException(e.getMessage() + "; nothing was changed");
     }
-    LogProjection<T> first = first().orElseThrow();
+    LogProjection<T> first = first();
     first
         .database()
         .orElseThrow()
@@ -256,14 +253,12 @@ public final class LogsRunner<T> implements AutoCloseable {
             connection -> work.run((T) connection));
   }
 
-  private Optional<LogProjection<T>> first() {
-    Optional<LogProjection<T>> first =
-        logs().stream()
-            .findFirst()
-            .map(log -> LogProjection.of(projections.apply(log.name()), prefix, log.name()));
-    if (first.isPresent() && first.get().database().isEmpty()) {
+  private LogProjection<T> first() {
+    String log = logs().stream().findFirst().map(LogDescription::name).orElse(prefix + "0");
+    LogProjection<T> first = LogProjection.of(projections.apply(log), prefix, log);
+    if (first.database().isEmpty() || first.pattern().isEmpty()) {
       throw new ProjectionException(
-          "a prefix switches over only with a JdbcCheckpointStore that has all tables of ddl()");
+          "a prefix switches over only with a JdbcCheckpointStore that has all tables of ddl(), and names such as \"invoices.\" + log");
     }
     return first;
   }
@@ -273,12 +268,11 @@ public final class LogsRunner<T> implements AutoCloseable {
     List<String> names = new ArrayList<>();
     for (LogDescription log : logs()) {
       Projection<T> projection = projections.apply(log.name());
-      if (first.pattern().isEmpty()
-          || !first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log.name()))
+      if (!first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log.name()))
           || !LogProjection.Location.of(projection)
               .equals(LogProjection.Location.of(first.projection()))) {
         throw new ProjectionException(
-            "projection %s of the log %s cannot switch over with the others: all need one store and generation, and a name such as \"invoices.\" + log"
+            "projection %s of the log %s cannot switch over with the others: all need one store, generation and form of name"
                 .formatted(projection, log.name()));
       }
       names.add(projection.name());

@@ -8,7 +8,9 @@ import io.varve.client.projections.CheckpointCommit.Release;
 import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
 import io.varve.sources.SystemType;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -39,6 +41,10 @@ final class ParkedActions<T> {
   private final StopSignal stop;
   private volatile boolean asked;
   private long askedNanos;
+  private long lookedAheadNanos = System.nanoTime() - OwnedPartition.VERIFY_INTERVAL.toNanos();
+
+  /** By source, the last notice that was applied ahead of the position. */
+  private final Map<String, Long> noticed = new HashMap<>();
 
   ParkedActions(
       VarveClient client,
@@ -85,9 +91,38 @@ final class ParkedActions<T> {
     }
   }
 
+  /** Applies the notices of parked sources that a blocked partition has not reached. */
+  void performWhileBlocked() throws Exception {
+    if (System.nanoTime() - lookedAheadNanos > OwnedPartition.VERIFY_INTERVAL.toNanos()) {
+      lookedAheadNanos = System.nanoTime();
+      for (ParkedSource source : partition.verify()) {
+        long from = Math.max(partition.position(), noticed.getOrDefault(source.source(), 0L)) + 1;
+        for (Event notice :
+            ParkedEvents.read(client, NOTICES, source.source(), from, partition.position())) {
+          try {
+            if (notice.isErasureNotice()) {
+              handler.commit(
+                  partition.position(),
+                  List.of(new Park(source.after(notice), ParkedAction.NONE)),
+                  List.of(notice),
+                  List.of(0));
+            }
+            noticed.put(source.source(), notice.position());
+          } catch (HandlerFailure failure) {
+            LOG.warn("{} cannot apply the notice at {}", partition, notice.position(), failure);
+            break;
+          }
+        }
+      }
+    }
+    perform();
+  }
+
   private void skipEvent(ParkedSource source) throws Exception {
     boolean notice =
-        ParkedEvents.read(client, NOTICES, source, partition.position()).stream()
+        ParkedEvents.read(
+                client, NOTICES, source.source(), source.firstPosition(), partition.position())
+            .stream()
             .anyMatch(
                 event -> event.isErasureNotice() && event.position() == source.firstPosition());
     int skipped = notice ? 0 : 1;
@@ -117,7 +152,11 @@ final class ParkedActions<T> {
     boolean skipping = action == ParkedAction.SKIP_ALL;
     List<Event> events =
         ParkedEvents.read(
-            client, skipping ? NOTICES : projection.filter(), source, partition.position());
+            client,
+            skipping ? NOTICES : projection.filter(),
+            source.source(),
+            source.firstPosition(),
+            partition.position());
     ParkedSource left = source;
     for (Event event : events) {
       if (event.position() > partition.position()) {

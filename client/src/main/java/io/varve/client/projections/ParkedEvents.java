@@ -7,7 +7,6 @@ import io.varve.client.FilterItem;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,23 +19,23 @@ final class ParkedEvents {
   private ParkedEvents() {}
 
   /**
-   * Reads the first parked events of a source that match the projection's filter.
+   * Reads a slice of a source's events that match the projection's filter.
    *
    * @param position the position that the serving node must have reached
    */
   static List<Event> read(
-      VarveClient client, Optional<Filter> filter, ParkedSource source, long position) {
+      VarveClient client, Optional<Filter> filter, String source, long from, long position) {
     ReadOptions.Builder options =
         ReadOptions.builder()
-            .fromPosition(source.firstPosition())
+            .fromPosition(from)
             .limit(SLICE)
             .tellMissing()
             .tellErasures()
             .consistency(ReadConsistency.atLeast(position));
     if (filter.isEmpty()) {
-      options.source(source.source());
+      options.source(source);
     } else {
-      List<FilterItem> items = itemsOf(filter.get(), source.source());
+      List<FilterItem> items = itemsOf(filter.get(), source);
       if (items.isEmpty()) {
         // The filter has changed since parking and no longer matches this source.
         return List.of();
@@ -44,11 +43,7 @@ final class ParkedEvents {
       options.filter(new Filter(items, filter.get().exceptTypes(), filter.get().sourcePrefixes()));
     }
     try (EventStream events = client.read(options.build())) {
-      List<Event> read = new ArrayList<>();
-      for (Event event : events) {
-        read.add(event);
-      }
-      return read;
+      return events.stream().toList();
     }
   }
 

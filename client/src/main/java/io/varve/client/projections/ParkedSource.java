@@ -34,13 +34,8 @@ public record ParkedSource(
     Objects.requireNonNull(action, "action");
     if (firstPosition < 1 || lastPosition < firstPosition || events < 1) {
       throw new IllegalArgumentException(
-          "a parked source has events from "
-              + firstPosition
-              + " to "
-              + lastPosition
-              + ", "
-              + events
-              + " in number");
+          "a parked source has events from %d to %d, %d in number"
+              .formatted(firstPosition, lastPosition, events));
     }
     if (error.length() > MAX_ERROR_LENGTH) {
       error = error.substring(0, MAX_ERROR_LENGTH);
@@ -58,28 +53,23 @@ public record ParkedSource(
         ParkedAction.NONE);
   }
 
-  /**
-   * Returns a copy with one more parked event. If that erases the failed event, the source resumes,
-   * and the error is dropped because it may quote the event.
-   */
-  ParkedSource extended(Event event) {
-    Optional<ErasureNotice> notice = ErasureNotice.of(event);
-    boolean erased = notice.filter(of -> of.positions().contains(firstPosition)).isPresent();
-    boolean covered = erased || notice.filter(of -> of.upToVersion() > 0).isPresent();
+  /** Returns a copy with one more parked event. */
+  ParkedSource extended(Event event, String newError) {
     return new ParkedSource(
-        source,
-        partition,
-        firstPosition,
-        event.position(),
-        events + 1,
-        covered ? "the failed event was erased" : error,
-        erased && action == ParkedAction.NONE ? ParkedAction.RESUME : action);
+        source, partition, firstPosition, event.position(), events + 1, newError, action);
   }
 
-  /** Returns a copy with an erasure notice that could not be applied. */
-  ParkedSource withFailedNotice(Event notice, String why) {
-    return new ParkedSource(
-        source, partition, firstPosition, notice.position(), events + 1, why, action);
+  /** If a notice erases the failed event, the source resumes; the error may quote that event. */
+  ParkedSource after(Event event) {
+    Optional<ErasureNotice> notice = ErasureNotice.of(event);
+    boolean erased = notice.filter(of -> of.positions().contains(firstPosition)).isPresent();
+    return erased || notice.filter(of -> of.upToVersion() > 0).isPresent()
+        ? from(
+            firstPosition,
+            events,
+            "the failed event was erased",
+            erased && action == ParkedAction.NONE ? ParkedAction.RESUME : action)
+        : this;
   }
 
   /** Returns a copy that starts at {@code position}; earlier events were replayed or skipped. */

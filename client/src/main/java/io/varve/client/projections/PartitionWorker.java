@@ -137,11 +137,8 @@ final class PartitionWorker<T> {
     boolean away = e instanceof VarveException || (!claimed && Causes.isPassing(e));
     if (!away && ++fruitless >= projection.storeAttempts()) {
       throw new ProjectionException(
-          partition
-              + " has started again from its checkpoint "
-              + fruitless
-              + " times without getting further (storeAttempts): "
-              + e.getMessage(),
+          "%s has started again from its checkpoint %d times without getting further (storeAttempts): %s"
+              .formatted(partition, fruitless, e.getMessage()),
           e);
     }
     long millis = Backoff.spacedMillis(RESTARTS, restarts++);

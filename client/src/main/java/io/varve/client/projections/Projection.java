@@ -7,6 +7,7 @@ import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -116,6 +117,12 @@ public final class Projection<T> {
     } catch (RuntimeException unknown) {
       return false;
     }
+  }
+
+  List<ParkedSource> parked() {
+    return store().checkpoints(name(), generation()).stream()
+        .flatMap(one -> one.parked().stream())
+        .toList();
   }
 
   Duration lease() {

@@ -29,11 +29,8 @@ public record ProjectionPartition(String projection, int generation, int number)
   static String requireName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "a projection's name is 1 to "
-              + MAX_NAME_LENGTH
-              + " letters, digits, '.', '_' and '-': '"
-              + name
-              + "'");
+          "a projection's name is 1 to %d letters, digits, '.', '_' and '-': '%s'"
+              .formatted(MAX_NAME_LENGTH, name));
     }
     return name;
   }

@@ -5,7 +5,6 @@ import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,11 +193,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * Returns the parked sources of all partitions on any runner, ordered by partition and source.
    */
   public List<ParkedSource> parked() {
-    List<ParkedSource> all = new ArrayList<>();
-    store
-        .checkpoints(projection.name(), projection.generation())
-        .forEach(checkpoint -> all.addAll(checkpoint.parked()));
-    return all;
+    return projection.parked();
   }
 
   /**
@@ -417,16 +412,10 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private void askForHead() {
-    CompletableFuture<Void> unused =
+    var unused =
         client
             .headAsync(ReadConsistency.local())
-            .handle(
-                (head, error) -> {
-                  if (error == null) {
-                    progress.head(head.position());
-                  }
-                  return null;
-                });
+            .thenAccept(head -> progress.head(head.position()));
   }
 
   /** Completes the waiters whose position has been reached. */

@@ -60,11 +60,8 @@ final class StoreChecks {
     return token != commit.token()
         ? fenced(commit.partition(), commit.token(), token)
         : new FencedException(
-            commit.partition()
-                + " stands at position "
-                + position
-                + ", not at "
-                + commit.fromPosition());
+            "%s stands at position %d, not at %d"
+                .formatted(commit.partition(), position, commit.fromPosition()));
   }
 
   static ProjectionException parked(String projection, int count, ParkedSource first) {

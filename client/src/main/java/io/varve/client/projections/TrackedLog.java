@@ -42,13 +42,18 @@ final class TrackedLog {
   /** Takes over what the database had at {@code readNanos}. */
   void polled(Optional<JdbcLogs.Stored> found, long readNanos) {
     Optional<Checkpoint> checkpoint = found.map(JdbcLogs.Stored::checkpoint);
+    // Another runner has got past what failed here.
+    boolean recovered =
+        failure != null && checkpoint.filter(at -> at.position() > state.position()).isPresent();
+    failure = recovered ? null : failure;
     state =
         new Local(
             checkpoint.map(Checkpoint::position).orElse(0L),
             checkpoint.map(Checkpoint::parked).orElse(List.of()),
             false,
             readNanos);
-    if (checkpoint.filter(stored -> stored.token() != LocalProjection.RETIRED).isEmpty()) {
+    if (recovered
+        || checkpoint.filter(stored -> stored.token() != LocalProjection.RETIRED).isEmpty()) {
       opened = Optional.empty();
     } else if (!found.get().lease().equals(lease)) {
       lease = found.get().lease();

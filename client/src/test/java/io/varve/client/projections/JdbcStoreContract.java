@@ -241,6 +241,9 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
     assertThat(other.load(source)).hasValue(snapshot);
     all.save(source, new Snapshot<>(new Address("new"), 3, 3, LOG, 1));
     assertThat(all.load(source)).isPresent();
+    all.deleteLog("other");
+    assertThat(other.load(source)).isEmpty();
+    assertThat(all.load(source)).isPresent();
     all.delete(source);
     assertThat(all.load(source)).isEmpty();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
+import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -124,7 +125,7 @@ class LogsRunnerTest extends ProjectionTestBase {
             () -> start(2, LogsRunnerTest::failing).switchOver(TIMEOUT, connection -> {}))
         .hasMessageContaining("has parked sources");
     assertThatThrownBy(() -> unlike.switchOver(TIMEOUT, connection -> {}))
-        .hasMessageContaining("cannot switch over with the others");
+        .hasMessageContaining("names such as");
 
     tenants.append("a");
     live.awaitAll(TIMEOUT);
@@ -180,6 +181,38 @@ class LogsRunnerTest extends ProjectionTestBase {
 
     assertThat(tenants.failures()).containsOnlyKeys("noted." + tenants.prefix + "stuck");
     client.logs().drop(tenants.prefix + "stuck");
+    Eventually.holds(() -> tenants.failures().isEmpty());
+  }
+
+  @Test
+  void prefixWithoutLogsSwitchesOverToo() throws Exception {
+    var live = closeLater(tenants.start(1));
+    var rebuilt = closeLater(tenants.start(2));
+    AtomicBoolean switched = new AtomicBoolean();
+
+    rebuilt.switchOver(TIMEOUT, connection -> switched.set(true));
+    rebuilt.await(tenants.prefix + "a", tenants.append("a"), TIMEOUT);
+
+    assertThat(switched).isTrue();
+    assertThat(List.of(live.isLive(), rebuilt.isLive())).containsExactly(false, true);
+    assertThat(live.done()).failsWithin(TIMEOUT);
+  }
+
+  @Test
+  void logThatAnotherRunnerHasRecoveredIsNoLongerListed() throws Exception {
+    tenants.append("a");
+    tenants.append("a");
+    client.log(tenants.prefix + "a").rules().trim("order", 1);
+    closeLater(tenants.start(1));
+    Eventually.holds(() -> !tenants.failures().isEmpty());
+    VarveClient another = node.client();
+
+    closeLater(
+        LogsRunner.start(
+            another,
+            tenants.prefix,
+            log -> tenants.projection(log, 1, database.store()).onMissing(gap -> {}).build()));
+
     Eventually.holds(() -> tenants.failures().isEmpty());
   }
 

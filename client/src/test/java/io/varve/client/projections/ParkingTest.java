@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An event that cannot be applied stops its source, and nothing else. */
 @Tag("integration")
@@ -184,12 +185,16 @@ class ParkingTest extends ProjectionTestBase {
     assertThat(runner.metrics().skipped()).isEqualTo(3);
   }
 
-  @Test
-  void erasureReachesAParkedSourceAndResumesIt() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void erasureReachesAParkedSourceAndResumesIt(boolean blocked) {
     append("a");
     bad.add(append("a"));
-    ProjectionRunner<Connection> runner = start(erasing(() -> false));
-    runner.await(append("a"), TIMEOUT);
+    ProjectionRunner<Connection> runner =
+        start(erasing(() -> false).toBuilder().maxParkedEvents(blocked ? 1 : 100).build());
+    append("a");
+    Eventually.holds(
+        () -> blocked ? runner.metrics().blocked() == 1 : runner.metrics().parked() == 2);
     assertThat(database.positions(name)).hasSize(1);
 
     client.erasures().erase(new Erasures.Selection.Source(source("a")), "asked");

@@ -60,6 +60,7 @@ class BenchmarkScriptsIT {
         "load and append: Varve ÷ PostgreSQL",
         "data on disk, MiB: Varve ÷ PostgreSQL",
         "long source ÷ catch-up: Varve",
+        "project 1 logs: Varve ÷ plain (Varve)",
         "Commands on three nodes: Varve ÷ PostgreSQL");
   }
 

@@ -141,7 +141,7 @@ final class GroupCheckup {
       findings.add(Finding.warning(CHECK, "", seen, METRICS));
     }
     return findings.isEmpty()
-        ? List.of(Finding.ok(CHECK, "", total + ", no parked sources"))
+        ? List.of(Finding.ok(CHECK, "", total + " visible to this token, no parked sources"))
         : findings;
   }
 }

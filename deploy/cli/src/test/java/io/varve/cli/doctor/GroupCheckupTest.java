@@ -38,7 +38,8 @@ class GroupCheckupTest {
   @Test
   void healthyGroupsMakeOneFinding() throws InterruptedException {
     assertThat(GroupCheckup.of(GROUPS, group -> status(group, 0, false), Eventually.TIMEOUT))
-        .containsExactly(Finding.ok("groups", "", "30 groups, no parked sources"));
+        .containsExactly(
+            Finding.ok("groups", "", "30 groups visible to this token, no parked sources"));
   }
 
   @Test

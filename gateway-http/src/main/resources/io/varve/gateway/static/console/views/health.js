@@ -80,6 +80,7 @@ export function show({ api, live, signal, fail }) {
   diagnose();
   return {
     title: 'Health',
-    element: h('div', {}, firstClusterNote(live, signal), doctor, advice, figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
+    element: h('div', {}, firstClusterNote(live, signal), doctor, advice,
+      h('p', { class: 'fine' }, 'Groups and moves are checked only in the logs that the gateway’s token covers.'), figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
   };
 }
