@@ -1,10 +1,10 @@
 package io.varve.cli.demo;
 
 import io.varve.cli.demo.theatre.Theatres;
-import io.varve.cli.doctor.ClusterDiagnosis;
 import io.varve.config.HostAndPort;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.http.Diagnosis;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.web.Access;
@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -136,7 +137,7 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   /** Starts the gateway with every client as an administrator, for local trials only. */
-  public void startGateway() {
+  public void startGateway(Function<GatewayConfig, Diagnosis> diagnosis) {
     IdentityOptions identity =
         IdentityOptions.keys(directory.signingKeys())
             .withCreateSigningKeys(true)
@@ -159,7 +160,7 @@ public final class DemoCluster implements AutoCloseable {
       if (closed) {
         throw new IllegalStateException("the cluster was closed");
       }
-      gateway = Gateway.start(config, ClusterDiagnosis.of(config));
+      gateway = Gateway.start(config, diagnosis.apply(config));
     }
   }
 

@@ -22,6 +22,7 @@ import io.varve.client.VarveException;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
 import io.varve.client.localfirst.LocalSource;
+import io.varve.gateway.http.Diagnosis;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -447,7 +448,7 @@ public final class Play {
       long seen = client.version(source);
       check(seen == 0, "the log has " + seen + " events of " + source + " already");
 
-      cluster.startGateway();
+      cluster.startGateway(config -> Diagnosis.NONE);
       device.landed().orTimeout(READY_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
       check(client.version(source) == 3, source + " is at version " + client.version(source));
       stage.held(

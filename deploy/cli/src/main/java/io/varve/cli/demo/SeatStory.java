@@ -11,6 +11,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalIntent;
 import io.varve.client.localfirst.LocalIntent.State;
+import io.varve.gateway.http.Diagnosis;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ final class SeatStory {
       LocalIntent theOthers = grace.intend(wish("Grace"));
       stage.held("each wish is on its device's disk, as an intent");
 
-      cluster.startGateway();
+      cluster.startGateway(config -> Diagnosis.NONE);
       hers = verdict(ada, hers);
       theOthers = verdict(grace, theOthers);
       boolean adaWon = hers.state() == State.ACCEPTED;

@@ -10,6 +10,7 @@ import io.varve.cli.demo.DemoException;
 import io.varve.cli.demo.DemoPorts;
 import io.varve.cli.demo.Play;
 import io.varve.cli.demo.Tenants;
+import io.varve.cli.doctor.ClusterDiagnosis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +84,7 @@ public final class DemoCommand implements Callable<Integer> {
       cluster.awaitReady(READY_LIMIT);
       Tenants.settle(cluster);
       cluster.openTheatres();
-      cluster.startGateway();
+      cluster.startGateway(ClusterDiagnosis::of);
       String http = "http://" + cluster.ports().httpAddress();
       console
           .err()
