@@ -39,6 +39,7 @@ class WholeSystemUnderFaultsTest {
 
     assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 1, 100))
         .cause()
-        .hasMessageFindingMatch("\\[(tagged )?events of ");
+        // An erasure, too, sees a stale history: it keeps finding the events that it has erased.
+        .hasMessageFindingMatch("\\[(tagged )?events of |more go on being appended");
   }
 }
