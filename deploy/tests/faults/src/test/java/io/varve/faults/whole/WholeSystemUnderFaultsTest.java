@@ -37,9 +37,8 @@ class WholeSystemUnderFaultsTest {
     Deployment nodes =
         new ProcessNodes(clusters, Options.plain().with(NodeBug.SERVES_OUTDATED_HISTORIES));
 
-    assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 1, 100))
+    assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 2, 100))
         .cause()
-        // An erasure, too, sees a stale history: it keeps finding the events that it has erased.
-        .hasMessageFindingMatch("\\[(tagged )?events of |more go on being appended");
+        .hasMessageFindingMatch("\\[(tagged )?events of ");
   }
 }
