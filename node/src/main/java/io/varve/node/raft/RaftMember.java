@@ -556,6 +556,7 @@ public final class RaftMember implements LocalRaftServer {
             () -> {
               try {
                 server.close();
+                RatisInternals.stopRoleThreads(division);
                 // A node that has left for lack of space would otherwise keep its disk full.
                 snapshots().deletePartialTransfers();
               } catch (IOException e) {

@@ -28,6 +28,12 @@ public final class RatisInternals {
   private static final Field TIMER = field(ROLE.getType(), "followerState", AtomicReference.class);
   private static final Field TIMER_STOPPED =
       field(impl("FollowerState"), "stopped", CompletableFuture.class);
+  private static final Method STOP_TIMER =
+      method(ROLE.getType(), "shutdownFollowerState", CompletableFuture.class);
+  private static final Method STOP_ELECTION =
+      method(ROLE.getType(), "shutdownLeaderElection", CompletableFuture.class);
+  private static final Method STOP_LEADER =
+      method(ROLE.getType(), "shutdownLeaderState", CompletableFuture.class, boolean.class);
   private static final Method CATCH_UP = method(impl("FollowerInfoImpl"), "catchUp", void.class);
 
   private static final Field CACHE = field(SegmentedRaftLog.class, "cache", Object.class);
@@ -64,6 +70,20 @@ public final class RatisInternals {
       if (timer != null) {
         ((CompletableFuture<?>) get(TIMER_STOPPED, timer)).complete(null);
       }
+    }
+  }
+
+  /**
+   * Stops the threads of a role that a member took while it was closing. Ratis stops each role in
+   * turn without the lock that guards role changes, so it misses a leader that steps down
+   * meanwhile.
+   */
+  static void stopRoleThreads(RaftServer.Division closed) {
+    Object role = get(ROLE, closed);
+    synchronized (closed) {
+      invoke(STOP_TIMER, role);
+      invoke(STOP_ELECTION, role);
+      invoke(STOP_LEADER, role, true);
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
@@ -112,6 +113,33 @@ class RaftMemberTest extends WithOwnCluster {
     }
 
     Eventually.holds("the server to close", member::isClosed);
+  }
+
+  @Test
+  void closeStopsTheTimerOfALeaderThatSteppedDownMeanwhile() throws Exception {
+    RaftMember member = startSingleNode();
+    RaftServer.Division division = member.division();
+    // Prevents a restart.
+    cluster.node("n1").closeSoon();
+    division.close();
+    // What a step-down does after Ratis has looked for a timer to stop.
+    Class<?> server = RatisInternals.impl("RaftServerImpl");
+    Object role = RatisInternals.field(server, "role", Object.class).get(division);
+    RatisInternals.method(role.getClass(), "transitionRole", void.class, RaftPeerRole.class)
+        .invoke(role, RaftPeerRole.FOLLOWER);
+    String timer = division.getMemberId() + "-FollowerState";
+    synchronized (division) {
+      RatisInternals.method(role.getClass(), "startFollowerState", void.class, server, Object.class)
+          .invoke(role, division, "test");
+      assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName).contains(timer);
+    }
+
+    assertThat(member.closeWithin(Duration.ofSeconds(60))).isTrue();
+
+    Eventually.holds(
+        "the timer to end",
+        () ->
+            Thread.getAllStackTraces().keySet().stream().noneMatch(t -> t.getName().equals(timer)));
   }
 
   private RaftMember startSingleNode() {
