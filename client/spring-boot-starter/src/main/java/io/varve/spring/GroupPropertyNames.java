@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -56,26 +57,7 @@ final class GroupPropertyNames {
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       if (source instanceof IterableConfigurationPropertySource names) {
         // One source for each of the environment's, to keep their precedence.
-        Map<String, MapConfigurationPropertySource> renamed = new HashMap<>();
-        names.stream()
-            .filter(ROOT::isAncestorOf)
-            .forEach(
-                name -> {
-                  Reading reading = read(name, groups);
-                  Optional.ofNullable(names.getConfigurationProperty(name))
-                      .ifPresent(
-                          property ->
-                              reading.setting.ifPresent(
-                                  setting ->
-                                      renamed
-                                          .computeIfAbsent(
-                                              reading.group,
-                                              any -> new MapConfigurationPropertySource())
-                                          .put(
-                                              prefix(reading.group) + "." + setting,
-                                              property.getValue())));
-                });
-        renamed.forEach((group, properties) -> sources.get(group).add(properties));
+        rename(names, groups).forEach((group, properties) -> sources.get(group).add(properties));
       }
     }
     Map<String, GroupProperties> bound = new HashMap<>();
@@ -86,6 +68,22 @@ final class GroupPropertyNames {
                 new Binder(own, new PropertySourcesPlaceholdersResolver(environment))
                     .bindOrCreate(prefix(group), GroupProperties.class)));
     return bound;
+  }
+
+  /** Returns a source's properties by group, under their canonical names. */
+  private static Map<String, MapConfigurationPropertySource> rename(
+      IterableConfigurationPropertySource source, Set<String> groups) {
+    Map<String, MapConfigurationPropertySource> renamed = new HashMap<>();
+    for (ConfigurationPropertyName name : source.filter(ROOT::isAncestorOf)) {
+      Reading reading = read(name, groups);
+      ConfigurationProperty property = source.getConfigurationProperty(name);
+      if (property != null && reading.setting.isPresent()) {
+        renamed
+            .computeIfAbsent(reading.group, any -> new MapConfigurationPropertySource())
+            .put(prefix(reading.group) + "." + reading.setting.get(), property.getValue());
+      }
+    }
+    return renamed;
   }
 
   private static String prefix(String group) {

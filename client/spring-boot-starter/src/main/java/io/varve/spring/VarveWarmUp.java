@@ -1,5 +1,6 @@
 package io.varve.spring;
 
+import io.varve.client.PermissionDeniedException;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -41,7 +42,10 @@ final class VarveWarmUp implements SmartLifecycle {
       unavailable("it has not answered within varve.warm-up.timeout, " + timeout, late);
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-      unavailable(String.valueOf(cause.getMessage()), cause);
+      // A token for other logs has connected all the same.
+      if (!(cause instanceof PermissionDeniedException)) {
+        unavailable(String.valueOf(cause.getMessage()), cause);
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       unavailable("interrupted", interrupted);

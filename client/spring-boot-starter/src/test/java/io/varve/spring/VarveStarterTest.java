@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
+import io.varve.client.PermissionDeniedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.projections.MemoryCheckpointStore;
@@ -12,8 +13,11 @@ import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Ports;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,39 @@ class VarveStarterTest {
                     .contains("endedProjections={broken=io.varve.client.InvalidArgumentException");
               });
     }
+  }
+
+  @Test
+  void failedRebuildIsReportedButHealthStaysUp() {
+    application.run(
+        context -> {
+          VarveClient client = context.getBean(VarveClient.class);
+          var live = Projection.builder("view", new MemoryCheckpointStore()).handler(event -> {});
+          ProjectionRunner.start(client, live.build()).close();
+          var broken = live.generation(2).filter(Filter.types("")).build();
+          try (ProjectionRunner<?> runner = ProjectionRunner.start(client, broken)) {
+            assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
+          }
+          assertThat(health(context)).startsWith("UP").contains("failedRebuilds={view=");
+        });
+  }
+
+  @Test
+  void tokenThatCannotReadTheDefaultLogStartsAndIsHealthy(EmbeddedVarve varve) {
+    InvocationHandler denying =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "headAsync", "connectAsync" ->
+                  CompletableFuture.failedFuture(new PermissionDeniedException("denied", "log"));
+              case "close" -> null;
+              default -> method.invoke(varve.client(), arguments);
+            };
+    Class<?>[] type = {VarveClient.class};
+    var tenant = (VarveClient) Proxy.newProxyInstance(type[0].getClassLoader(), type, denying);
+    application
+        .withBean(VarveClient.class, () -> tenant)
+        .withPropertyValues("varve.warm-up.required=true")
+        .run(context -> assertThat(health(context)).startsWith("UP").doesNotContain("head"));
   }
 
   @Test

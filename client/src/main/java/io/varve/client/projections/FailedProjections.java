@@ -9,96 +9,103 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tracks, per client, the projections whose runners have failed. Thread-safe. */
 final class FailedProjections {
+  private static final Logger LOG = LoggerFactory.getLogger(FailedProjections.class);
+  private static final long READ_TIMEOUT_SECONDS = 2;
+
   /** The log is empty unless the failure is a {@link LogsRunner}'s. */
   private record Key(String log, String name, int generation) {}
 
-  private static final class Failure {
-    final Key key;
-    final Throwable cause;
-    final IntSupplier readLive;
-    volatile int live;
-
-    Failure(Key key, Throwable cause, IntSupplier readLive) {
-      this.key = key;
-      this.cause = cause;
-      this.readLive = readLive;
-      this.live = key.generation;
-    }
-
-    /** Returns false, and keeps the last answer, if the store cannot be read. */
-    boolean refresh() {
-      try {
-        live = live > key.generation ? live : readLive.getAsInt();
-        return true;
-      } catch (RuntimeException unreadable) {
-        return false;
-      }
-    }
-  }
+  private record Failure(Key key, Throwable cause, AtomicInteger live, IntSupplier readLive) {}
 
   // Guarded by the class.
   private static final Map<VarveClient, Map<Key, Failure>> FAILURES = new WeakHashMap<>();
 
   private FailedProjections() {}
 
-  static void failed(VarveClient client, String log, Projection<?> projection, Throwable why) {
+  static void failed(
+      VarveClient client, String log, Projection<?> projection, int live, Throwable why) {
     // Not the projection itself, whose handler may keep the client from being collected.
     CheckpointStore<?> store = projection.store();
     Key key = new Key(log, projection.name(), projection.generation());
-    Failure failure =
-        new Failure(key, why, () -> store.liveGeneration(key.name).orElse(key.generation));
-    failure.refresh();
-    add(client, failure);
+    add(client, key, why, live, () -> store.liveGeneration(key.name).orElse(key.generation));
   }
 
   /** Records a failure that belongs to no generation. */
   static void failed(VarveClient client, String name, Throwable why) {
-    add(client, new Failure(new Key(name, name, 0), why, () -> 0));
+    add(client, new Key(name, name, 0), why, 0, () -> 0);
   }
 
-  private static synchronized void add(VarveClient client, Failure failure) {
-    FAILURES.computeIfAbsent(client, any -> new HashMap<>()).put(failure.key, failure);
+  /** Records that a generation of a projection or prefix has no runners, if it is live again. */
+  static void replaced(VarveClient client, CheckpointStore<?> store, String name, int generation) {
+    String why = "the database has lost the switch-over of '" + name + "': call switchOver again";
+    IntSupplier live = () -> Math.max(generation, store.liveGeneration(name).orElse(0));
+    if (store.transactional()) {
+      add(
+          client,
+          new Key("", name, generation),
+          new ProjectionException(why),
+          generation + 1,
+          live);
+    }
   }
 
-  static synchronized void started(VarveClient client, String log, Projection<?> projection) {
+  private static synchronized void add(
+      VarveClient client, Key key, Throwable why, int live, IntSupplier readLive) {
     FAILURES
-        .getOrDefault(client, new HashMap<>())
-        .remove(new Key(log, projection.name(), projection.generation()));
-    started(client, log);
+        .computeIfAbsent(client, any -> new HashMap<>())
+        .put(key, new Failure(key, why, new AtomicInteger(live), readLive));
   }
 
-  static synchronized void started(VarveClient client, String name) {
-    FAILURES.getOrDefault(client, new HashMap<>()).remove(new Key(name, name, 0));
+  static synchronized void started(VarveClient client, String log, String name, int generation) {
+    Map<Key, Failure> failures = FAILURES.getOrDefault(client, new HashMap<>());
+    failures.remove(new Key(log, name, generation));
+    failures.remove(new Key(log, log, 0));
   }
 
   static synchronized void dropped(VarveClient client, String log) {
     FAILURES.getOrDefault(client, new HashMap<>()).keySet().removeIf(key -> key.log.equals(log));
   }
 
-  static Map<String, Throwable> ofLiveGenerations(VarveClient client) {
-    return of(client, 0);
-  }
-
-  static Map<String, Throwable> ofRebuilds(VarveClient client) {
-    return of(client, 1);
-  }
-
-  /** Selects the failures whose generation compares to the live one as {@code order}. */
-  private static Map<String, Throwable> of(VarveClient client, int order) {
+  /** Selects the failures of live generations, or of newer ones. */
+  static Map<String, Throwable> of(VarveClient client, boolean rebuilds) {
+    List<Failure> all = all(client);
+    all.removeIf(failure -> rebuilds && failure.key.generation <= failure.live.get());
+    if (!all.isEmpty()) {
+      refresh(all);
+    }
     Map<String, Throwable> found = new TreeMap<>();
-    boolean readable = true;
-    for (Failure failure : all(client)) {
-      // Any process may have switched over since. An unreachable store is waited for only once.
-      readable = readable && failure.refresh();
-      if (Integer.compare(failure.key.generation, failure.live) == order) {
+    for (Failure failure : all) {
+      if (Integer.compare(failure.key.generation, failure.live.get()) == (rebuilds ? 1 : 0)) {
         found.put(failure.key.name, failure.cause);
       }
     }
     return Collections.unmodifiableMap(found);
+  }
+
+  /** Any process may have switched over. Keeps the last answers if a store is slow or down. */
+  private static void refresh(List<Failure> failures) {
+    FutureTask<Void> read =
+        new FutureTask<>(
+            () -> failures.forEach(one -> one.live.set(one.readLive.getAsInt())), null);
+    new WorkerThreads().start("varve-projection-health", read);
+    try {
+      read.get(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("cannot read which generations are live: {}", e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static synchronized List<Failure> all(VarveClient client) {

@@ -6,7 +6,12 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection proxy that keeps handlers from ending the transaction, which would commit an event's
@@ -18,6 +23,7 @@ final class GuardedConnection implements InvocationHandler {
       Set.of("commit", "close", "abort", "setAutoCommit", "setTransactionIsolation", "setReadOnly");
 
   private final Connection connection;
+  private final Queue<Statement> statements = new ConcurrentLinkedQueue<>();
   private volatile boolean over;
   private volatile boolean used;
 
@@ -46,6 +52,35 @@ final class GuardedConnection implements InvocationHandler {
     }
   }
 
+  /**
+   * Cancels the statements of a lent connection, which an interrupt does not reach. Does nothing
+   * with other transactions.
+   *
+   * @param abort whether to end the transaction too, which frees the checkpoint for other runners
+   */
+  static void cancel(@Nullable Object transaction, boolean abort) {
+    if (transaction instanceof Proxy
+        && Proxy.getInvocationHandler(transaction) instanceof GuardedConnection guard) {
+      // Drivers may block here.
+      new WorkerThreads().start("varve-projection-cancel", () -> guard.cancel(abort));
+    }
+  }
+
+  private void cancel(boolean abort) {
+    try (Connection closing = abort ? connection : null) {
+      for (Statement statement : statements) {
+        if (!over && !statement.isClosed()) {
+          statement.cancel();
+        }
+      }
+      if (closing != null) {
+        closing.abort(Runnable::run);
+      }
+    } catch (SQLException e) {
+      LoggerFactory.getLogger(GuardedConnection.class).warn("cannot cancel a handler's SQL", e);
+    }
+  }
+
   @Override
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     boolean toSavepoint = arguments != null && arguments.length == 1;
@@ -62,7 +97,11 @@ final class GuardedConnection implements InvocationHandler {
     }
     used = true;
     try {
-      return method.invoke(connection, arguments);
+      Object result = method.invoke(connection, arguments);
+      if (result instanceof Statement statement) {
+        statements.add(statement);
+      }
+      return result;
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }

@@ -25,6 +25,7 @@ final class HandlerCalls<T> {
 
   // The handler call in progress. Guarded by this.
   private @Nullable Thread caller;
+  private @Nullable T lent;
   private long position;
   private long sinceNanos;
   private boolean overdue;
@@ -67,7 +68,7 @@ final class HandlerCalls<T> {
   }
 
   private void call(int index, Event event, T transaction) throws HandlerFailure {
-    begin(event);
+    begin(event, transaction);
     Throwable failure = null;
     try {
       tracing.project(projection.name(), event).run(() -> projection.apply(event, transaction));
@@ -81,7 +82,8 @@ final class HandlerCalls<T> {
     }
   }
 
-  private synchronized void begin(Event event) {
+  private synchronized void begin(Event event, T transaction) {
+    lent = transaction;
     caller = Thread.currentThread();
     position = event.position();
     sinceNanos = System.nanoTime();
@@ -109,6 +111,7 @@ final class HandlerCalls<T> {
         || Duration.ofNanos(now - sinceNanos).compareTo(projection.handlerTimeout()) < 0) {
       return;
     }
+    GuardedConnection.cancel(lent, overdue);
     if (overdue) {
       Throwable where = new Throwable("the handler's thread");
       where.setStackTrace(caller.getStackTrace());

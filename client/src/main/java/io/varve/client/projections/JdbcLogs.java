@@ -184,17 +184,26 @@ final class JdbcLogs {
       Supplier<List<String>> projections,
       int to,
       Duration deadline,
+      boolean despiteParked,
       TransactionalWork<? super Connection> work)
       throws Exception {
     transactions.runCreating(connection -> lockPrefix(connection, pattern));
+    List<String> names = new ArrayList<>();
     new JdbcSwitchOver(transactions, to, deadline)
         .run(
             connection -> {
               StoreChecks.notRetired(pattern, to, lockPrefix(connection, pattern));
-              List<String> names = new ArrayList<>(projections.get());
+              names.clear();
+              names.addAll(projections.get());
               names.add(pattern);
               return JdbcSwitchOver.pending(connection, names, to).isEmpty() ? List.of() : names;
             },
-            work);
+            connection -> {
+              for (Stored log : read(despiteParked ? List.of() : names, to).values()) {
+                StoreChecks.noneParked(
+                    log.checkpoint.partition().projection(), log.checkpoint.parked());
+              }
+              work.run(connection);
+            });
   }
 }

@@ -105,8 +105,7 @@ final class JdbcSwitchOver {
     }
     if (connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
       // On this connection, the work's first DDL statement would commit the switch-over.
-      JdbcTransactions.lend(
-          connection, unused -> transactions.runWithWork(other -> runApart(other, work)));
+      JdbcTransactions.lend(connection, unused -> runApart(work));
     } else if (JdbcTransactions.lend(connection, work)) {
       JdbcTransactions.requireWhole(pending(connection, projections, to).isEmpty());
     }
@@ -114,14 +113,19 @@ final class JdbcSwitchOver {
   }
 
   /** A marker row shows whether the work rolled back, which a savepoint cannot once DDL has run. */
-  private static boolean runApart(Connection connection, TransactionalWork<? super Connection> work)
-      throws Exception {
+  private void runApart(TransactionalWork<? super Connection> work) throws Exception {
     String marker = "switch-over " + UUID.randomUUID();
-    JdbcGenerations.insert(connection, marker, 0);
-    JdbcTransactions.lend(connection, work);
-    JdbcTransactions.requireWhole(
-        update(connection, "DELETE FROM varve_projection WHERE projection = ?", marker) == 1);
-    return true;
+    String delete = "DELETE FROM varve_projection WHERE projection = ?";
+    AutoCloseable cleanup = () -> transactions.run(other -> update(other, delete, marker));
+    try (cleanup) {
+      transactions.runWithWork(
+          other -> {
+            JdbcGenerations.insert(other, marker, 0);
+            JdbcTransactions.lend(other, work);
+            JdbcTransactions.requireWhole(update(other, delete, marker) == 1);
+            return true;
+          });
+    }
   }
 
   private boolean hasCaughtUp(Connection connection, List<String> projections)

@@ -173,7 +173,7 @@ final class LogScheduler {
 
   /** The logs whose checkpoints should be read: all, or those that are deferred or awaited. */
   synchronized Map<String, LogProjection<?>> toPoll(boolean all) {
-    waiters.values().removeIf(Waiters::isEmpty);
+    waiters.values().removeIf(Waiters::prune);
     Map<String, LogProjection<?>> due = new HashMap<>();
     (all ? logs.keySet().stream() : Stream.concat(deferred.stream(), waiters.keySet().stream()))
         .forEach(

@@ -54,7 +54,7 @@ final class LogWorkers<T> {
   }
 
   void start(int atATime) {
-    FailedProjections.started(client, name);
+    FailedProjections.started(client, name, name, 0);
     start("watch", this::follow);
     start("poll", this::poll);
     for (int i = 0; i < atATime; i++) {
@@ -230,23 +230,27 @@ final class LogWorkers<T> {
       throw e;
     }
     scheduler.opened(log, Optional.of(opened));
-    FailedProjections.started(client, log, projection);
+    FailedProjections.started(client, log, projection.name(), projection.generation());
     synchronized (this) {
       if (gauges.isEmpty() && !scheduler.hasEnded()) {
         gauges = Optional.of(new Gauges(projection, opened.pattern().orElse(prefix + "*")));
         gauges.get().register(this::metrics);
+        FailedProjections.started(
+            client, "", opened.pattern().orElse(name), projection.generation());
       }
     }
   }
 
   private void endIfSwitchedOver(LogProjection<T> opened) {
-    int generation = opened.projection().generation();
     if (opened.pattern().isEmpty() || opened.database().isEmpty()) {
       return;
     }
-    FencedException retired = StoreChecks.retired(opened.pattern().get(), generation);
-    if (opened.database().get().switchedTo(opened.pattern().get()) > generation && end(retired)) {
+    int generation = opened.projection().generation();
+    String pattern = opened.pattern().get();
+    FencedException retired = StoreChecks.retired(pattern, generation);
+    if (opened.database().get().switchedTo(pattern) > generation && end(retired)) {
       LOG.info("{}", retired.getMessage());
+      FailedProjections.replaced(client, opened.projection().store(), pattern, generation);
       done.completeExceptionally(retired);
     }
   }
@@ -287,10 +291,16 @@ final class LogWorkers<T> {
   }
 
   private void fail(String log, Optional<Projection<T>> projection, RuntimeException why) {
-    if (!scheduler.hasEnded() && projection.filter(Projection::isRetired).isEmpty()) {
+    if (scheduler.hasEnded()) {
+      return;
+    }
+    int live = projection.map(Projection::liveGeneration).orElse(0);
+    if (live > projection.map(Projection::generation).orElse(0)) {
+      LOG.warn("the projection of log {} ends: generation {} is live", log, live);
+    } else {
       LOG.error("the projection of log {} failed permanently", log, why);
       projection.ifPresentOrElse(
-          known -> FailedProjections.failed(client, log, known, why),
+          known -> FailedProjections.failed(client, log, known, live, why),
           () -> FailedProjections.failed(client, log, why));
     }
     scheduler.failed(log, why);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -119,23 +120,28 @@ public final class LogsRunner<T> implements AutoCloseable {
   public void awaitAll(Duration deadline) throws InterruptedException {
     long end = System.nanoTime() + deadline.toNanos();
     for (LogDescription log : logs()) {
-      boolean waiting = true;
-      while (waiting) {
-        try {
-          await(log.name(), log.head(), Duration.ofSeconds(1));
-          waiting = false;
-        } catch (DeadlineExceededException | ProjectionException e) {
-          waiting =
-              client.logs().describe(log.name()).filter(now -> now.movedTo().isEmpty()).isPresent();
-          if (waiting && e instanceof ProjectionException) {
-            throw e;
-          }
-          if (waiting && System.nanoTime() - end > 0) {
-            throw new DeadlineExceededException(
-                "the projection of the log " + log.name() + " has not caught up in " + deadline, e);
-          }
+      while (!isSettled(log, Math.min(end - System.nanoTime(), TimeUnit.SECONDS.toNanos(1)))) {
+        if (System.nanoTime() - end >= 0) {
+          throw new DeadlineExceededException(
+              "the projection of the log " + log.name() + " has not caught up in " + deadline,
+              null);
         }
       }
+    }
+  }
+
+  /** Whether a log reaches its head in time, or has left the cluster. */
+  private boolean isSettled(LogDescription log, long nanos) throws InterruptedException {
+    try {
+      await(log.name(), log.head(), Duration.ofNanos(nanos));
+      return true;
+    } catch (DeadlineExceededException | ProjectionException e) {
+      boolean left =
+          client.logs().describe(log.name()).filter(now -> now.movedTo().isEmpty()).isEmpty();
+      if (!left && e instanceof ProjectionException) {
+        throw e;
+      }
+      return left;
     }
   }
 
@@ -181,12 +187,8 @@ public final class LogsRunner<T> implements AutoCloseable {
    * @throws ProjectionException if the projections do not qualify for {@link #switchOver}
    */
   public boolean isLive() {
-    LogProjection<T> first = first();
-    List<String> names = names(first);
-    return first
-        .database()
-        .orElseThrow()
-        .isLive(first.pattern().orElseThrow(), names, first.projection().generation());
+    Prefix all = describe();
+    return all.database.isLive(all.pattern, all.names, all.generation);
   }
 
   /**
@@ -208,32 +210,22 @@ public final class LogsRunner<T> implements AutoCloseable {
    * @throws Exception any exception from the work, unchanged; the old generation stays live
    */
   public void switchOver(Duration deadline, TransactionalWork<? super T> work) throws Exception {
-    switchOverDespiteParked(
-        deadline,
-        transaction -> {
-          LogProjection<T> first = first();
-          for (JdbcLogs.Stored log :
-              first
-                  .database()
-                  .orElseThrow()
-                  .read(names(first), first.projection().generation())
-                  .values()) {
-            List<ParkedSource> parked = log.checkpoint().parked();
-            if (!parked.isEmpty()) {
-              throw StoreChecks.parked(
-                  log.checkpoint().partition().projection(), parked.size(), parked.get(0));
-            }
-          }
-          work.run(transaction);
-        });
+    switchOver(deadline, false, work);
   }
 
   /** Like {@link #switchOver}, but proceeds even if this generation has parked sources. */
-  @SuppressWarnings("unchecked") // The store is a JdbcCheckpointStore, so T is Connection.
   public void switchOverDespiteParked(Duration deadline, TransactionalWork<? super T> work)
       throws Exception {
+    switchOver(deadline, true, work);
+  }
+
+  @SuppressWarnings("unchecked") // The store is a JdbcCheckpointStore, so T is Connection.
+  private void switchOver(
+      Duration deadline, boolean despiteParked, TransactionalWork<? super T> work)
+      throws Exception {
     long end = System.nanoTime() + deadline.toNanos();
-    if (isLive()) {
+    Prefix all = describe();
+    if (all.database.isLive(all.pattern, all.names, all.generation)) {
       return;
     }
     try {
@@ -241,43 +233,46 @@ public final class LogsRunner<T> implements AutoCloseable {
     } catch (DeadlineExceededException e) {
       throw new TimeoutException(e.getMessage() + "; nothing was changed");
     }
-    LogProjection<T> first = first();
-    first
-        .database()
-        .orElseThrow()
-        .switchOver(
-            first.pattern().orElseThrow(),
-            () -> names(first),
-            first.projection().generation(),
-            Duration.ofNanos(end - System.nanoTime()),
-            connection -> work.run((T) connection));
+    all.database.switchOver(
+        all.pattern,
+        () -> describe().names,
+        all.generation,
+        Duration.ofNanos(end - System.nanoTime()),
+        despiteParked,
+        connection -> work.run((T) connection));
+    FailedProjections.replaced(client, all.store, all.pattern, all.generation - 1);
   }
 
-  private LogProjection<T> first() {
-    String log = logs().stream().findFirst().map(LogDescription::name).orElse(prefix + "0");
-    LogProjection<T> first = LogProjection.of(projections.apply(log), prefix, log);
+  /** What the projections of all logs share, and their names. */
+  private record Prefix(
+      CheckpointStore<?> store,
+      JdbcLogs database,
+      String pattern,
+      int generation,
+      List<String> names) {}
+
+  private Prefix describe() {
+    List<String> logs = logs().stream().map(LogDescription::name).toList();
+    String any = logs.isEmpty() ? prefix + "0" : logs.get(0);
+    LogProjection<T> first = LogProjection.of(projections.apply(any), prefix, any);
     if (first.database().isEmpty() || first.pattern().isEmpty()) {
       throw new ProjectionException(
           "a prefix switches over only with a JdbcCheckpointStore that has all tables of ddl(), and names such as \"invoices.\" + log");
     }
-    return first;
-  }
-
-  /** The names of all logs' projections, which must be like the first. */
-  private List<String> names(LogProjection<T> first) {
+    Projection<T> model = first.projection();
     List<String> names = new ArrayList<>();
-    for (LogDescription log : logs()) {
-      Projection<T> projection = projections.apply(log.name());
-      if (!first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log.name()))
-          || !LogProjection.Location.of(projection)
-              .equals(LogProjection.Location.of(first.projection()))) {
+    for (String log : logs) {
+      Projection<T> projection = projections.apply(log);
+      if (!first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log))
+          || !LogProjection.Location.of(projection).equals(LogProjection.Location.of(model))) {
         throw new ProjectionException(
             "projection %s of the log %s cannot switch over with the others: all need one store, generation and form of name"
-                .formatted(projection, log.name()));
+                .formatted(projection, log));
       }
       names.add(projection.name());
     }
-    return names;
+    return new Prefix(
+        model.store(), first.database().get(), first.pattern().get(), model.generation(), names);
   }
 
   /** Stops this runner as {@link ProjectionRunner#close} does. Idempotent. */

@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.CheckpointCommit.Park;
@@ -75,26 +76,23 @@ final class ParkedActions<T> {
     asked = false;
     askedNanos = System.nanoTime();
     for (ParkedSource source : partition.verify()) {
-      if (source.action() != ParkedAction.NONE && partition.parked(source.source()).isPresent()) {
+      if (source.action() != ParkedAction.NONE) {
         partition.park(source);
-        perform(source);
+        if (source.action() == ParkedAction.SKIP_EVENT) {
+          skipEvent(source);
+        } else {
+          replay(source);
+        }
       }
     }
     partition.report();
-  }
-
-  private void perform(ParkedSource source) throws Exception {
-    switch (source.action()) {
-      case NONE -> {}
-      case SKIP_EVENT -> skipEvent(source);
-      case RESUME, SKIP_ALL -> replay(source);
-    }
   }
 
   /** Applies the notices of parked sources that a blocked partition has not reached. */
   void performWhileBlocked() throws Exception {
     if (System.nanoTime() - lookedAheadNanos > OwnedPartition.VERIFY_INTERVAL.toNanos()) {
       lookedAheadNanos = System.nanoTime();
+      noticed.values().removeIf(position -> position <= partition.position());
       for (ParkedSource source : partition.verify()) {
         long from = Math.max(partition.position(), noticed.getOrDefault(source.source(), 0L)) + 1;
         for (Event notice :
@@ -163,8 +161,13 @@ final class ParkedActions<T> {
         break;
       }
       if (event.isMissing() || (skipping && !event.isErasureNotice())) {
-        if (!skipping) {
-          projection.missing(event);
+        try {
+          if (!skipping) {
+            projection.missing(event);
+          }
+        } catch (EventsGoneException gone) {
+          parkAgain(left, event, gone);
+          return;
         }
         left = left.from(event.position() + 1, left.events(), left.error(), action);
         partition.commit(new Park(left, action));
@@ -176,17 +179,7 @@ final class ParkedActions<T> {
         return;
       }
       if (failure.isPresent()) {
-        ParkedSource again =
-            left.from(
-                event.position(), left.events(), String.valueOf(failure.get()), ParkedAction.NONE);
-        partition.commit(new Park(again, action));
-        partition.park(again);
-        LOG.warn(
-            "{} could not replay position {} of '{}'",
-            partition,
-            event.position(),
-            Printable.line(event.source()),
-            failure.get());
+        parkAgain(left, event, failure.get());
         return;
       }
       left = partition.parked(source.source()).orElseThrow();
@@ -198,6 +191,15 @@ final class ParkedActions<T> {
     } else {
       asked = true;
     }
+  }
+
+  private void parkAgain(ParkedSource source, Event at, Throwable why) throws Exception {
+    ParkedSource again =
+        source.from(at.position(), source.events(), why.toString(), ParkedAction.NONE);
+    partition.commit(new Park(again, source.action()));
+    partition.park(again);
+    String name = Printable.line(source.source());
+    LOG.warn("{} could not replay position {} of '{}'", partition, at.position(), name, why);
   }
 
   /** Applies one parked event with retries, and returns the final failure, if any. */

@@ -110,12 +110,13 @@ public final class Projection<T> {
         .accept(missing);
   }
 
-  /** Whether a newer generation is known to be live. */
-  boolean isRetired() {
+  /** The live generation; this one if that is unknown. */
+  int liveGeneration() {
     try {
-      return settings.store.liveGeneration(name()).orElse(0) > generation();
-    } catch (RuntimeException unknown) {
-      return false;
+      return settings.store.liveGeneration(name()).orElse(generation());
+    } catch (RuntimeException e) {
+      LoggerFactory.getLogger(Projection.class).warn("cannot read whether {} is live", this, e);
+      return generation();
     }
   }
 

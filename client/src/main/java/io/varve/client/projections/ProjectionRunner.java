@@ -97,7 +97,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     runner.open();
     runner.progress.head(head.position());
     runner.gauges.register(runner::metrics);
-    FailedProjections.started(client, "", projection);
+    FailedProjections.started(client, "", projection.name(), projection.generation());
     runner.thread.start();
     return runner;
   }
@@ -126,16 +126,17 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   /**
    * Returns the causes of failed live generations by projection name, for health checks. It covers
    * the runners of this client and of those derived from it. A generation stays listed until it is
-   * started again with the same client, or is replaced. While any runner has failed, this reads its
-   * store.
+   * started again with the same client, or is replaced. A replaced one is listed if the database
+   * loses the switch-over. So after a failure or switch-over this reads the store, for at most two
+   * seconds.
    */
   public static Map<String, Throwable> failures(VarveClient client) {
-    return FailedProjections.ofLiveGenerations(client);
+    return FailedProjections.of(client, false);
   }
 
   /** Like {@link #failures}, for generations that are not live yet, which no reader depends on. */
   public static Map<String, Throwable> failedRebuilds(VarveClient client) {
-    return FailedProjections.ofRebuilds(client);
+    return FailedProjections.of(client, true);
   }
 
   /** Returns the projection that this runner runs. */
@@ -166,7 +167,6 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws IllegalArgumentException if the position is negative
    */
   public CompletableFuture<Applied> await(long position) {
-
     CompletableFuture<Applied> future = waiters.add(position);
     signal();
     return future;
@@ -260,7 +260,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         deadline,
         transaction -> {
           // Check last: sources may have been parked while catching up.
-          refuseIfParked();
+          StoreChecks.noneParked(projection.toString(), parked());
           work.run(transaction);
         });
   }
@@ -279,13 +279,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
           throw e;
         }
       }
-    }
-  }
-
-  private void refuseIfParked() {
-    List<ParkedSource> parked = parked();
-    if (!parked.isEmpty()) {
-      throw StoreChecks.parked(projection.toString(), parked.size(), parked.get(0));
+      FailedProjections.replaced(client, store, projection.name(), live);
     }
   }
 
@@ -340,11 +334,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         why instanceof RuntimeException unchecked
             ? unchecked
             : new ProjectionException("projection " + projection + " cannot go on: " + why, why);
-    if (projection.isRetired()) {
+    int live = projection.liveGeneration();
+    if (live > projection.generation()) {
       LOG.info("projection {} ends: a newer generation is live", projection);
+      FailedProjections.replaced(client, store, projection.name(), projection.generation());
     } else {
       LOG.error("projection {} failed permanently", projection, why);
-      FailedProjections.failed(client, "", projection, told);
+      FailedProjections.failed(client, "", projection, live, told);
     }
     synchronized (this) {
       if (failure.isEmpty()) {
@@ -404,7 +400,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private void tick(Leases of) throws InterruptedException {
     List<Integer> fenced = workers.takeFenced();
     fenced.forEach(of::lost);
-    if (!fenced.isEmpty() && projection.isRetired()) {
+    if (!fenced.isEmpty() && projection.liveGeneration() > projection.generation()) {
       fail(StoreChecks.retired(projection.name(), projection.generation()));
       return;
     }
@@ -420,14 +416,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   /** Completes the waiters whose position has been reached. */
   private void complete() {
-    if (waiters.isEmpty()) {
+    if (waiters.prune()) {
       return;
     }
     overall.now().ifPresent(now -> waiters.reached(now.position(), now.parked()));
   }
 
   private synchronized void sleep() throws InterruptedException {
-    Duration longest = waiters.isEmpty() ? IDLE : WAITED_FOR;
+    Duration longest = waiters.prune() ? IDLE : WAITED_FOR;
     if (leases.isPresent() && leases.get().interval().compareTo(longest) < 0) {
       longest = leases.get().interval();
     }

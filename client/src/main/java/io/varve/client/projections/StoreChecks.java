@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import java.time.Duration;
+import java.util.List;
 
 /** Validation and error messages shared by all checkpoint stores. */
 final class StoreChecks {
@@ -64,9 +65,11 @@ final class StoreChecks {
                 .formatted(commit.partition(), position, commit.fromPosition()));
   }
 
-  static ProjectionException parked(String projection, int count, ParkedSource first) {
-    return new ProjectionException(
-        "projection %s is not made live: it has parked sources (%d), such as '%s' for %s. Resume or skip them, or call switchOverDespiteParked"
-            .formatted(projection, count, first.source(), first.error()));
+  static void noneParked(String projection, List<ParkedSource> parked) {
+    if (!parked.isEmpty()) {
+      throw new ProjectionException(
+          "projection %s is not made live: it has parked sources (%d), such as '%s' for %s. Resume or skip them, or call switchOverDespiteParked"
+              .formatted(projection, parked.size(), parked.get(0).source(), parked.get(0).error()));
+    }
   }
 }

@@ -64,8 +64,8 @@ final class Waiters {
     return future;
   }
 
-  /** Whether nobody waits any longer. */
-  synchronized boolean isEmpty() {
+  /** Forgets the callers that gave up, and returns whether none is left. */
+  synchronized boolean prune() {
     while (!waiting.isEmpty() && waiting.peek().future().isDone()) {
       waiting.remove();
     }
@@ -105,7 +105,7 @@ final class Waiters {
       while (!waiting.isEmpty() && waiting.peek().position() <= position) {
         done.add(waiting.remove());
       }
-      boolean unused = isEmpty();
+      prune();
     }
     for (Waiter waiter : done) {
       Set<String> withheld = new HashSet<>();

@@ -16,9 +16,11 @@ import io.varve.testing.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,6 +163,7 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
         .containsIgnoringCase("mistyped");
 
     assertThat(store.liveGeneration("q")).hasValue(1);
+    assertThat(database.number("SELECT COUNT(*) FROM varve_projection")).isOne();
     store.commit(commit(token, 0, 0), connection -> {});
     store.switchOver("q", 1, 2, Eventually.TIMEOUT, connection -> Database.run(connection, ddl));
     assertThat(store.liveGeneration("q")).hasValue(2);
@@ -211,6 +214,34 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
         assertThat(tenants.failures()).isEmpty();
       }
     }
+  }
+
+  @Test
+  void anotherRunnerTakesOverFromAHandlerThatIgnoresInterrupts() throws Exception {
+    Tenants tenants = new Tenants(NODES.of(getClass()).client(), database);
+    long position = tenants.append("a");
+    VarveClient client = NODES.of(getClass()).client().log(tenants.prefix + "a");
+    var working = tenants.projection(client.logName(), 1, database.store()).build();
+    Semaphore release = new Semaphore(0);
+    var stuck =
+        ProjectionRunner.start(
+            client,
+            working.toBuilder()
+                .handlerTimeout(Duration.ofMillis(100))
+                .handler(event -> release.acquireUninterruptibly())
+                .build());
+    try {
+      assertThatThrownBy(() -> stuck.await(position, Eventually.TIMEOUT))
+          .hasMessageContaining("ignores an interrupt");
+      try (var other = ProjectionRunner.start(client, working)) {
+        other.await(position, Eventually.TIMEOUT);
+      }
+    } finally {
+      release.release();
+      stuck.close();
+    }
+
+    tenants.assertComplete(1);
   }
 
   record Address(String street) {}

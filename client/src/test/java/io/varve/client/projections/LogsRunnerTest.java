@@ -185,6 +185,25 @@ class LogsRunnerTest extends ProjectionTestBase {
   }
 
   @Test
+  void lostSwitchOverIsAFailureUntilItIsRepeated() throws Exception {
+    tenants.append("a");
+    var live = closeLater(tenants.start(1));
+    live.awaitAll(TIMEOUT);
+    var rebuilt = closeLater(tenants.start(2));
+    rebuilt.switchOver(TIMEOUT, connection -> {});
+    assertThat(live.done()).failsWithin(TIMEOUT);
+    assertThat(tenants.failures()).isEmpty();
+
+    database.execute(
+        "UPDATE varve_projection SET live_generation = CASE WHEN projection LIKE '%*' THEN 0 ELSE 1 END");
+
+    assertThat(tenants.failures().get("noted." + tenants.prefix + "*"))
+        .hasMessageContaining("call switchOver again");
+    rebuilt.switchOver(TIMEOUT, connection -> {});
+    assertThat(tenants.failures()).isEmpty();
+  }
+
+  @Test
   void prefixWithoutLogsSwitchesOverToo() throws Exception {
     var live = closeLater(tenants.start(1));
     var rebuilt = closeLater(tenants.start(2));
@@ -214,6 +233,23 @@ class LogsRunnerTest extends ProjectionTestBase {
             log -> tenants.projection(log, 1, database.store()).onMissing(gap -> {}).build()));
 
     Eventually.holds(() -> tenants.failures().isEmpty());
+  }
+
+  @Test
+  void sourceWhoseParkedEventsExpiredStaysParkedAndItsLogContinues() throws Exception {
+    String log = tenants.prefix + "a";
+    tenants.append("a");
+    var runner = start(1, LogsRunnerTest::failing);
+    runner.await(log, tenants.append("a"), TIMEOUT);
+    client.log(log).rules().trim("order", 1);
+
+    runner.request(log, "order", ParkedAction.RESUME);
+
+    Eventually.holds(() -> runner.parked(log).get(0).error().contains("onMissing"));
+    runner.await(log, tenants.append("a"), TIMEOUT);
+    assertThat(tenants.failures()).isEmpty();
+    runner.request(log, "order", ParkedAction.SKIP_ALL);
+    Eventually.holds("nothing to be parked", () -> runner.parked(log).isEmpty());
   }
 
   @Test

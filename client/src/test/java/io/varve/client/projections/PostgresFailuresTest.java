@@ -3,11 +3,13 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Event;
+import io.varve.client.RetryPolicy;
 import io.varve.testing.Eventually;
 import io.varve.testing.databases.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +70,22 @@ class PostgresFailuresTest extends ProjectionTestBase {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
+  }
+
+  @Test
+  void handlerTimeoutCancelsAStatement() throws SQLException {
+    Database database = closeLater(Database.over(POSTGRES.database()));
+    long position = append("a");
+    ProjectionRunner<Connection> runner =
+        start(
+            Projection.builder(name, database.store())
+                .filter(filter())
+                .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
+                .handlerTimeout(Duration.ofSeconds(3))
+                .handler((event, connection) -> run(connection, "SELECT pg_sleep(600)"))
+                .build());
+
+    assertThat(runner.await(position, TIMEOUT).parked()).containsExactly(name + "/a");
   }
 
   @ParameterizedTest

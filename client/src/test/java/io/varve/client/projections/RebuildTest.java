@@ -209,5 +209,10 @@ class RebuildTest extends ProjectionTestBase {
     rebuilt.switchOver(TIMEOUT, connection -> {});
     assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
     assertThat(ProjectionRunner.failedRebuilds(client)).doesNotContainKey(name);
+
+    database.execute("UPDATE varve_projection SET live_generation = 1");
+    assertThat(ProjectionRunner.failures(client).get(name)).isNotNull();
+    rebuilt.switchOver(TIMEOUT, connection -> {});
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
   }
 }
