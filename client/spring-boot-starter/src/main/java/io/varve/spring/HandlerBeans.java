@@ -1,12 +1,14 @@
 package io.varve.spring;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -123,8 +125,7 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
           // Other scopes, such as "refresh", work behind a proxy.
           String target = ScopedProxyUtils.getTargetBeanName(name);
           if (beans.containsBeanDefinition(target)
-              ? Set.of("request", "session", "websocket")
-                  .contains(beans.getBeanDefinition(target).getScope())
+              ? hasWebScope(beans, target)
               : !beans.isSingleton(name)) {
             throw refused(name, "has a scope in which no consumer runs: make it a singleton");
           }
@@ -148,7 +149,7 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
                     !ScopedProxyUtils.isScopedTarget(name)
                         && (!beans.containsSingleton(name) || beans.isFactoryBean(name)))
             .toList();
-    if (hidden.isEmpty() || !AutoConfigurationPackages.has(beans)) {
+    if (hidden.isEmpty()) {
       return;
     }
     ClassPathScanningCandidateComponentProvider scanner =
@@ -171,22 +172,41 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
             return matchSuperClass(name);
           }
         });
-    for (String base : AutoConfigurationPackages.get(beans)) {
+    for (String base : applicationPackages(hidden)) {
       for (BeanDefinition candidate : scanner.findCandidateComponents(base)) {
         Class<?> handler =
             ClassUtils.resolveClassName(
                 Objects.requireNonNull(candidate.getBeanClassName()), beans.getBeanClassLoader());
         for (String name : hidden) {
-          Class<?> declared = beans.getType(name, false);
-          if (declared != null
-              && declared.isAssignableFrom(handler)
+          Class<?> declared = Objects.requireNonNullElse(beans.getType(name, false), Object.class);
+          if (declared.isAssignableFrom(handler)
               && HandlerMethod.declaredBy(declared).isEmpty()
-              && (beans.isSingleton(name) || beans.isPrototype(name))) {
+              && !hasWebScope(beans, name)) {
             Object unused = beans.getBean(name);
           }
         }
       }
     }
+  }
+
+  /** Without {@code @SpringBootApplication}, those of the classes that declare the beans. */
+  private Collection<String> applicationPackages(List<String> names) {
+    return AutoConfigurationPackages.has(beans)
+        ? AutoConfigurationPackages.get(beans)
+        : names.stream()
+            .filter(beans::containsBeanDefinition)
+            .map(name -> beans.getBeanDefinition(name).getFactoryBeanName())
+            .flatMap(Stream::ofNullable)
+            .flatMap(factory -> Stream.ofNullable(beans.getType(factory, false)))
+            .map(Class::getPackageName)
+            .filter(name -> !name.isEmpty() && !name.startsWith("org.springframework."))
+            .collect(Collectors.toSet());
+  }
+
+  private static boolean hasWebScope(ConfigurableListableBeanFactory beans, String name) {
+    return beans.containsBeanDefinition(name)
+        && Set.of("request", "session", "websocket")
+            .contains(Objects.requireNonNullElse(beans.getBeanDefinition(name).getScope(), ""));
   }
 
   private static IllegalStateException refused(String name, String why) {

@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.CustomScopeConfigurer;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -35,6 +37,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -179,6 +182,21 @@ class HandlerBeansTest {
     }
   }
 
+  static class HiddenInAScope {
+    @Bean
+    static CustomScopeConfigurer scopes() {
+      CustomScopeConfigurer scopes = new CustomScopeConfigurer();
+      scopes.addScope("thread", new SimpleThreadScope());
+      return scopes;
+    }
+
+    @Bean
+    @Scope("thread")
+    Service service() {
+      return new Plain();
+    }
+  }
+
   private static Object proxy(Object target, boolean ofClass) {
     ProxyFactory factory = new ProxyFactory(target);
     factory.setProxyTargetClass(ofClass);
@@ -212,6 +230,17 @@ class HandlerBeansTest {
     assertWorks(varve, beans.getSimpleName(), application(varve, beans));
   }
 
+  @Test
+  void hiddenHandlerWorksWithoutApplicationPackages(EmbeddedVarve varve) {
+    assertWorks(
+        varve,
+        "imported",
+        new ApplicationContextRunner()
+            .withUserConfiguration(LazyInterface.class)
+            .withConfiguration(AutoConfigurations.of(VarveAutoConfiguration.class))
+            .withPropertyValues("varve.target=" + varve.target()));
+  }
+
   static Stream<Arguments> refused() {
     return Stream.of(
         arguments(InterfaceProxy.class, "not found in any interface"),
@@ -221,6 +250,7 @@ class HandlerBeansTest {
         arguments(Cached.class, "@Cacheable"),
         arguments(Prototype.class, "make it a singleton"),
         arguments(HiddenPrototype.class, "make it a singleton"),
+        arguments(HiddenInAScope.class, "make it a singleton"),
         arguments(PerRequest.class, "make it a singleton"),
         arguments(Twice.class, "only one would be called"),
         arguments(TwoClients.class, "@Primary"));

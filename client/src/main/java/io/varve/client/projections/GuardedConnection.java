@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.Queue;
 import java.util.Set;
@@ -100,10 +101,23 @@ final class GuardedConnection implements InvocationHandler {
       Object result = method.invoke(connection, arguments);
       if (result instanceof Statement statement) {
         statements.add(statement);
+        limit(statement);
       }
       return result;
     } catch (InvocationTargetException e) {
       throw e.getCause();
+    }
+  }
+
+  /** A socket timeout would leave the statement running in the database, with its locks. */
+  private void limit(Statement statement) throws SQLException {
+    try {
+      int seconds = connection.getNetworkTimeout() / 1_000;
+      if (seconds > 1 && statement.getQueryTimeout() == 0) {
+        statement.setQueryTimeout(seconds - 1);
+      }
+    } catch (SQLFeatureNotSupportedException noSocketTimeout) {
+      // The handler timeout still applies.
     }
   }
 }

@@ -42,11 +42,25 @@ final class JdbcGenerations {
         live);
   }
 
-  /** Deletes all rows of a generation; throws if it is live. */
+  /** Deletes all rows of a generation; throws if it is live. A prefix's pattern covers its logs. */
   static void forget(Connection connection, String projection, int generation, boolean hasLeases)
       throws SQLException {
     if (lockLive(connection, projection).orElse(0) == generation) {
       throw StoreChecks.live(projection, generation);
+    }
+    int star = projection.indexOf('*');
+    if (star >= 0) {
+      for (String name :
+          query(
+              connection,
+              row -> row.getString(1),
+              "SELECT projection FROM varve_projection WHERE live_generation <> ? AND projection NOT LIKE '%*%'",
+              generation)) {
+        if (name.startsWith(projection.substring(0, star))
+            && name.endsWith(projection.substring(star + 1))) {
+          forget(connection, name, generation, hasLeases);
+        }
+      }
     }
     if (hasLeases) {
       update(connection, "DELETE FROM varve_lease" + OF_GENERATION, projection, generation);

@@ -221,7 +221,9 @@ final class LogScheduler {
         state.map(Local::position).orElse(0L), state.map(Local::parked).orElse(List.of()));
     if (failure != null) {
       waiting.fail(
-          new ProjectionException("the projection of the log " + name + " has ended", failure));
+          new ProjectionException(
+              "the projection of the log " + name + " has ended: " + failure.getMessage(),
+              failure));
     }
   }
 

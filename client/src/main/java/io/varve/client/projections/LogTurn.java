@@ -16,6 +16,7 @@ final class LogTurn<T> {
 
   final String log;
   final PartitionWorker<T> worker;
+  final Thread thread = Thread.currentThread();
 
   private final LogProjection<T> opened;
   private final LogScheduler scheduler;

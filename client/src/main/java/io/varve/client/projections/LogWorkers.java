@@ -145,6 +145,7 @@ final class LogWorkers<T> {
     } catch (ProjectionException stuck) {
       turns.remove(turn.log);
       turn.worker.stop();
+      threads.abandon(turn.thread);
       fail(turn.log, Optional.of(turn.projection()), stuck);
       start("replacement", this::work);
     }
@@ -193,7 +194,7 @@ final class LogWorkers<T> {
           || (e instanceof FencedException && (shared || scheduler.firstFence(log)))) {
         // The watch and the lease decide whose log it is: a former owner can claim late.
         LOG.info("the projection of log {} is being handed over: {}", log, e.getMessage());
-      } else if (isPassing(e)) {
+      } else if (isPassing(e) || (created.isEmpty() && Causes.isPassing(e))) {
         LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
       } else {
         fail(log, created, e);

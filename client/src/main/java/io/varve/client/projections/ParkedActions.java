@@ -122,7 +122,9 @@ final class ParkedActions<T> {
                 client, NOTICES, source.source(), source.firstPosition(), partition.position())
             .stream()
             .anyMatch(
-                event -> event.isErasureNotice() && event.position() == source.firstPosition());
+                event ->
+                    event.isMissing()
+                        || (event.isErasureNotice() && event.position() == source.firstPosition()));
     int skipped = notice ? 0 : 1;
     ParkedSource rest =
         source.from(
@@ -162,7 +164,8 @@ final class ParkedActions<T> {
       }
       if (event.isMissing() || (skipping && !event.isErasureNotice())) {
         try {
-          if (!skipping) {
+          // When skipping, a gap marker stands for notices that may have expired.
+          if (event.isMissing()) {
             projection.missing(event);
           }
         } catch (EventsGoneException gone) {

@@ -30,6 +30,11 @@ final class WorkerThreads {
     thread.start();
   }
 
+  /** Keeps {@link #join} from waiting for a thread that is stuck. */
+  void abandon(Thread thread) {
+    threads.remove(thread);
+  }
+
   boolean isCurrent() {
     return threads.contains(Thread.currentThread());
   }

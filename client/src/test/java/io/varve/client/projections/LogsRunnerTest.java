@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
+import io.varve.client.Erasures;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import java.sql.Connection;
@@ -15,6 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Several runners of a prefix, on one database. */
 @Tag("integration")
@@ -157,8 +160,7 @@ class LogsRunnerTest extends ProjectionTestBase {
                 tenants.prefix,
                 log -> {
                   if (first.getAndSet(false)) {
-                    throw new CheckpointStoreException(
-                        "away", new SQLException("refused", "08001"));
+                    throw new IllegalStateException("away", new SQLException("refused", "08001"));
                   }
                   var projection = tenants.projection(log, 1, database.store());
                   return (log.endsWith("stuck")
@@ -250,6 +252,45 @@ class LogsRunnerTest extends ProjectionTestBase {
     assertThat(tenants.failures()).isEmpty();
     runner.request(log, "order", ParkedAction.SKIP_ALL);
     Eventually.holds("nothing to be parked", () -> runner.parked(log).isEmpty());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SKIP_EVENT", "SKIP_ALL"})
+  void skipDoesNotDiscardANoticeThatExpiredWhileParked(ParkedAction skip) throws Exception {
+    String log = tenants.prefix + "a";
+    var runner =
+        start(
+            1,
+            projection ->
+                projection.onErased(
+                    (notice, connection) -> {
+                      throw new IllegalStateException("a bug");
+                    }));
+    runner.await(log, tenants.append("a"), TIMEOUT);
+    client.log(log).erasures().erase(new Erasures.Selection.Source("order"), "asked");
+    runner.await(log, tenants.append("a"), TIMEOUT);
+    client.log(log).rules().trim("order", 2);
+
+    runner.request(log, "order", skip);
+
+    Eventually.holds(() -> runner.parked(log).get(0).error().contains("onMissing"));
+  }
+
+  @Test
+  void retiredGenerationIsForgottenForAllLogs() throws Exception {
+    tenants.append("a");
+    tenants.append("b");
+    closeLater(tenants.start(1)).awaitAll(TIMEOUT);
+    closeLater(tenants.start(2)).switchOver(TIMEOUT, connection -> {});
+    String pattern = "noted." + tenants.prefix + "*";
+
+    database.store().forget(pattern, 1);
+
+    assertThatThrownBy(() -> database.store().forget(pattern, 2)).hasMessageContaining("is live");
+    assertThat(database.number("SELECT COUNT(*) FROM varve_checkpoint WHERE generation = 1"))
+        .isZero();
+    assertThat(database.number("SELECT COUNT(*) FROM varve_checkpoint WHERE generation = 2"))
+        .isEqualTo(2);
   }
 
   @Test

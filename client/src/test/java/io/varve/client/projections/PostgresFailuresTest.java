@@ -88,6 +88,25 @@ class PostgresFailuresTest extends ProjectionTestBase {
     assertThat(runner.await(position, TIMEOUT).parked()).containsExactly(name + "/a");
   }
 
+  @Test
+  void statementIsCancelledBeforeTheSocketTimesOut() throws SQLException {
+    Database database = closeLater(Database.over(POSTGRES.database()));
+    long position = append("a");
+    ProjectionRunner<Connection> runner =
+        start(
+            Projection.builder(name, database.store())
+                .filter(filter())
+                .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
+                .handler(
+                    (event, connection) -> {
+                      connection.setNetworkTimeout(Runnable::run, 6_000);
+                      run(connection, "SELECT pg_sleep(600)");
+                    })
+                .build());
+
+    assertThat(runner.await(position, TIMEOUT).parked()).containsExactly(name + "/a");
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void itEndsEqualToTheLogOrSaysWhatIsMissing(long seed) throws SQLException {
