@@ -172,6 +172,16 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'varve_timers_late_seconds{instance="a"}', values: 0+0x59 0+60x120}
+      - {series: 'varve_timers_late_seconds{instance="cut-off"}', values: 900+60x180}
+      - {series: 'varve_raft_role{role="leader",instance="a"}', values: 1+0x180}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveTimersLate, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveTimersLate",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'varve_log_move_seconds{state="sealed",instance="a"}', values: 500+0x59 500+60x120}
       - {series: 'varve_log_move_seconds{state="sealed",instance="cut-off"}', values: 900+60x180}
       - {series: 'varve_log_move_seconds{state="arriving",instance="a"}', values: 0+0x59 0+60x120}

@@ -121,6 +121,13 @@ groups:
         annotations:
           summary: "The standby {{ $labels.instance }} may lack more than a minute of appends."
           runbook: docs/standby.md#if-it-lags
+      - alert: VarveTimersLate
+        expr: varve_timers_late_seconds > 60 and on (instance) varve_raft_role{role="leader"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Timers are more than a minute overdue on {{ $labels.instance }}."
+          runbook: docs/timers.md#if-timers-are-late
       - alert: VarveMoveStuck
         expr: max by (state) (varve_log_move_seconds{state=~"sealed|arriving"} and on (instance) varve_raft_role{role="leader"} == 1) > 600
         for: 1m

@@ -95,6 +95,13 @@ export function toErasureNotice(event: RecordedEvent): ErasureNotice {
   return Object.assign(event, event.json<ErasureNoticeData>());
 }
 
+/**
+ * The property that makes an event a timer. A symbol, because an event may have any other property of its own.
+ *
+ * @internal
+ */
+export const TIMER: unique symbol = Symbol.for('varve.timer');
+
 /** @internal */
 export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
   checkShape(field, event, SHAPES.event);
@@ -122,6 +129,7 @@ export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
     metadata: copy(`${field}.metadata`, event.metadata),
     occurred: event.occurred && toTimestamp(`${field}.occurred`, event.occurred),
     id: label('id'),
+    timer: (event as { [TIMER]?: pb.Timer })[TIMER],
   };
 }
 

@@ -20,4 +20,5 @@ export type { ClientOptions, ClusterOptions, TlsOptions } from './client-options
 export type { CallOptions, FreshnessOptions } from './options.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';
+export { type PendingTimer, Timer } from './timers.js';
 export type { Tracing } from './tracing/tracing.js';

@@ -2,7 +2,7 @@ import { integer, invalid } from './checks.js';
 import type { ClientContext } from './client-context.js';
 import type { Decider, Decision } from './decide.js';
 import { hasCode, VarveError } from './errors.js';
-import { type NewEvent, OwnType, type RecordedEvent, toNewEvent } from './events.js';
+import { type NewEvent, OwnType, type RecordedEvent, TIMER, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';
 import type { ConsumeOptions, GroupName, HandlerContext } from './groups/types.js';
 import { MAX_GENERATION, readData, readMetadata } from './intent-json.js';
@@ -225,7 +225,7 @@ class Verdicts {
     const { id } = this.event;
     try {
       const decided = [await decider(decision)].flat().map((event, index) => this.tagged(event, index));
-      return [...decided, this.verdict(ACCEPTED, id, { events: decided.length })];
+      return [...decided, this.verdict(ACCEPTED, id, { events: decided.filter((event) => !(TIMER in event)).length })];
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       return [this.verdict(REFUSED, id, { reason: error.reason, details: error.details })];
@@ -235,6 +235,7 @@ class Verdicts {
   private tagged(event: NewEvent | undefined, index: number): NewEvent {
     if (event instanceof Refusal) throw event;
     if (!event) throw invalid('decider', `returned ${String(event)}; return [] to accept without events`);
+    if (TIMER in event) return event;
     // Validate first: the added tag would hide a misspelled or malformed `tags`.
     const { tags } = toNewEvent(`append.events[${index}]`, { ...event, tags: event.tags ?? undefined });
     return { ...event, tags: [...tags, `_varve/intent:${this.event.id}`] };

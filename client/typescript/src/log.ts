@@ -1,19 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { Appender } from './append/appender.js';
-import { toAppend, toAppended, toAppendId } from './append/messages.js';
+import { isFromNodeWithoutTimers, toAppend, toAppended, toAppendId } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
 import { text } from './checks.js';
 import { decide, type DecideOptions, type Decider, type DecisionLog } from './decide.js';
-import { hasCode, OutcomeUnknownError } from './errors.js';
+import { hasCode, OutcomeUnknownError, VarveError } from './errors.js';
 import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
 import type { Append, Reaction } from './generated/varve/v1/append.js';
-import { LogServiceService as Service } from './generated/varve/v1/log_service.js';
+import { type ListTimersResponse, LogServiceService as Service } from './generated/varve/v1/log_service.js';
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
 import { callVia, type Route } from './routing/route.js';
 import { checkShape, SHAPES } from './shapes.js';
+import { type PendingTimer, toPendingTimer } from './timers.js';
 import { injectTraceparent } from './tracing/metadata.js';
 import type { Cluster, Method } from './transport/cluster.js';
 import type { LogState } from './transport/log-state.js';
@@ -65,7 +66,7 @@ export class Log {
   /**
    * Appends up to 4,096 events of together 4 MiB: all land, or none. The client repeats the append under its id until
    * it has an answer. Appends are sent in the order of the calls; one that a busy node refuses lands after those that
-   * were already sent behind it.
+   * were already sent behind it. Entries from `Timer` set and cancel timers in the same append.
    *
    * @throws ConflictError if a condition does not hold
    * @throws OutcomeUnknownError if the append may have landed
@@ -152,6 +153,23 @@ export class Log {
     }
   }
 
+  /** The pending timers of the log, or of one `source`, soonest first. */
+  async *listTimers(options: FreshnessOptions & { source?: string } = {}): AsyncGenerator<PendingTimer, void> {
+    checkShape('options', options, SHAPES.listTimers, { log: this.name });
+    const asked = { source: text('source', options.source ?? ''), limit: 0 };
+    let last;
+    for (let more = true; more;) {
+      const page: ListTimersResponse = await this.call(
+        Service.listTimers,
+        { ...this.fresh(options), ...asked, afterDue: last?.due, afterPosition: last?.position ?? 0n },
+        options,
+      );
+      last = page.timers.at(-1);
+      more = page.more;
+      yield* page.timers.map(toPendingTimer);
+    }
+  }
+
   /**
    * The newest event of each of a source's keys that begin with `keyPrefix`, by key, without tombstones. To keep up from
    * there, take the `head()` before this call, subscribe after it, and let the higher position win.
@@ -195,6 +213,11 @@ export class Log {
       } catch (error) {
         // The caller's retry must send the same metadata.
         if (traceparent && error instanceof OutcomeUnknownError) Object.assign(error.appendId, { traceparent });
+        if (isFromNodeWithoutTimers(error, append))
+          throw new VarveError(
+            'FAILED_PRECONDITION',
+            "this node predates timers: upgrade all nodes, then run 'varve cluster activate'",
+          );
         if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
       }
       const conditions = await narrowScopes(this, options.conditions ?? [], {

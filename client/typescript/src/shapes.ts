@@ -111,6 +111,7 @@ export const SHAPES = {
     backward: 'use read()',
   }),
   listSources: call('local atLeast prefix', { ...OF_LOG, ...IN_LOOP, 'sourcePrefix filter': 'use prefix' }),
+  listTimers: call('local atLeast source', { ...OF_LOG, ...IN_LOOP, 'prefix filter name': 'use source' }),
   readLatest: call('local atLeast keyPrefix', { ...OF_LOG, ...IN_LOOP, 'prefix filter': 'use keyPrefix' }),
   listLogs: call('prefix', { ...IN_LOOP, logPrefix: 'use prefix' }),
   groupName: shape('name log logPrefix', { prefix: 'use logPrefix', logName: 'use log' }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
-import { type Condition, OutcomeUnknownError, VarveClient } from '../src/index.js';
+import { type Condition, OutcomeUnknownError, Timer, VarveClient } from '../src/index.js';
 import { MockNode, until } from './mock-node.js';
 
 const EVENT = { source: 's', type: 'T' };
@@ -120,4 +120,22 @@ test('bad input is refused by its field, before anything is sent', async (contex
     await assert.rejects(Promise.resolve().then(call), { code: 'INVALID_ARGUMENT', field });
   }
   assert.deepEqual(node.appends, []);
+});
+
+test('a node that predates timers rejects them clearly', async (context) => {
+  const [node, client] = await MockNode.start(context);
+  node.onAppend = ({ events }) => ({
+    error: {
+      code: ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+      field: `append.events[${events.findIndex(({ source }) => source === '')}].source`,
+      message: 'an event needs a source',
+    },
+  });
+
+  await assert.rejects(client.append([EVENT, Timer.after(1_500, 't', EVENT)]), {
+    code: 'FAILED_PRECONDITION',
+    message: /predates timers/,
+  });
+  assert.deepEqual(node.appends[0]?.events[1]?.timer?.delay, { seconds: 1n, nanos: 500_000_000 });
+  assert.throws(() => Timer.after(-1, 't', EVENT), { code: 'INVALID_ARGUMENT', field: 'delayMs' });
 });

@@ -14,6 +14,7 @@ import type {
 } from '../src/index.js';
 import { readData } from '../src/intent-json.js';
 import { type IntentDecider, type IntentOptions, Intents, Refusal } from '../src/intents.js';
+import { Timer } from '../src/timers.js';
 
 const context = { log: 'default', signal: new AbortController().signal } as HandlerContext;
 
@@ -50,6 +51,10 @@ const ACCEPTED = '{"intentPosition":1,"events":0}';
 
 test('an untyped decider gets any JSON value', async () => {
   assert.deepEqual((await decide(() => [], [intent('null'), intent('0')])).payloads, [ACCEPTED, ACCEPTED]);
+});
+
+test('a verdict does not count timers as resulting events', async () => {
+  assert.deepEqual((await decide(() => Timer.cancel('s', 't'))).payloads, [undefined, ACCEPTED]);
 });
 
 test('later generations are decided with one warning, or none if they are declared', async () => {

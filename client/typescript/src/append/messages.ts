@@ -1,6 +1,6 @@
 // Converts appends and their answers to and from the wire.
 import { atMostOne, invalid, list, position, text, uuid } from '../checks.js';
-import { ConflictError } from '../errors.js';
+import { ConflictError, VarveError } from '../errors.js';
 import { type NewEvent, toNewEvent } from '../events.js';
 import { toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/append.js';
@@ -20,6 +20,15 @@ export function toAppend(
     appendId: options.appendId && toAppendId(options.appendId),
     reaction,
   };
+}
+
+/** Such a node takes the first timer for an event without a source. */
+export function isFromNodeWithoutTimers(error: unknown, { events }: pb.Append): boolean {
+  return (
+    error instanceof VarveError &&
+    error.field === `append.events[${events.findIndex((event) => event.timer)}].source` &&
+    error.message.includes('an event needs a source')
+  );
 }
 
 export function toAppendId({ id, knownPosition }: AppendId): pb.AppendId {

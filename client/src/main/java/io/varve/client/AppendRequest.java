@@ -12,7 +12,7 @@ import java.util.Optional;
  * An atomic append: either all of its events land, adjacent and in order, or none does. Create one
  * with {@link #builder()} or {@link #of}.
  *
- * <p>A request without events only checks its conditions.
+ * <p>A request without events and timers only checks its conditions.
  *
  * @param events the events, for one or many sources; at most 4,096 and 4 MiB in total
  * @param conditions conditions that must all hold; at most 64, where a filter counts once for every
@@ -25,6 +25,9 @@ import java.util.Optional;
  *     older nodes ignore it
  * @param reaction the delivered event that this append reacts to, so that the reaction lands once.
  *     Without events, the request only checks whether one has landed
+ * @param timers applied in order, and counted towards the limits of events. They need a source and
+ *     encoded events, and exclude an origin and a recorded time. The result's positions and
+ *     versions cover only the events; without any, its positions are those of the timers' records
  */
 public record AppendRequest(
     List<NewEvent> events,
@@ -32,7 +35,8 @@ public record AppendRequest(
     Identity identity,
     Optional<Duration> deadline,
     Optional<Instant> recorded,
-    Optional<Reaction> reaction) {
+    Optional<Reaction> reaction,
+    List<Timer> timers) {
 
   public AppendRequest {
     events = List.copyOf(events);
@@ -42,9 +46,27 @@ public record AppendRequest(
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     Objects.requireNonNull(recorded, "recorded");
     Objects.requireNonNull(reaction, "reaction");
+    timers = List.copyOf(timers);
+    for (Timer timer : timers) {
+      if (timer.newEvent().isEmpty() && timer.source().isEmpty()) {
+        throw new IllegalArgumentException(
+            "the timer '" + timer.name() + "' has no source: use Timer.cancel(source, name)");
+      }
+    }
     if (identity instanceof Origin && !conditions.isEmpty()) {
       throw new IllegalArgumentException("a run of an origin has no conditions");
     }
+  }
+
+  /** Creates a request without timers. */
+  public AppendRequest(
+      List<NewEvent> events,
+      List<Condition> conditions,
+      Identity identity,
+      Optional<Duration> deadline,
+      Optional<Instant> recorded,
+      Optional<Reaction> reaction) {
+    this(events, conditions, identity, deadline, recorded, reaction, List.of());
   }
 
   /** Creates a request that is not a reaction. */
@@ -73,7 +95,8 @@ public record AppendRequest(
 
   /** Returns a copy that is a reaction to a delivered event. */
   public AppendRequest reactingTo(Reaction to) {
-    return new AppendRequest(events, conditions, identity, deadline, recorded, Optional.of(to));
+    return new AppendRequest(
+        events, conditions, identity, deadline, recorded, Optional.of(to), timers);
   }
 
   /** Returns an empty builder. */
@@ -111,6 +134,7 @@ public record AppendRequest(
   public static final class Builder {
     private final List<NewEvent> events = new ArrayList<>();
     private final List<Condition> conditions = new ArrayList<>();
+    private final List<Timer> timers = new ArrayList<>();
     private Identity identity = Automatic.INSTANCE;
     private Optional<Duration> deadline = Optional.empty();
     private Optional<Instant> recorded = Optional.empty();
@@ -131,6 +155,12 @@ public record AppendRequest(
     /** Adds events. */
     public Builder events(Collection<NewEvent> events) {
       this.events.addAll(events);
+      return this;
+    }
+
+    /** Sets or cancels a timer. */
+    public Builder timer(Timer timer) {
+      timers.add(Objects.requireNonNull(timer, "timer"));
       return this;
     }
 
@@ -199,10 +229,12 @@ public record AppendRequest(
     /**
      * Builds the request.
      *
-     * @throws IllegalArgumentException if it has both an origin and conditions
+     * @throws IllegalArgumentException if it has both an origin and conditions, or a timer without
+     *     a source or with an event that is not a {@link NewEvent}
      */
     public AppendRequest build() {
-      return new AppendRequest(events, conditions, identity, deadline, recorded);
+      return new AppendRequest(
+          events, conditions, identity, deadline, recorded, Optional.empty(), timers);
     }
   }
 }

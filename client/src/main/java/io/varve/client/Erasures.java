@@ -14,7 +14,8 @@ import java.util.Optional;
 public interface Erasures {
   /**
    * The events to erase. Erasing a key's newest event also erases its older ones. System records
-   * are skipped.
+   * are skipped. The timers that hold a selected event, pending or finished, are erased too, and
+   * their records count as events.
    */
   sealed interface Selection {
     /** All events of one source, including expired ones. */

@@ -284,6 +284,30 @@ public interface VarveClient extends AutoCloseable {
   /** Lists one page of sources; continue with {@link SourcesPage#next()}. */
   CompletableFuture<SourcesPage> listSourcesPageAsync(ListSourcesOptions options);
 
+  /** Lists all pending timers of the log, as {@link #listTimers(String)} does. */
+  default Paged<PendingTimer> listTimers() {
+    return listTimers("");
+  }
+
+  /**
+   * Lists a source's pending timers, soonest first. Each page is linearizable. Returns immediately;
+   * errors are thrown during iteration. The caller must close the result.
+   *
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default Paged<PendingTimer> listTimers(String source) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no timers");
+  }
+
+  /**
+   * Lists one page of pending timers; continue with {@link TimersPage#next()}.
+   *
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default CompletableFuture<TimersPage> listTimersPageAsync(ListTimersOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no timers");
+  }
+
   /** Finds the newest position recorded at or before a time; 0 if there is none. */
   CompletableFuture<Long> positionAtAsync(Instant recorded, ReadConsistency consistency);
 

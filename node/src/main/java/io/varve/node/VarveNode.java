@@ -42,6 +42,7 @@ import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
 import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
+import io.varve.node.timers.TimerJob;
 import io.varve.proto.v1.NodeReport;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.validation.AppendValidator;
@@ -106,6 +107,7 @@ public final class VarveNode implements AutoCloseable {
     open(
         RetentionJob.start(
             leader, rules, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
+    open(new TimerJob(leader, cluster::agreedTime, scheduler, metrics));
     LogQuota quota = config.pipeline().logQuota();
     Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
@@ -142,7 +144,10 @@ public final class VarveNode implements AutoCloseable {
     return start(config, halt, Scheduler.SYSTEM);
   }
 
-  /** Starts a node whose retention, purges, scrubs and token checks run on the given scheduler. */
+  /**
+   * Starts a node whose timers, retention, purges, scrubs and token checks run on the given
+   * scheduler.
+   */
   public static VarveNode start(NodeConfig config, Halt halt, Scheduler scheduler) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {

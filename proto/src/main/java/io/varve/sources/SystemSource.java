@@ -34,7 +34,11 @@ public enum SystemSource {
   /** Intents: one source per client, in any log. Only those with a verdict expire. */
   INTENTS("intents/", Writer.GATEWAY, false, true),
   /** The verdicts on intents. */
-  VERDICTS("verdicts/", Writer.HANDLER, false, true);
+  VERDICTS("verdicts/", Writer.HANDLER, false, true),
+  /**
+   * The records of timers: one source per owning source, in any log. Pending ones do not expire.
+   */
+  TIMERS("timers/", Writer.CLUSTER, false, true);
 
   /** The prefix of all system sources. Other names with it are reserved for administrators. */
   public static final String PREFIX = "_varve/";
@@ -86,10 +90,13 @@ public enum SystemSource {
 
   /**
    * Whether a source holds system records, which exist only in the default log and are never
-   * erased. Intents and verdicts are application data instead.
+   * erased. Intents, verdicts and timers are application data instead.
    */
   public static boolean hasRecords(String source) {
-    return isReserved(source) && !Intents.areIn(source) && !Intents.verdictsAreIn(source);
+    return isReserved(source)
+        && !Intents.areIn(source)
+        && !Intents.verdictsAreIn(source)
+        && !TimerRecords.areIn(source);
   }
 
   /** Whether a reserved source can begin with a prefix. */

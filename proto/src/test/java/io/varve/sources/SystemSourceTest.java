@@ -16,7 +16,8 @@ class SystemSourceTest {
   void whatAllowsAnythingNeitherExpiresNorComesFromAnotherCluster() {
     assertThat(SystemSource.values())
         .filteredOn(SystemSource::mayExpire)
-        .containsExactly(SystemSource.TOKENS, SystemSource.INTENTS, SystemSource.VERDICTS);
+        .containsExactly(
+            SystemSource.TOKENS, SystemSource.INTENTS, SystemSource.VERDICTS, SystemSource.TIMERS);
     assertThat(SystemSource.movesWithItsLog("_varve/access")).isFalse();
     assertThat(SystemSource.movesWithItsLog("_varve/members")).isFalse();
   }

@@ -1,6 +1,7 @@
 package io.varve.statemachine;
 
 import io.varve.proto.v1.Condition;
+import io.varve.sources.TimerRecords;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,6 +41,18 @@ public sealed interface AppendOutcome {
     /** The outcome of a duplicate reaction. */
     public static Appended doneBefore(long recordedMicros) {
       return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true);
+    }
+
+    /** Omits the leading records of timers, but keeps their positions if no event follows. */
+    public Appended withoutTimerRecords(int records) {
+      return new Appended(
+          firstPosition + records > lastPosition ? firstPosition : firstPosition + records,
+          lastPosition,
+          versions.stream().filter(one -> !TimerRecords.areIn(one.source())).toList(),
+          recordedMicros,
+          replayed,
+          originPositions,
+          uncompared);
     }
 
     /** Creates an outcome that is not a duplicate reaction. */
@@ -132,6 +145,8 @@ public sealed interface AppendOutcome {
     LOG_NOT_FOUND,
     /** The log is sealed, or has just moved or is arriving. A retry learns which. */
     LOG_MOVING,
+    /** The log would have more than {@link TimerState#MAX_PENDING} pending timers. */
+    TOO_MANY_TIMERS,
     /** The log is not founded yet. */
     NOT_FOUNDED
   }

@@ -10,7 +10,7 @@ public sealed interface ApplyResult {
     return List.of();
   }
 
-  /** A batch of appends was decided. */
+  /** A batch of appends was decided, or timers were fired: one outcome for each open log. */
   record Appends(List<AppendOutcome> outcomes) implements ApplyResult {}
 
   /** A founding or activation took effect, now or earlier. */

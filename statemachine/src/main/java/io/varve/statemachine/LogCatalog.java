@@ -47,6 +47,13 @@ public interface LogCatalog {
    */
   Optional<Set<String>> changedAfter(long index);
 
+  /**
+   * Returns the logs whose timers may have changed since the last call. For one caller only.
+   *
+   * @return empty on the first call after the store was opened or replaced
+   */
+  Optional<Set<String>> takeTimerChanges();
+
   /** A number that changes whenever a log's move state does. Cheap. */
   long moveEpoch();
 

@@ -42,6 +42,9 @@ public interface LogImage {
   /** The number of event records that the head and the totals imply. */
   long events();
 
+  /** Whether the log has had timers. */
+  boolean hasTimers();
+
   /** One mark of each group and consumed log that this log has reactions of. */
   List<Reaction> reactions();
 }

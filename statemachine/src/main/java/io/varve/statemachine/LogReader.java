@@ -147,6 +147,16 @@ public interface LogReader {
   /** The version of a reaction's mark; 0 = there is none. */
   long mark(Reaction reaction);
 
+  /** The state of the log's timers; empty if it has never had a timer record. */
+  Optional<TimerState> timerState();
+
+  /**
+   * The first slots of pending timers after a slot, in order. A timer may finish at any moment.
+   *
+   * @param source the owning source, all of whose timers are then scanned; empty = all
+   */
+  List<TimerSlot> timers(String source, TimerSlot after, int max);
+
   /** The position of the newest event with a key; 0 if there is none, or it is gone. */
   long newestOfKey(String source, String key);
 

@@ -10,6 +10,7 @@ import io.varve.client.EventsGoneException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.retry.DecisionRetry;
 import io.varve.client.serialization.EventCodec;
@@ -159,9 +160,9 @@ public final class Aggregates<S> {
   /**
    * Decides on a source's state and appends the resulting events, retrying after a conflict.
    *
-   * @param decide returns the events to append, each an object or an {@link EventWith}; none = no
-   *     change. It may be called several times, so it must not have side effects. If it or the fold
-   *     throws, the exception propagates and nothing is appended
+   * @param decide returns the events to append, each an object or an {@link EventWith}, and any
+   *     {@link Timer}s; none = no change. It may be called several times, so it must not have side
+   *     effects. If it or the fold throws, the exception propagates and nothing is appended
    * @throws io.varve.client.VarveException if a read or the append fails
    * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
    */
@@ -205,13 +206,14 @@ public final class Aggregates<S> {
       // Empty if the cached state may be stale.
       Optional<Decided<S>> decided = decide(entry.state(), decide, asked);
       if (decided.isPresent()) {
-        if (decided.get().events().isEmpty()) {
+        if (decided.get().isEmpty()) {
           return new UpdateResult.Unchanged<>(entry.state());
         }
         AppendRequest.Builder request =
             AppendRequest.builder()
                 .events(decided.get().events())
                 .expectVersion(source, entry.state().version());
+        decided.get().timers().forEach(request::timer);
         appendId.ifPresent(request::appendId);
         AppendResult result = client.append(request.build());
         if (result instanceof AppendResult.Appended appended) {
@@ -233,24 +235,33 @@ public final class Aggregates<S> {
 
   private Optional<UpdateResult<S>> replayed(String source, AppendId appendId) {
     Optional<AppendResult.Appended> appended = client.getAppend(appendId).appended();
-    if (appended.isPresent() && !appended.get().versions().containsKey(source)) {
+    // An append of timers alone has no versions.
+    if (appended
+        .map(AppendResult.Appended::versions)
+        .filter(all -> !all.isEmpty() && !all.containsKey(source))
+        .isPresent()) {
       throw new IllegalArgumentException(
           "the append id " + appendId.id() + " was used for another source");
     }
     return appended.map(earlier -> new UpdateResult.Updated<>(load(source), earlier, 1));
   }
 
-  /** New events, and the state after them. */
-  private record Decided<S>(List<NewEvent> events, S after) {}
+  /** New events and timers, and the state after the events. */
+  private record Decided<S>(List<NewEvent> events, List<Timer> timers, S after) {
+    boolean isEmpty() {
+      return events.isEmpty() && timers.isEmpty();
+    }
+  }
 
   /** Returns empty if the decision must be repeated on a state read from the log. */
   private Optional<Decided<S>> decide(
       AggregateState<S> before, Function<? super S, ? extends Iterable<?>> decide, boolean asked) {
     List<NewEvent> events = new ArrayList<>();
+    List<Timer> timers = new ArrayList<>(0);
     S state = before.state();
     try {
       for (Object event : decide.apply(before.state())) {
-        if (events.size() == MAX_EVENTS) {
+        if (events.size() + timers.size() == MAX_EVENTS) {
           throw new IllegalArgumentException(
               "an update of source '"
                   + before.source()
@@ -258,11 +269,11 @@ public final class Aggregates<S> {
                   + MAX_EVENTS
                   + " events: split it");
         }
-        NewEvent encoded =
-            codec
-                .encode(before.source(), Objects.requireNonNull(event, "event"))
-                .sourceType(aggregate.sourceType())
-                .build();
+        if (event instanceof Timer timer) {
+          timers.add(timer.encoded(before.source(), this::encode));
+          continue;
+        }
+        NewEvent encoded = encode(before.source(), Objects.requireNonNull(event, "event"));
         events.add(encoded);
         if (!appliesUnknown && !codec.types().knows(encoded.type())) {
           requireIgnored(state, EventWith.of(event).event());
@@ -276,9 +287,11 @@ public final class Aggregates<S> {
       }
       return Optional.empty();
     }
-    return events.isEmpty() && !asked
-        ? Optional.empty()
-        : Optional.of(new Decided<>(events, state));
+    return Optional.of(new Decided<>(events, timers, state)).filter(one -> asked || !one.isEmpty());
+  }
+
+  private NewEvent encode(String source, Object event) {
+    return codec.encode(source, event).sourceType(aggregate.sourceType()).build();
   }
 
   /** Loading skips events of unregistered classes, so they must not change the state. */
@@ -294,6 +307,9 @@ public final class Aggregates<S> {
   /** The expected version held, so exactly these events follow the state. */
   private AggregateState<S> landed(
       StateCache.Entry<S> before, Decided<S> decided, AppendResult.Appended appended) {
+    if (decided.events().isEmpty()) {
+      return before.state();
+    }
     String source = before.state().source();
     S state = decided.after();
     if (appliesUnknown) {

@@ -21,7 +21,7 @@ final class CommandAppend {
     if (decided.rejection().isPresent()) {
       return Optional.of(new CommandResult.Rejected(decided.rejection().get()));
     }
-    return decided.unit().events().isEmpty()
+    return decided.unit().events().isEmpty() && decided.unit().timers().isEmpty()
         ? Optional.of(
             new CommandResult.Appended(
                 List.of(), Optional.empty(), 0, 0, Map.of(), Optional.empty(), false))
@@ -57,7 +57,8 @@ final class CommandAppend {
             .orElse(AppendRequest.Automatic.INSTANCE),
         Optional.empty(),
         Optional.empty(),
-        reaction);
+        reaction,
+        unit.timers());
   }
 
   static CommandResult result(

@@ -26,7 +26,8 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The events landed, adjacent and in order. If there were no events, nothing was checked.
+   * The events landed, adjacent and in order. If there were neither events nor timers, nothing was
+   * checked. For timers alone, the positions are those of their records.
    *
    * @param checks the conditions checked. Also empty if the append id had already landed, so that
    *     {@code handle()} was not called

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Maps a command's decision to the events to append. They are appended under the decision's
- * conditions.
+ * conditions, with its timers unless it rejects.
  */
 @FunctionalInterface
 public interface Conclusion {

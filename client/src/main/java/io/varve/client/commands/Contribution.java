@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
 import java.util.ArrayList;
@@ -12,14 +13,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The events one command adds to an append, labelled and encoded.
+ * The events and timers that one command adds to an append, labelled and encoded.
  *
  * @param events the events, in the order returned
  * @param sources their sources, each once
  * @param firstSource the source of the first
  */
 record Contribution(
-    List<NewEvent> events, Collection<String> sources, Optional<EventSourceId> firstSource) {
+    List<NewEvent> events,
+    List<Timer> timers,
+    Collection<String> sources,
+    Optional<EventSourceId> firstSource) {
 
   static Contribution of(
       CommandModel model,
@@ -29,6 +33,7 @@ record Contribution(
       ReturnedEvents returned,
       Supplier<? extends EventSourceId> newSource) {
     List<NewEvent> events = new ArrayList<>(returned.items().size());
+    List<Timer> timers = new ArrayList<>(0);
     Set<String> sources = new LinkedHashSet<>();
     Optional<EventSourceId> own = commandSource;
     Optional<EventSourceId> first = Optional.empty();
@@ -49,9 +54,14 @@ record Contribution(
         first = source;
       }
       sources.add(name);
-      events.add(encode(model, codec, name, item.event(), streamId));
+      if (item.event() instanceof Timer timer) {
+        timers.add(
+            timer.encoded(name, (owner, event) -> encode(model, codec, owner, event, streamId)));
+      } else {
+        events.add(encode(model, codec, name, item.event(), streamId));
+      }
     }
-    return new Contribution(events, sources, first);
+    return new Contribution(events, timers, sources, first);
   }
 
   private static NewEvent encode(

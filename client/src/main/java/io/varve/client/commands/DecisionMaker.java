@@ -54,7 +54,7 @@ final class DecisionMaker {
                   .get()
                   .events(
                       rejection.isPresent() ? List.of() : List.copyOf(unit.events()), rejection);
-          unit.truncate(0);
+          unit.truncate(0, rejection.isPresent() ? 0 : unit.timers().size());
           unit.add(
               events, events.stream().findFirst().map(first -> EventSourceId.of(first.source())));
           return new Decided(unit, Optional.empty());
@@ -87,6 +87,7 @@ final class DecisionMaker {
 
   private CommandResult join(UnitOfWork unit, CommandModel model, Object command) {
     int before = unit.events().size();
+    int timersBefore = unit.timers().size();
     ConditionSet checks = new ConditionSet();
     boolean joined = false;
     try {
@@ -111,7 +112,7 @@ final class DecisionMaker {
       // Even after a rejection, the outer decision may depend on the nested reads and scope.
       unit.checks().addAll(checks);
       if (!joined) {
-        unit.truncate(before);
+        unit.truncate(before, timersBefore);
       }
     }
   }
@@ -138,6 +139,7 @@ final class DecisionMaker {
         Contribution.of(model, codec, streamId, source, returned, newSource);
     model.addScope(checks, streamId, contribution.sources(), position.orElse(0));
     unit.add(contribution.events(), contribution.firstSource());
+    unit.timers().addAll(contribution.timers());
     return Optional.empty();
   }
 

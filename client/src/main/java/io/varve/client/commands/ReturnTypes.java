@@ -1,5 +1,6 @@
 package io.varve.client.commands;
 
+import io.varve.client.Timer;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import java.lang.reflect.GenericArrayType;
@@ -112,6 +113,7 @@ final class ReturnTypes {
   private static boolean isOwn(Class<?> type) {
     return type == Handled.class
         || type == EventWith.class
+        || type == Timer.class
         || type == EventForEventSourceId.class
         || Rejection.class.isAssignableFrom(type);
   }

@@ -1,5 +1,6 @@
 package io.varve.client.commands;
 
+import io.varve.client.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ final class ReturnedEvents {
   static final int MAX_EVENTS = 65_536;
 
   /**
-   * One event.
+   * One event or timer.
    *
    * @param source the source it was returned with; empty = the command's
    */
@@ -65,6 +66,8 @@ final class ReturnedEvents {
       handled.events().forEach(event -> add(event, Optional.of(handled.eventSourceId())));
     } else if (value.getClass().isAnnotationPresent(EventType.class)) {
       addEvent(value, source);
+    } else if (value instanceof Timer timer && !timer.source().isEmpty()) {
+      addEvent(timer, Optional.of(EventSourceId.of(timer.source())));
     } else if (value instanceof Optional<?> maybe) {
       maybe.ifPresent(event -> add(event, source));
     } else if (value instanceof Iterable<?> several) {

@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ final class UnitOfWork {
 
   private final VarveClient client;
   private final List<NewEvent> events = new ArrayList<>(2);
+  private final List<Timer> timers = new ArrayList<>(0);
   private final ConditionSet checks = new ConditionSet();
   private OptionalLong boundary;
   private Optional<EventSourceId> firstSource = Optional.empty();
@@ -83,6 +85,10 @@ final class UnitOfWork {
     return events;
   }
 
+  List<Timer> timers() {
+    return timers;
+  }
+
   Optional<EventSourceId> firstSource() {
     return firstSource;
   }
@@ -94,9 +100,10 @@ final class UnitOfWork {
     events.addAll(more);
   }
 
-  /** Discards all but the first {@code size} events. */
-  void truncate(int size) {
-    events.subList(size, events.size()).clear();
+  /** Discards all but the first events and timers. */
+  void truncate(int keptEvents, int keptTimers) {
+    events.subList(keptEvents, events.size()).clear();
+    timers.subList(keptTimers, timers.size()).clear();
     if (events.isEmpty()) {
       firstSource = Optional.empty();
     }

@@ -87,6 +87,11 @@ public final class Delivered {
     return append(client, AppendRequest.of(List.of(events), List.of()));
   }
 
+  /** Appends to the event's log, as {@link #append(VarveClient, AppendRequest)} does. */
+  public AppendResult.Appended append(AppendRequest request) {
+    return append(client, request);
+  }
+
   /**
    * Appends in reaction to the event. The append lands once, even if the event is redelivered.
    *
@@ -99,7 +104,7 @@ public final class Delivered {
    */
   public AppendResult.Appended append(VarveClient log, AppendRequest request) {
     AppendResult.Appended appended = log.append(request.reactingTo(firstReactionIn(log))).orThrow();
-    if (!request.events().isEmpty()) {
+    if (!request.events().isEmpty() || !request.timers().isEmpty()) {
       reactedIn.add(log.logIdentity());
     }
     return appended;

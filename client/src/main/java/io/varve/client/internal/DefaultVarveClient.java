@@ -21,10 +21,12 @@ import io.varve.client.Head;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.ListSourcesOptions;
+import io.varve.client.ListTimersOptions;
 import io.varve.client.Logs;
 import io.varve.client.NodeReport;
 import io.varve.client.OriginProgress;
 import io.varve.client.Paged;
+import io.varve.client.PendingTimer;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.Rules;
@@ -36,6 +38,7 @@ import io.varve.client.Subscription;
 import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.SubscriptionStream;
+import io.varve.client.TimersPage;
 import io.varve.client.Tracing;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
@@ -252,7 +255,7 @@ public final class DefaultVarveClient implements VarveClient {
   private CompletableFuture<AppendResult> send(AppendRequest given) {
     String traceparent = TraceMetadata.choose(given, tracing());
     AppendRequest request = TraceMetadata.inject(given, traceparent);
-    UnaryOperator<AppendOp> submit = op -> appender.append(op.traced(traceparent));
+    UnaryOperator<AppendOp> submit = op -> appender.append(op.traced(traceparent).of(request));
     long deadlineNanos =
         System.nanoTime() + request.deadline().orElse(settings.deadline()).toNanos();
     for (Condition condition : request.conditions()) {
@@ -264,7 +267,7 @@ public final class DefaultVarveClient implements VarveClient {
     return submit.apply(
         new AppendOp(
             request.identity(),
-            AppendFrame.encodeBody(request, request.events(), request.conditions()),
+            AppendFrame.encodeBody(request, true, request.conditions()),
             deadlineNanos));
   }
 
@@ -392,6 +395,19 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public CompletableFuture<SourcesPage> listSourcesPageAsync(ListSourcesOptions options) {
     return calls.sources(options);
+  }
+
+  @Override
+  public Paged<PendingTimer> listTimers(String source) {
+    return reads.paged(
+        ListTimersOptions.ofSource(source),
+        this::listTimersPageAsync,
+        page -> new Pages.Page<>(page.timers(), page.head(), page.next()));
+  }
+
+  @Override
+  public CompletableFuture<TimersPage> listTimersPageAsync(ListTimersOptions options) {
+    return calls.timers(options);
   }
 
   @Override

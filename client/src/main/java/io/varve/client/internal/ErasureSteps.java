@@ -4,6 +4,7 @@ import io.varve.client.Erasures.Expired;
 import io.varve.client.Erasures.Report;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
+import io.varve.sources.TimerRecords;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,7 +55,7 @@ final class ErasureSteps {
     }
     next.addPositions(position);
     nextBytes += bytes;
-    sources.add(source);
+    sources.add(TimerRecords.owner(source));
     found++;
   }
 
@@ -77,6 +78,9 @@ final class ErasureSteps {
   void flush() {
     if (!next.build().equals(template)) {
       EraseResponse answer = call.apply(next);
+      if (answer.getMayMatchExpired() && expired == Expired.NONE) {
+        expired = Expired.UNIDENTIFIED;
+      }
       erased += answer.getErased();
       unprovable += answer.getUnprovable();
       blockedGroups.addAll(answer.getBlockedGroupsList());

@@ -1,15 +1,20 @@
 package io.varve.client.internal;
 
+import com.google.protobuf.ByteString;
 import io.varve.client.Erasures.Selection;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.Filter;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.Paged;
 import io.varve.client.ReadOptions;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.transport.Convert;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
+import io.varve.sources.TimerRecords;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,16 +48,31 @@ final class ErasureTargets {
     this.steps = steps;
   }
 
-  /** Makes one pass over the selection. */
+  /** Makes one pass over the selection. Timers come first, so that they fire no further events. */
   void scan(Selection selection) {
     if (selection instanceof Selection.Source source) {
+      if (source.name().getBytes(StandardCharsets.UTF_8).length <= TimerRecords.MAX_OWNER_BYTES) {
+        scanSource(TimerRecords.SOURCES + source.name());
+      }
       scanSource(source.name());
     } else if (selection instanceof Selection.Prefix prefix) {
+      if (prefix.prefix().isEmpty()) {
+        throw new InvalidArgumentException(
+            "prefix is empty, and would erase the whole log", "prefix");
+      }
+      if (prefix.prefix().getBytes(StandardCharsets.UTF_8).length <= TimerRecords.MAX_OWNER_BYTES) {
+        scanPrefix(TimerRecords.SOURCES + prefix.prefix());
+      }
       scanPrefix(prefix.prefix());
     } else if (selection instanceof Selection.Matching matching) {
+      scanTimers(matching.filter());
       read(
           ReadOptions.builder().filter(matching.filter()),
-          event -> select(event, matching.filter()::matches),
+          event -> {
+            if (!TimerRecords.areIn(event.source())) {
+              select(event, matching.filter()::matches);
+            }
+          },
           steps::mayMatchExpired);
       finishPage(matching.filter()::matches);
     } else {
@@ -62,10 +82,6 @@ final class ErasureTargets {
   }
 
   private void scanPrefix(String prefix) {
-    if (prefix.isEmpty()) {
-      throw new InvalidArgumentException(
-          "prefix is empty, and would erase the whole log", "prefix");
-    }
     try (Paged<SourceState> all = client.listSources(prefix)) {
       for (SourceState source : all) {
         if (!SystemSource.hasRecords(source.source())) {
@@ -91,15 +107,45 @@ final class ErasureTargets {
     }
   }
 
+  /** Selects the timers, pending or finished, whose events match. Their labels have no index. */
+  private void scanTimers(Filter filter) {
+    read(
+        ReadOptions.builder().filter(Filter.types(TimerRecords.SET)),
+        record ->
+            TimerRecords.parse(ByteString.copyFrom(record.data().asByteBuffer()))
+                .map(timer -> Convert.newEvent(TimerRecords.fired(timer)))
+                .filter(
+                    event ->
+                        filter.matches(event.recordedAt(record.position(), 1, record.recorded())))
+                .ifPresent(
+                    any -> steps.add(record.position(), record.source(), record.data().size())),
+        steps::mayMatchExpired);
+  }
+
   private void scanPositions(SortedSet<Long> positions) {
     Predicate<Event> selected = event -> positions.contains(event.position());
     for (long position : positions) {
       read(
           ReadOptions.builder().fromPosition(position).limit(1),
           event -> select(event, selected),
-          steps::mayMatchExpired);
+          () -> {
+            steps.mayMatchExpired();
+            scanTimerThatFired(position);
+          });
     }
     finishPage(selected);
+  }
+
+  /** A timer's records can outlive its expired event, and have a copy of it. */
+  private void scanTimerThatFired(long position) {
+    read(
+        ReadOptions.builder().fromPosition(Math.max(1, position - 1)).limit(1),
+        record -> {
+          if (record.position() == position - 1 && record.type().equals(TimerRecords.FIRED)) {
+            steps.add(record.position(), record.source(), 0);
+          }
+        },
+        () -> {});
   }
 
   private void select(Event event, Predicate<Event> selected) {

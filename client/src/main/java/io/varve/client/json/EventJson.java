@@ -74,13 +74,14 @@ public final class EventJson {
 
   /** Writes a new event on one line so that {@link #read} restores it byte for byte. */
   public static String writeExactly(NewEvent event) {
-    return Json.object(
-        out -> {
-          out.writeStringField("source", event.source());
-          out.writeStringField("type", event.type());
-          writeLabelsAndContent(out, event, true);
-          Json.label(out, "id", event.id());
-        });
+    return Json.object(out -> writeFields(out, event, true));
+  }
+
+  static void writeFields(JsonGenerator out, NewEvent event, boolean exactly) throws IOException {
+    out.writeStringField("source", event.source());
+    out.writeStringField("type", event.type());
+    writeLabelsAndContent(out, event, exactly);
+    Json.label(out, "id", event.id());
   }
 
   private static void writeLabelsAndContent(JsonGenerator out, NewEvent event, boolean exactly)

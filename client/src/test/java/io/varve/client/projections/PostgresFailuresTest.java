@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -72,8 +72,10 @@ class PostgresFailuresTest extends ProjectionTestBase {
     }
   }
 
-  @Test
-  void handlerTimeoutCancelsAStatement() throws SQLException {
+  @ParameterizedTest
+  @CsvSource({"3, 0", "600, 6"})
+  void statementIsCancelledByTheHandlerTimeoutOrBeforeTheSocketTimeout(
+      int handlerSeconds, int socketSeconds) throws SQLException {
     Database database = closeLater(Database.over(POSTGRES.database()));
     long position = append("a");
     ProjectionRunner<Connection> runner =
@@ -81,25 +83,10 @@ class PostgresFailuresTest extends ProjectionTestBase {
             Projection.builder(name, database.store())
                 .filter(filter())
                 .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
-                .handlerTimeout(Duration.ofSeconds(3))
-                .handler((event, connection) -> run(connection, "SELECT pg_sleep(600)"))
-                .build());
-
-    assertThat(runner.await(position, TIMEOUT).parked()).containsExactly(name + "/a");
-  }
-
-  @Test
-  void statementIsCancelledBeforeTheSocketTimesOut() throws SQLException {
-    Database database = closeLater(Database.over(POSTGRES.database()));
-    long position = append("a");
-    ProjectionRunner<Connection> runner =
-        start(
-            Projection.builder(name, database.store())
-                .filter(filter())
-                .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
+                .handlerTimeout(Duration.ofSeconds(handlerSeconds))
                 .handler(
                     (event, connection) -> {
-                      connection.setNetworkTimeout(Runnable::run, 6_000);
+                      connection.setNetworkTimeout(Runnable::run, socketSeconds * 1_000);
                       run(connection, "SELECT pg_sleep(600)");
                     })
                 .build());

@@ -68,6 +68,10 @@ import io.varve.cli.schemas.SchemaModeCommand;
 import io.varve.cli.servers.DemoCommand;
 import io.varve.cli.servers.GatewayCommand;
 import io.varve.cli.servers.NodeCommand;
+import io.varve.cli.timers.TimerCancelCommand;
+import io.varve.cli.timers.TimerCommand;
+import io.varve.cli.timers.TimerListCommand;
+import io.varve.cli.timers.TimerSetCommand;
 import io.varve.cli.token.TokenCommand;
 import io.varve.cli.token.TokenGetCommand;
 import io.varve.cli.token.TokenGrantCommand;
@@ -104,6 +108,7 @@ final class Subcommands {
           LatestCommand.class,
           LogCommand.class,
           GroupCommand.class,
+          TimerCommand.class,
           SchemaCommand.class,
           EraseCommand.class,
           RuleCommand.class,
@@ -188,6 +193,11 @@ final class Subcommands {
       case "erase" ->
           new CommandLine(new EraseCommand(globals, console))
               .addSubcommand(new EraseStatusCommand(globals, console));
+      case "timer" ->
+          new CommandLine(new TimerCommand())
+              .addSubcommand(new TimerSetCommand(globals, console))
+              .addSubcommand(new TimerCancelCommand(globals, console))
+              .addSubcommand(new TimerListCommand(globals, console));
       case "rule" ->
           new CommandLine(new RuleCommand())
               .addSubcommand(new RuleSetCommand(globals, console))

@@ -81,6 +81,7 @@ class BenchmarkScriptsIT {
           letting-go size --events 100 --kept 1000         | events that stay:
           letting-go steady --seconds 1 --watch 3          | at 100 %:
           move --events 1000 --rounds 1 --nodes 1          | pause ÷ import:
+          timers --pending 1000 --due 500 --logs 4 --rounds 1 | fired ÷ plain appends:
           groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
           schemas --rounds 1 --seconds 2                   | enforce ÷ off:
           lists --rounds 1                                 | after a reload, offline: list

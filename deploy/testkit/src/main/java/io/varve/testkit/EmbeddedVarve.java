@@ -7,6 +7,7 @@ import io.varve.node.VarveNode;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.monitoring.AdminOptions;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -14,12 +15,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first start in a process takes about two seconds, later ones 0.1 to 0.2 s; closing takes a
  * second. Each instance uses some threads and up to 24 MiB off-heap for its store. Recorded times
- * come from the system clock. Thread-safe.
+ * come from the system clock, plus any {@linkplain #advanceClock advance}. Thread-safe.
  */
 public final class EmbeddedVarve implements AutoCloseable {
 
@@ -62,6 +67,7 @@ public final class EmbeddedVarve implements AutoCloseable {
 
   private final Path directory;
   private final NodeConfig config;
+  private volatile Duration clockOffset = Duration.ZERO;
   private final AtomicReference<String> halted = new AtomicReference<>("");
   private VarveNode node;
   private Optional<VarveClient> client = Optional.empty();
@@ -69,8 +75,11 @@ public final class EmbeddedVarve implements AutoCloseable {
 
   private EmbeddedVarve(Path directory, NodeConfig config) {
     this.directory = directory;
-    this.config = config;
-    this.node = VarveNode.start(config, this::halt);
+    InstantSource clock = () -> Instant.now().plus(clockOffset);
+    this.config =
+        config.withPipeline(
+            given -> given.withClocksAndSalts(clock, given.nanoTime(), given.saltSeeds()));
+    this.node = VarveNode.start(this.config, this::halt);
   }
 
   /**
@@ -170,6 +179,37 @@ public final class EmbeddedVarve implements AutoCloseable {
     await(() -> FreePorts.isFree(config.listen().port()) && FreePorts.isFree(peerPort));
     node = VarveNode.start(config, this::halt);
     awaitReady();
+  }
+
+  /**
+   * Moves the node's clock forward, and waits until the timers that are then due have fired, in all
+   * logs. It does not wait for their handlers, whose own timers start from the new time. The clock
+   * keeps running, and also decides recorded times and retention.
+   *
+   * @throws IllegalArgumentException if the duration is negative
+   * @throws IllegalStateException if the node is closed, or the timers do not fire within 60 s
+   */
+  public synchronized void advanceClock(Duration by) {
+    requireOpen();
+    if (by.isNegative()) {
+      throw new IllegalArgumentException("a clock cannot go back: " + by);
+    }
+    Duration goal = clockOffset.plus(by);
+    Instant now;
+    do {
+      // A node ignores a clock that jumps by more than a day at once.
+      clockOffset = Collections.min(List.of(goal, clockOffset.plusHours(23)));
+      now = node.cluster().clock().instant();
+    } while (!clockOffset.equals(goal));
+    long micros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
+    LogCatalog logs = node.cluster().logs();
+    await(
+        () ->
+            Stream.concat(
+                    Stream.of(node.cluster().reader()),
+                    logs.list("", "", Integer.MAX_VALUE).stream().map(logs::reader))
+                .flatMap(log -> log.timerState().stream())
+                .allMatch(timers -> timers.next().dueMicros() > micros));
   }
 
   /** Stops the node and deletes its data. Idempotent. */

@@ -1,6 +1,7 @@
 package io.varve.testkit;
 
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventType;
@@ -56,13 +57,15 @@ final class EventClasses {
   private static void add(Object named, Set<Class<?>> to) {
     if (named instanceof EventForEventSourceId event) {
       add(event.event(), to);
+    } else if (named instanceof Timer timer) {
+      timer.event().ifPresent(event -> add(event, to));
     } else if (named.getClass().isAnnotationPresent(Command.class)) {
       for (Method method : named.getClass().getDeclaredMethods()) {
         if (method.getName().equals("handle")) {
           addReturned(method.getGenericReturnType(), to);
         }
       }
-    } else if (!(named instanceof NewEvent)) {
+    } else if (!(named instanceof NewEvent || named instanceof Specification.TimePasses)) {
       to.add(named.getClass());
     }
   }

@@ -12,6 +12,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Applies a specification's given events and commands to the log. */
 final class GivenHistory {
@@ -20,7 +21,10 @@ final class GivenHistory {
   private final EventCodec codec;
   private final Commands commands;
 
-  GivenHistory(VarveClient client, EventCodec codec) {
+  private final Optional<EmbeddedVarve> node;
+
+  GivenHistory(VarveClient client, EventCodec codec, Optional<EmbeddedVarve> node) {
+    this.node = node;
     this.client = client;
     // Given events may come from another program and need not be decodable by this one.
     this.codec = codec.lenient();
@@ -36,6 +40,13 @@ final class GivenHistory {
     try {
       if (what instanceof NewEvent event) {
         client.append(event).orThrow();
+      } else if (what instanceof Specification.TimePasses passes) {
+        node.orElseThrow(
+                () ->
+                    new AssertionError(
+                        when
+                            + ": time can pass only on a node of the test's own: add an EmbeddedVarve parameter, or use Specification.on"))
+            .advanceClock(passes.time());
       } else if (what instanceof EventForEventSourceId event) {
         append(event.eventSourceId(), event.event());
       } else if (what.getClass().isAnnotationPresent(Command.class)) {

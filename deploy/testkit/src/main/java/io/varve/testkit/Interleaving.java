@@ -1,18 +1,23 @@
 package io.varve.testkit;
 
+import io.varve.client.AppendRequest;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a client to run a callback before its first append. */
+/** Wraps a client to run a callback before its first append, and to note the last one's timers. */
 final class Interleaving {
 
   private final VarveClient client;
   private final Runnable before;
   private final AtomicBoolean happened = new AtomicBoolean();
+
+  private volatile List<Timer> timers = List.of();
 
   Interleaving(VarveClient client, Runnable before) {
     this.client = client;
@@ -30,11 +35,18 @@ final class Interleaving {
     return happened.get();
   }
 
+  List<Timer> timers() {
+    return timers;
+  }
+
   private @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
     boolean appends = method.getName().equals("append") || method.getName().equals("appendAsync");
     if (appends && happened.compareAndSet(false, true)) {
       before.run();
+    }
+    if (appends && arguments != null && arguments[0] instanceof AppendRequest request) {
+      timers = request.timers();
     }
     try {
       return method.invoke(client, arguments);

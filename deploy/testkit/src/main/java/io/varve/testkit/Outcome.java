@@ -2,13 +2,16 @@ package io.varve.testkit;
 
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.Rejection;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +28,16 @@ public final class Outcome {
   private final EventClasses classes;
   private final Optional<CommandResult> result;
   private final Optional<Throwable> failure;
+  private final List<Timer> timers;
 
   Outcome(
       Object command,
       VarveClient client,
       EventClasses classes,
       Optional<CommandResult> result,
-      Optional<Throwable> failure) {
+      Optional<Throwable> failure,
+      List<Timer> timers) {
+    this.timers = timers;
     this.command = command;
     this.client = client;
     this.classes = classes;
@@ -67,9 +73,44 @@ public final class Outcome {
     return landed;
   }
 
-  /** Asserts that the command succeeded without appending anything. */
+  /**
+   * Asserts that the command succeeded, and set and cancelled exactly these timers, in this order.
+   * Sources are compared only where the expected timer has one.
+   *
+   * @return this, to assert the events too
+   */
+  public Outcome thenTimers(Timer... expected) {
+    List<Timer> wanted = List.of(expected);
+    CommandResult.Appended unused = expect(CommandResult.Appended.class, "timers", wanted);
+    EventCodec codec = classes.with(wanted).codec();
+    List<Timer> found = new ArrayList<>();
+    for (Timer timer : timers) {
+      Timer like = found.size() < expected.length ? expected[found.size()] : Timer.cancel("");
+      Optional<Object> event =
+          timer
+              .newEvent()
+              .map(
+                  one ->
+                      like.event().orElse(null) instanceof NewEvent
+                          ? one
+                          : value(one.recordedAt(0, 0, Instant.EPOCH), codec));
+      found.add(
+          new Timer(
+              like.source().isEmpty() ? "" : timer.source(),
+              timer.name(),
+              timer.at(),
+              timer.delay(),
+              event));
+    }
+    if (!found.equals(wanted)) {
+      throw failed("the timers", wanted, found);
+    }
+    return this;
+  }
+
+  /** Asserts that the command succeeded without appending anything or changing a timer. */
   public void thenNothing() {
-    thenEvents();
+    thenTimers().thenEvents();
   }
 
   /**
@@ -160,7 +201,7 @@ public final class Outcome {
     ReadOptions options =
         ReadOptions.builder().fromPosition(appended.firstPosition()).limit(count).build();
     try (EventStream events = client.read(options)) {
-      return events.stream().toList();
+      return events.stream().filter(event -> !event.source().startsWith("_varve/timers/")).toList();
     }
   }
 

@@ -7,8 +7,10 @@ import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.serialization.EventCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -35,7 +37,8 @@ import java.util.Optional;
  *   <li>an {@link EventForEventSourceId}, to choose the source explicitly;
  *   <li>a {@link Command}, which is executed, so that its events carry its labels. Scopes match
  *       labels, so use commands for events that a scope must see;
- *   <li>a {@link NewEvent}, which is appended unchanged.
+ *   <li>a {@link NewEvent}, which is appended unchanged;
+ *   <li>{@link #timePasses}.
  * </ul>
  *
  * <p>A specification injected by {@link VarveTest} has its own empty log. Not thread-safe.
@@ -45,9 +48,29 @@ public final class Specification {
   private final VarveClient client;
   private final Optional<EventCodec> codec;
 
-  private Specification(VarveClient client, Optional<EventCodec> codec) {
+  private final Optional<EmbeddedVarve> node;
+
+  record TimePasses(Duration time) {}
+
+  private Specification(
+      VarveClient client, Optional<EventCodec> codec, Optional<EmbeddedVarve> node) {
     this.client = client;
     this.codec = codec;
+    this.node = node;
+  }
+
+  /** Creates a specification on the default log of its own node, on which time can pass. */
+  public static Specification on(EmbeddedVarve node) {
+    return new Specification(node.client(), Optional.empty(), Optional.of(node));
+  }
+
+  /**
+   * Says that time passes, and due timers fire: in the history, in {@link Given#meanwhile}, or
+   * instead of the command. It {@linkplain EmbeddedVarve#advanceClock advances a node's clock}, so
+   * the test must also take an {@link EmbeddedVarve} parameter, or use {@link #on}.
+   */
+  public static Object timePasses(Duration time) {
+    return new TimePasses(time);
   }
 
   /**
@@ -56,7 +79,8 @@ public final class Specification {
    * declared return types of {@code handle()}.
    */
   public static Specification with(VarveClient client) {
-    return new Specification(Objects.requireNonNull(client, "client"), Optional.empty());
+    return new Specification(
+        Objects.requireNonNull(client, "client"), Optional.empty(), Optional.empty());
   }
 
   /**
@@ -65,7 +89,7 @@ public final class Specification {
    * Object}.
    */
   public Specification codec(EventCodec codec) {
-    return new Specification(client, Optional.of(codec));
+    return new Specification(client, Optional.of(codec), node);
   }
 
   /**
@@ -100,15 +124,30 @@ public final class Specification {
     }
 
     /**
-     * Applies the history and executes the command.
+     * Applies the history, and executes the command or lets {@linkplain #timePasses time pass}.
      *
      * @throws AssertionError if the history cannot be appended
      */
     public Outcome when(Object command) {
       Objects.requireNonNull(command, "command");
       EventClasses types = EventClasses.of(codec).with(before).with(meanwhile).withCommand(command);
-      GivenHistory history = new GivenHistory(client, types.codec());
+      GivenHistory history = new GivenHistory(client, types.codec(), node);
       before.forEach(given -> history.happens("given", given));
+      if (command instanceof TimePasses && meanwhile.isEmpty()) {
+        long head = client.head().position();
+        history.happens("when", command);
+        long last = client.head().position();
+        CommandResult fired =
+            new CommandResult.Appended(
+                List.of(),
+                Optional.empty(),
+                last > head ? head + 1 : 0,
+                last > head ? last : 0,
+                Map.of(),
+                Optional.empty(),
+                false);
+        return new Outcome(command, client, types, Optional.of(fired), Optional.empty(), List.of());
+      }
 
       Interleaving interleaving =
           new Interleaving(
@@ -130,7 +169,7 @@ public final class Specification {
                 + " appended nothing: "
                 + (result.isPresent() ? result.get() : failure.orElseThrow()));
       }
-      return new Outcome(command, client, types, result, failure);
+      return new Outcome(command, client, types, result, failure, interleaving.timers());
     }
   }
 }

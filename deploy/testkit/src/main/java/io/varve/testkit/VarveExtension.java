@@ -44,7 +44,7 @@ public final class VarveExtension implements ParameterResolver {
           VarveClient.class,
           EmbeddedVarve::client,
           Specification.class,
-          varve -> Specification.with(varve.client()));
+          Specification::on);
 
   /** For JUnit. */
   public VarveExtension() {}

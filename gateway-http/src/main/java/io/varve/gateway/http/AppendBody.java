@@ -4,6 +4,7 @@ import io.varve.client.Condition;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.Reaction;
+import io.varve.client.Timer;
 import io.varve.client.json.FilterJson;
 import io.varve.client.json.JsonSyntaxException;
 import io.varve.gateway.web.ProblemException;
@@ -26,7 +27,8 @@ record AppendBody(
     Optional<UUID> logIdentity,
     List<NewEvent> events,
     List<Condition> conditions,
-    Optional<Reaction> reaction) {
+    Optional<Reaction> reaction,
+    List<Timer> timers) {
 
   private static final int MAX_EVENTS = 4_096;
   private static final int MAX_CONDITIONS = 64;
@@ -34,6 +36,7 @@ record AppendBody(
   AppendBody {
     events = List.copyOf(events);
     conditions = List.copyOf(conditions);
+    timers = List.copyOf(timers);
   }
 
   /**
@@ -46,7 +49,7 @@ record AppendBody(
     Reading reading = new Reading(source);
     JsonReader.object(json, reading::field);
     return new AppendBody(
-        reading.logIdentity, reading.events, reading.conditions, reading.reaction);
+        reading.logIdentity, reading.events, reading.conditions, reading.reaction, reading.timers);
   }
 
   private static final class Reading {
@@ -56,6 +59,8 @@ record AppendBody(
     private final List<NewEvent> events = new ArrayList<>();
     private final List<Condition> conditions = new ArrayList<>();
 
+    private final List<Timer> timers = new ArrayList<>();
+
     Reading(Optional<String> source) {
       this.source = source;
     }
@@ -64,7 +69,8 @@ record AppendBody(
       switch (name) {
         case "logIdentity" -> logIdentity = Optional.of(Query.uuid(name, value.text(name)));
         case "reaction" -> reaction = Optional.of(reaction(value.text(name)));
-        case "events" -> value.array(name, index -> event(index, value));
+        case "events" -> value.array(name, index -> events.add(event(entry(name, index), value)));
+        case "timers" -> value.array(name, index -> timers.add(timer(entry(name, index), value)));
         case "conditions" -> value.array(name, index -> condition(index, value));
         default -> throw ProblemException.invalid(name, "an append has no field '" + name + "'");
       }
@@ -78,11 +84,22 @@ record AppendBody(
       }
     }
 
-    private void event(int index, JsonReader value) {
-      if (index == MAX_EVENTS) {
-        throw ProblemException.invalid("events", "an append has at most " + MAX_EVENTS + " events");
+    /** Returns the path of the next event or timer. */
+    private String entry(String array, int index) {
+      if (events.size() + timers.size() == MAX_EVENTS) {
+        throw ProblemException.invalid(
+            array, "an append has at most " + MAX_EVENTS + " events and timers");
       }
-      String path = "events[" + index + "]";
+      return array + "[" + index + "]";
+    }
+
+    private Timer timer(String path, JsonReader value) {
+      TimerElement timer = new TimerElement(path, this::event);
+      value.fields(path, timer::field);
+      return timer.timer(source);
+    }
+
+    private NewEvent event(String path, JsonReader value) {
       int begin = value.begin();
       Set<String> fields = fields(path, value, EventElements.FIELDS, "an event");
       NewEvent event;
@@ -95,7 +112,7 @@ record AppendBody(
             EventElements.read("{\"source\":\"-\"" + (fields.isEmpty() ? "" : ",") + rest, path);
         event = read.toBuilder().source(source.get()).build();
       }
-      events.add(event);
+      return event;
     }
 
     private void condition(int index, JsonReader value) {

@@ -85,9 +85,9 @@ final class AppendEndpoint implements Endpoint {
             body -> {
               List<Condition> conditions = new ArrayList<>(headers);
               conditions.addAll(body.conditions());
-              if (body.events().isEmpty() && conditions.isEmpty()) {
+              if (body.events().isEmpty() && body.timers().isEmpty() && conditions.isEmpty()) {
                 throw ProblemException.invalid(
-                    "events", "an append needs 'events' or 'conditions'");
+                    "events", "an append needs 'events', 'timers' or 'conditions'");
               }
               return append(exchange, source, body, conditions, key, known);
             });
@@ -116,7 +116,8 @@ final class AppendEndpoint implements Endpoint {
                           Optional.empty(),
                           List.of(event.data(Bytes.wrap(bytes)).build()),
                           List.of(),
-                          Optional.empty()));
+                          Optional.empty(),
+                          List.of()));
     }
     return body.thenApply(read -> authorized(exchange.caller(), read));
   }
@@ -163,6 +164,9 @@ final class AppendEndpoint implements Endpoint {
         Access.requireAppend(caller, body.events().get(i), "events[" + i + "]");
       }
     }
+    for (int i = 0; i < body.timers().size(); i++) {
+      Access.requireTimer(caller, body.timers().get(i), "timers[" + i + "]");
+    }
     return body;
   }
 
@@ -198,7 +202,10 @@ final class AppendEndpoint implements Endpoint {
                                     new AppendRequest.Explicit(new AppendId(id, position)),
                                     Optional.empty(),
                                     Optional.empty(),
-                                    body.reaction())))
+                                    body.reaction(),
+                                    body.timers().stream()
+                                        .map(timer -> timer.mapEvent(exchange.caller()::attributed))
+                                        .toList())))
                     .thenApply(result -> answer(client, source, result)));
   }
 

@@ -178,6 +178,10 @@ public final class Routes implements AutoCloseable {
             "atLeast"));
     read(
         server,
+        "/v1/timers",
+        Operation.of("timers", new TimersEndpoint(), "source", "after", "limit"));
+    read(
+        server,
         "/v1/latest",
         Operation.of(
             "latest",

@@ -3,9 +3,11 @@ package io.varve.gateway.web;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
+import io.varve.sources.TimerRecords;
 import java.util.Optional;
 import java.util.Set;
 
@@ -136,6 +138,15 @@ public final class Access {
       throw ungranted(caller, "no grant lets this client append to source '" + source + "'", field);
     }
     requireType(caller, event, path);
+  }
+
+  /**
+   * Requires permission to set or cancel a timer. Either can stop a service's timer, so a caller
+   * that is limited to some event types needs that of timer records among them.
+   */
+  public static void requireTimer(Caller caller, Timer timer, String path) {
+    requireAppend(caller, NewEvent.builder(timer.source(), TimerRecords.SET).build(), path);
+    timer.newEvent().ifPresent(event -> requireType(caller, event, path + ".event"));
   }
 
   /** Requires permission to write an intent, which must be in the client's own intent source. */

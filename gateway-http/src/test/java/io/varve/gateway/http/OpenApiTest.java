@@ -187,6 +187,10 @@ class OpenApiTest extends RouteTest {
     client.get("/v1/source?source=" + encoded, "If-None-Match", "\"3\"");
     client.get("/v1/source?source=" + fresh("none/"));
     client.get("/v1/sources?prefix=mine%2F&limit=1");
+    client.post(
+        at,
+        "{\"events\":[{\"type\":\"U\"}],\"timers\":[{\"name\":\"t\",\"afterMillis\":900000,\"event\":{\"type\":\"T\",\"data\":1}}]}");
+    assertThat(client.get("/v1/timers?source=" + encoded).json().path("timers")).hasSize(1);
     client.get("/v1/latest?source=" + encoded);
     client.get("/v1/head");
     client.get("/v1/cluster");

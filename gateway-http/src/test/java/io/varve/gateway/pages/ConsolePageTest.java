@@ -14,6 +14,7 @@ import io.varve.client.Rule;
 import io.varve.client.SchemaMode;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionStream;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
@@ -395,6 +396,21 @@ class ConsolePageTest {
                 "return [...document.querySelectorAll('.event-type')].every((type) => type.scrollWidth <= type.clientWidth)"))
         .isEqualTo(true);
     client.groups().delete("worded");
+  }
+
+  @Test
+  void timersAreListedAndShownWithTheirSource() {
+    NewEvent event = NewEvent.builder("timed", "PaymentTimedOut").data("{\"total\":40}").build();
+    client.append(
+        AppendRequest.builder().timer(Timer.after(Duration.ofDays(1), "payment", event)).build());
+
+    page.open("/timers", "Timers").awaitText(".timers", "PaymentTimedOut");
+    browser.screenshot("console-timers");
+    page.click(".timers a", "timed");
+    page.awaitText(".view-head", "timed");
+    page.awaitText(".timers", "payment");
+    client.append(AppendRequest.builder().timer(Timer.cancel("timed", "payment")).build());
+    page.open("/timers", "Timers").awaitText(".timers", "No timer is pending");
   }
 
   @Test

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.Erasures;
 import io.varve.client.GroupStart;
 import io.varve.client.NewEvent;
+import io.varve.client.PendingTimer;
 import io.varve.client.ReadOptions;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
@@ -35,6 +37,7 @@ import io.varve.testing.SnippetPage;
 import io.varve.testkit.AwaitGroup;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,6 +120,29 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   private static LocalIntent verdict(LocalBuffer buffer, LocalIntent intent) {
     return buffer.verdict(intent.id()).join();
+  }
+
+  @Command
+  record HoldSeat(@Key String hall) {
+    Object handle() {
+      return List.of(
+          Timer.after(Duration.ofDays(1), "hold", new SeatTaken("later")), new SeatTaken("now"));
+    }
+  }
+
+  @Test
+  void decisionSetsATimerThatIsNoneOfItsResults() {
+    String hall = fresh("hall/");
+    IntentHandlers handlers =
+        IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
+            .on(SeatWanted.class, (wish, intent) -> new HoldSeat(wish.hall()))
+            .build();
+    try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
+        LocalBuffer buffer = open("holder")) {
+      assertThat(verdict(buffer, buffer.intend(wish(hall, "1A"))).positions())
+          .containsExactly(log.source(hall).lastPosition());
+    }
+    assertThat(log.listTimers(hall).stream().map(PendingTimer::name)).containsExactly("hold");
   }
 
   @Test

@@ -17,6 +17,10 @@ final class IntentAppends {
   static Optional<Error> check(Append append, ActiveLevel level) {
     boolean decides = Intents.isVerdict(append.getReaction());
     int last = append.getEventsCount() - 1;
+    // Timers are stored first, wherever they stand.
+    while (last > 0 && append.getEvents(last).hasTimer()) {
+      last--;
+    }
     for (int i = 0; i <= last; i++) {
       NewEvent event = append.getEvents(i);
       Optional<String> wrong =

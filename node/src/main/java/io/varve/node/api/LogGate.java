@@ -12,6 +12,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
 import java.util.Optional;
@@ -80,6 +81,11 @@ final class LogGate {
                     ? checkLevel("append.recorded", Capability.RECORDED_TIMES)
                     : Optional.empty())
         .or(() -> validator.check(append).map(Errors::of))
+        .or(
+            () ->
+                TimerRecords.hasTimers(append)
+                    ? checkLevel("append.events.timer", Capability.TIMERS)
+                    : Optional.empty())
         .or(
             () ->
                 append.hasReaction()

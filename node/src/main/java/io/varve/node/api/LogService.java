@@ -31,6 +31,8 @@ import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
+import io.varve.proto.v1.ListTimersRequest;
+import io.varve.proto.v1.ListTimersResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
@@ -206,6 +208,15 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
         request.getLog(),
         gate -> gate.checkRead(request.getLogIdentity()),
         deadline -> reads.sources(request, deadline),
+        responses);
+  }
+
+  @Override
+  public void listTimers(ListTimersRequest request, StreamObserver<ListTimersResponse> responses) {
+    answer(
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.timers(request, deadline),
         responses);
   }
 

@@ -7,6 +7,7 @@ import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.replicated.v1.ImageRecords;
 import io.varve.proto.replicated.v1.MoveLog;
@@ -115,6 +116,9 @@ public final class ImageTransfer {
     } else if (leader.logs().readImage(log, LogImage::events) != chunk.getTo().getEvents()) {
       throw damaged("the image lacks events");
     } else {
+      if (leader.logs().readImage(log, LogImage::hasTimers)) {
+        leader.requireLevel(Capability.TIMERS);
+      }
       step.getNextBuilder()
           .setImage(
               leader.logs().readImage(log, LogImage::summary).toBuilder()

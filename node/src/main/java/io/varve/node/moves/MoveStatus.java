@@ -22,6 +22,7 @@ import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogImage;
+import io.varve.statemachine.LogReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -138,6 +139,8 @@ public final class MoveStatus {
     if (request.getWithContext()) {
       response
           .getContextBuilder()
+          .setFormatLevel(leader.defaultLog().formatLevel())
+          .setHasTimers(leader.readable(name).flatMap(LogReader::timerState).isPresent())
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
           .addAllPrefixSchemas(schemas.inherited(name));
       if (log.filter(CatalogEntry::isReadable).isPresent()) {

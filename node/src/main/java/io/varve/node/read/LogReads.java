@@ -26,6 +26,8 @@ import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
+import io.varve.proto.v1.ListTimersRequest;
+import io.varve.proto.v1.ListTimersResponse;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadLatestRequest;
@@ -272,6 +274,18 @@ public final class LogReads implements AutoCloseable {
           return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
         log -> log.pages().sources(request));
+  }
+
+  /** A page of pending timers. */
+  public CompletableFuture<ListTimersResponse> timers(
+      ListTimersRequest request, long deadlineNanos) {
+    return answer(
+        request.getLog(),
+        log -> {
+          log.pages().check(request);
+          return log.freshness().reached(request.getConsistency(), deadlineNanos);
+        },
+        log -> log.pages().timers(request));
   }
 
   /** The newest position recorded at or before a time. */

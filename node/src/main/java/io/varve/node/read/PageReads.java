@@ -4,8 +4,13 @@ import com.google.protobuf.ByteString;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Events;
+import io.varve.node.wire.Fields;
+import io.varve.node.wire.Timestamps;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
+import io.varve.proto.v1.ListTimersRequest;
+import io.varve.proto.v1.ListTimersResponse;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
 import io.varve.proto.v1.SourceState;
@@ -14,6 +19,8 @@ import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredTimer;
+import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.validation.AppendValidator;
 import java.util.List;
 import java.util.Optional;
@@ -114,6 +121,43 @@ final class PageReads {
                         .setExpiredUpToVersion(
                             Math.min(
                                 source.version(), reader.expiredUpToVersion(source.source())))));
+    return response.build();
+  }
+
+  /** Refuses a malformed request. */
+  void check(ListTimersRequest request) {
+    throwIfPresent(validator.checkPrefix(request.getSource(), "source"));
+    checkLimit(request.getLimit());
+    Positions.checked(request.getAfterPosition(), "after_position");
+    if (!Timestamps.isValid(request.getAfterDue())) {
+      throw Fields.invalid("after_due", "is not a time in the years 1 to 9999");
+    }
+  }
+
+  ListTimersResponse timers(ListTimersRequest request) {
+    int limit = entries(request.getLimit());
+    TimerSlot after =
+        new TimerSlot(Timestamps.toMicros(request.getAfterDue()), request.getAfterPosition());
+    ListTimersResponse.Builder response =
+        ListTimersResponse.newBuilder().setLogIdentity(logIdentity.get()).setHead(reader.head());
+    long bytes = 0;
+    for (TimerSlot slot : reader.timers(request.getSource(), after, limit + 1)) {
+      if (response.getTimersCount() == limit || bytes >= PAGE_BYTES) {
+        return response.setMore(true).build();
+      }
+      Optional<StoredTimer> timer = StoredTimer.of(reader.event(slot.position()));
+      if (timer.isEmpty()) {
+        throw new ErrorException(
+            ErrorCode.ERROR_CODE_UNAVAILABLE, "a timer was erased during the listing; retry");
+      }
+      bytes += timer.get().request().getSerializedSize();
+      response
+          .addTimersBuilder()
+          .setName(timer.get().request().getTimer().getName())
+          .setDue(Timestamps.ofMicros(slot.dueMicros()))
+          .setPosition(slot.position())
+          .setEvent(timer.get().event());
+    }
     return response.build();
   }
 

@@ -18,10 +18,13 @@ import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ErasurePlanner;
+import io.varve.statemachine.expiry.TimerErasure;
 import io.varve.statemachine.store.write.EraseOperation;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -84,8 +87,35 @@ public final class Erasure {
       requireErasable(log, request.getPositions(i), "positions[" + i + "]");
     }
 
-    ErasurePlanner.Plan plan = ErasurePlanner.plan(log, request.getPositionsList());
-    boolean coversExpired = Capability.ERASURE_OF_EXPIRED.isIn(leader.defaultLog().formatLevel());
+    if (log.timerState().isPresent() && !request.getIncludesTimers()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          "this log has timers, which hold copies of events: erase with a client of version 0.5 or newer");
+    }
+
+    TimerErasure all = TimerErasure.of(log, request.getPositionsList());
+    EraseResponse.Builder response =
+        EraseResponse.newBuilder()
+            .setCoversExpired(Capability.ERASURE_OF_EXPIRED.isIn(leader.defaultLog().formatLevel()))
+            .setMayMatchExpired(all.mayMatchExpired());
+    EraseRequest last =
+        request.toBuilder()
+            .setMayMatchExpired(request.getMayMatchExpired() || all.mayMatchExpired())
+            .build();
+    Set<String> relatives = new TreeSet<>();
+    for (Iterator<List<Long>> steps = all.steps().iterator(); steps.hasNext(); ) {
+      ErasurePlanner.Plan plan = ErasurePlanner.plan(log, steps.next());
+      // A whole source's notice says that all of it is erased, so it comes last.
+      EraseRequest step = steps.hasNext() ? request.toBuilder().clearWholeSources().build() : last;
+      relatives.addAll(erase(step, log, plan, response));
+    }
+    return response.addAllRelatedLogs(RelatedLogs.shown(List.copyOf(relatives), visible)).build();
+  }
+
+  /** Runs and counts one command, and returns the related logs that may still have its events. */
+  private List<String> erase(
+      EraseRequest request, LogReader log, ErasurePlanner.Plan plan, EraseResponse.Builder total) {
+    boolean coversExpired = total.getCoversExpired();
     ErasureRecord record = complete(request, log, plan, coversExpired);
     if (!request.getDryRun() && (!record.events().isEmpty() || record.coversExpired())) {
       leader.replicate(
@@ -95,19 +125,15 @@ public final class Erasure {
                       .setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
           coversExpired ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE);
     }
-    List<String> relatives =
-        related.of(request.getLog()).stream()
-            .filter(
-                name ->
-                    record.coversExpired()
-                        || leader.readable(name).map(record::isPendingIn).orElse(true))
-            .toList();
-    return EraseResponse.newBuilder()
-        .setErased(plan.command().getPositionsCount())
-        .setUnprovable(plan.command().getUnprovableCount())
-        .setCoversExpired(coversExpired)
-        .addAllRelatedLogs(RelatedLogs.shown(relatives, visible))
-        .build();
+    total
+        .setErased(total.getErased() + plan.command().getPositionsCount())
+        .setUnprovable(total.getUnprovable() + plan.command().getUnprovableCount());
+    return related.of(request.getLog()).stream()
+        .filter(
+            name ->
+                record.coversExpired()
+                    || leader.readable(name).map(record::isPendingIn).orElse(true))
+        .toList();
   }
 
   /** Completes the plan's command, and returns its record. */

@@ -22,6 +22,7 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.ErasurePlanner;
+import io.varve.statemachine.expiry.TimerErasure;
 import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.time.Instant;
@@ -326,11 +327,13 @@ public final class ErasureReplay {
   }
 
   private void erase(String name, LogReader log, List<Long> positions) {
-    Erase.Builder erase = ErasurePlanner.plan(log, positions).command();
-    if (erase.getPositionsCount() > 0) {
-      erasedLogs.putIfAbsent(name, log.head());
-      erased += erase.getPositionsCount();
-      apply(name, erase);
+    for (List<Long> step : TimerErasure.of(log, positions).steps()) {
+      Erase.Builder erase = ErasurePlanner.plan(log, step).command();
+      if (erase.getPositionsCount() > 0) {
+        erasedLogs.putIfAbsent(name, log.head());
+        erased += erase.getPositionsCount();
+        apply(name, erase);
+      }
     }
   }
 

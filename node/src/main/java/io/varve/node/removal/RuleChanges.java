@@ -18,6 +18,7 @@ import io.varve.proto.v1.SetRuleResponse;
 import io.varve.proto.v1.TrimRequest;
 import io.varve.proto.v1.TrimResponse;
 import io.varve.sources.SystemSource;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.expiry.ExpiryPass;
@@ -62,7 +63,7 @@ public final class RuleChanges {
           "rule.prefix",
           "names records of Varve's own that must stay; only "
               + SystemSource.TOKENS.source()
-              + ", intents and verdicts may expire");
+              + ", intents, verdicts and timers may expire");
     }
     long seconds = rule.getMaxAge().getSeconds();
     if (rule.hasMaxAge()
@@ -82,6 +83,9 @@ public final class RuleChanges {
   public static void check(TrimRequest request) {
     if (request.getSource().isEmpty() || !SystemSource.mayExpire(request.getSource())) {
       throw Fields.invalid("source", "is empty, or has records of Varve's own that must stay");
+    }
+    if (TimerRecords.areIn(request.getSource())) {
+      throw Fields.invalid("source", "has timers, whose finished records expire only by a rule");
     }
   }
 

@@ -7,6 +7,7 @@ import io.varve.node.config.MemberConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.groups.RestoredGroups;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterRecords;
 import io.varve.node.raft.RaftStorageFiles;
@@ -128,7 +129,8 @@ public final class Restoration {
       List<String> droppedInFork,
       List<String> movedInFork,
       List<ErasureReplay.ToRepeat> toRepeat,
-      List<String> moved) {
+      List<String> moved,
+      RestoredTimers timers) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -231,6 +233,7 @@ public final class Restoration {
     List<String> moved;
     List<String> movedInFork;
     long head;
+    RestoredTimers timers = RestoredTimers.NONE;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       note(core, logs, lineages, revoked);
       replay = replayErasures(core, logs, revocations);
@@ -238,6 +241,13 @@ public final class Restoration {
       laterMoves.forEach(moves::add);
       moved = moves.finish();
       movedInFork = moves.movedInFork();
+      for (Map.Entry<String, RestoreResult> log : logs.entrySet()) {
+        timers =
+            LeaderContext.find(log.getKey(), core.reader(), core.logs())
+                .map(reader -> RestoredTimers.of(reader, log.getValue().cut() > 0))
+                .orElse(RestoredTimers.NONE)
+                .plus(timers);
+      }
       purge(core, logs.values());
       head = core.reader().head();
       beginRaftLog(core);
@@ -261,7 +271,8 @@ public final class Restoration {
         replay.droppedInFork(),
         movedInFork,
         replay.toRepeat(),
-        moved);
+        moved,
+        timers);
   }
 
   /** Read before the logs are cut and get new identities. */

@@ -84,6 +84,9 @@ public final class RpcTable {
     row(LogServiceGrpc.getListSourcesMethod())
         .log(r -> r.getLog())
         .permit((grant, r) -> TokenPermissions.read(grant, r.getPrefix(), "prefix"));
+    row(LogServiceGrpc.getListTimersMethod())
+        .log(r -> r.getLog())
+        .permit((grant, r) -> TokenPermissions.read(grant, r.getSource(), "source"));
     // Needs no right: a writer learns the version from a conflict anyway.
     row(LogServiceGrpc.getGetSourceMethod())
         .log(r -> r.getLog())

@@ -5,6 +5,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.sources.Intents;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.StoredEvent;
 import java.util.Set;
 
@@ -21,9 +22,9 @@ record CheckedEvent(
 
   static CheckedEvent of(NewEvent event) {
     return new CheckedEvent(
-        event.getSource(),
+        TimerRecords.sourceOf(event),
         event.getType(),
-        event.getTombstone(),
+        event.getTombstone() || event.getTimer().hasCancel(),
         event.getContentType(),
         event.getData(),
         event.getMetadata());

@@ -14,6 +14,7 @@ import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
+import io.varve.sources.TimerRecords;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -74,7 +75,7 @@ public final class TokenPermissions {
                 ? right(grant, Right.GATEWAY, "append.origin")
                 : right(grant, Right.APPEND, "");
     for (int i = 0; error.isEmpty() && i < append.getEventsCount(); i++) {
-      String source = append.getEvents(i).getSource();
+      String source = TimerRecords.sourceOf(append.getEvents(i));
       if (SystemSource.isReserved(source)) {
         error = reserved(grant, source, "append.events[" + i + "].source");
       } else if (!grant.covers(source)) {

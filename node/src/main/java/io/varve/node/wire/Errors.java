@@ -128,6 +128,7 @@ public final class Errors {
       case SCOPE_TOO_WIDE -> ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE;
       case LOG_NOT_FOUND -> ErrorCode.ERROR_CODE_LOG_NOT_FOUND;
       case LOG_MOVING -> ErrorCode.ERROR_CODE_OVERLOADED;
+      case TOO_MANY_TIMERS -> ErrorCode.ERROR_CODE_FAILED_PRECONDITION;
       case NOT_FOUNDED -> ErrorCode.ERROR_CODE_UNAVAILABLE;
     };
   }

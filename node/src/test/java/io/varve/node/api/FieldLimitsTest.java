@@ -53,6 +53,7 @@ import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.proto.v1.Timer;
 import io.varve.proto.v1.TrimRequest;
 import io.varve.proto.v1.UpdateGroupRequest;
 import io.varve.proto.v1.Verdict;
@@ -186,6 +187,34 @@ class FieldLimitsTest {
         "NewEvent.metadata",
         refuses(bad(ByteString.copyFrom(new byte[(16 << 10) + 1]), "16384", "16385")));
     RULES.put("NewEvent.occurred", time());
+    RULES.put(
+        "NewEvent.timer",
+        refuses(
+            bad(
+                Timer.newBuilder().setSource("s").setName("t").build(),
+                "one of at, delay and cancel")));
+    RULES.put(
+        "Timer.source",
+        refuses(
+            bad("x".repeat(499), "498", "499"),
+            bad(""),
+            bad("a\0b", "NUL"),
+            bad("_varve/a", "system")));
+    RULES.put("Timer.name", requiredName());
+    RULES.put(
+        "Timer.at",
+        refuses(
+            bad(Timestamp.newBuilder().setSeconds(-1).build(), "1970", "-1"),
+            bad(
+                Timestamp.newBuilder().setSeconds(253_402_300_800L).build(),
+                "9999",
+                "253402300800")));
+    RULES.put(
+        "Timer.delay",
+        refuses(
+            bad(Duration.newBuilder().setNanos(-1).build(), "-1"),
+            bad(Duration.newBuilder().setSeconds(Long.MAX_VALUE).build(), "100 years")));
+    RULES.put("Timer.cancel", refuses(bad(false, "must be true"), bad(true, "no event")));
     RULES.put("Append.events", refuses(bad(Collections.nCopies(4_097, event), "4096", "4097")));
     RULES.put(
         "Append.conditions",
@@ -305,6 +334,12 @@ class FieldLimitsTest {
     RULES.put("ListSourcesRequest.prefix", name());
     RULES.put("ListSourcesRequest.after_source", name());
     RULES.put("ListSourcesRequest.limit", limitOfPage());
+    RULES.put("ListTimersRequest.source", name());
+    RULES.put(
+        "ListTimersRequest.after_due",
+        refuses(bad(Timestamp.newBuilder().setNanos(-1).build(), "9999")));
+    RULES.put("ListTimersRequest.after_position", number());
+    RULES.put("ListTimersRequest.limit", limitOfPage());
     RULES.put("ListLogsRequest.prefix", refuses(bad("a b", "128"), bad(LONG, "128")));
     RULES.put("WatchLogsRequest.prefix", RULES.get("ListLogsRequest.prefix"));
     RULES.put("ListLogsRequest.after_log", refuses(bad("a b", "128")));
@@ -345,6 +380,7 @@ class FieldLimitsTest {
             "*.tell_erasures",
             "GetErasureStatusRequest.force",
             "EraseRequest.may_match_expired",
+            "EraseRequest.includes_timers",
             "SetRuleRequest.remove",
             "Rule.newest_per_key")) {
       RULES.put(flag, free());
@@ -616,6 +652,15 @@ class FieldLimitsTest {
 
   private static Append append(Set<String> on) {
     Append.Builder append = Append.newBuilder().addEvents(Requests.event("s", "T"));
+    if (on.contains("timer")) {
+      append
+          .getEventsBuilder(0)
+          .clearSource()
+          .getTimerBuilder()
+          .setSource("s")
+          .setName("t")
+          .getDelayBuilder();
+    }
     if (on.contains("reaction")) {
       append.setReaction(reaction());
     }

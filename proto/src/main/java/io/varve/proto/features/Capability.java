@@ -29,7 +29,9 @@ public enum Capability {
   RETRY_PARKED(5, "retrying parked sources"),
   SKIP_UNREAD(5, "skipping unread events"),
   STANDBYS(5, "standbys"),
-  SCHEMA_DIALECTS(5, "older schema drafts and ECMAScript patterns");
+  SCHEMA_DIALECTS(5, "older schema drafts and ECMAScript patterns"),
+
+  TIMERS(6, "timers");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;

@@ -21,6 +21,7 @@ final class RecordAudit {
   private final CrossCheck crossCheck;
   private final AuditProblems problems;
   private final long chainPosition;
+  private final TimerAudit timers;
   private final Chain chain = new Chain();
 
   private long head;
@@ -41,6 +42,7 @@ final class RecordAudit {
     this.crossCheck = crossCheck;
     this.problems = problems;
     this.chainPosition = chainPosition;
+    this.timers = new TimerAudit(contents, problems);
   }
 
   void run(LongConsumer onPosition) {
@@ -52,6 +54,7 @@ final class RecordAudit {
           audit(row);
           onPosition.accept(head);
         });
+    timers.finish();
     passHole();
     nextHole.ifPresent(
         hole -> problems.add("meta: the hole from " + hole.first() + " does not follow an event"));
@@ -186,5 +189,6 @@ final class RecordAudit {
     recordedMicros = event.recordedMicros();
 
     crossCheck.add(position, event);
+    timers.count(event);
   }
 }

@@ -12,6 +12,7 @@ import io.varve.statemachine.store.write.StagedStore;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,16 @@ final class ActiveLogCache {
   void evict(String name) {
     ActiveLog gone = active.remove(name);
     weight -= gone == null ? 0 : gone.weight;
+  }
+
+  /** Adds the logs in which the current entry has changed a timer. */
+  void addChangedTimers(List<String> names) {
+    used.forEach(
+        (name, log) -> {
+          if (log.core.staged().timers().isChanged()) {
+            names.add(name);
+          }
+        });
   }
 
   /** Called after the entry is written. Evicts logs, and returns the names of those it used. */

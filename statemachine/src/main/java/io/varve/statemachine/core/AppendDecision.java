@@ -2,10 +2,14 @@ package io.varve.statemachine.core;
 
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.StoredTimer;
+import io.varve.statemachine.TimerState;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.condition.ConditionCheck;
@@ -18,6 +22,7 @@ import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.validation.AppendStructure;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides one append after the other: structure, then append id or origin, then the mark of a
@@ -28,6 +33,14 @@ final class AppendDecision {
 
   private static final Refused NOT_FOUNDED =
       new Refused(Refusal.NOT_FOUNDED, "", "the log is not founded yet");
+
+  private static final Refused TOO_MANY_TIMERS =
+      new Refused(
+          Refusal.TOO_MANY_TIMERS,
+          "append.events",
+          "a log has at most "
+              + TimerState.MAX_PENDING
+              + " pending timers: cancel some, or use more logs");
 
   private final StagedLog log;
   private final AppendMemory memory;
@@ -64,7 +77,7 @@ final class AppendDecision {
       return landPlain(recordedMicros);
     }
     Append append = bytes.parse();
-    Optional<Refused> malformed = AppendStructure.check(append);
+    Optional<Refused> malformed = AppendStructure.check(append, hasTimerLevel());
     if (malformed.isPresent()) {
       return malformed.get();
     }
@@ -92,7 +105,7 @@ final class AppendDecision {
   }
 
   private AppendOutcome decide(Append append, long recordedMicros, LogSettings settings) {
-    plain.encodeAll(append);
+    List<NewEvent> timers = encode(append);
     RecordedTime recorded = recorded(append, recordedMicros);
     if (append.hasOrigin()) {
       return origins.decide(append, encoded, recorded);
@@ -125,6 +138,9 @@ final class AppendDecision {
     if (append.getEventsCount() == 0) {
       return new Appended(0, 0, List.of(), recorded.micros(), false);
     }
+    if (exceedsLimit(timers)) {
+      return TOO_MANY_TIMERS;
+    }
     Appended appended = log.append(encoded, recorded.micros());
     if (append.hasAppendId()) {
       memory.remember(append.getAppendId(), appended, encoded);
@@ -132,7 +148,36 @@ final class AppendDecision {
     if (reacts) {
       log.reacted(append.getReaction());
     }
-    return appended;
+    if (timers.isEmpty()) {
+      return appended;
+    }
+    log.timers().apply(timers, appended.firstPosition());
+    return appended.withoutTimerRecords(timers.size());
+  }
+
+  private boolean hasTimerLevel() {
+    return Capability.TIMERS.isIn(log.formatLevel());
+  }
+
+  /** Encodes the records of an append's timers and then its events, and returns the timers. */
+  private List<NewEvent> encode(Append append) {
+    if (!hasTimerLevel() || !TimerRecords.hasTimers(append)) {
+      plain.encodeAll(append);
+      return List.of();
+    }
+    List<NewEvent> timers = append.getEventsList().stream().filter(NewEvent::hasTimer).toList();
+    encoded.encode(
+        Stream.concat(
+                timers.stream().map(StoredTimer::record),
+                append.getEventsList().stream().filter(event -> !event.hasTimer()))
+            .toList());
+    return timers;
+  }
+
+  private boolean exceedsLimit(List<NewEvent> timers) {
+    long set =
+        timers.isEmpty() ? 0 : timers.stream().filter(one -> !one.getTimer().hasCancel()).count();
+    return set > 0 && log.timers().state().pending() + set > TimerState.MAX_PENDING;
   }
 
   /** Ignores an imported time below its format level, as older nodes do. */

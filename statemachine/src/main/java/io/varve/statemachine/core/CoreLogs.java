@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the non-default logs of a {@link StoreCore} directly from its store. */
 final class CoreLogs implements LogCatalog {
@@ -43,6 +44,9 @@ final class CoreLogs implements LogCatalog {
   // Guarded by this.
   private final Deque<Change> changes = new ArrayDeque<>();
   private long forgottenUpTo;
+
+  /** Null until it is first taken. */
+  private @Nullable Set<String> timerChanges;
 
   CoreLogs(LogStore store, Supplier<PublishedState> published) {
     this.store = store;
@@ -89,6 +93,19 @@ final class CoreLogs implements LogCatalog {
       }
     }
     return Optional.of(names);
+  }
+
+  synchronized void timersChanged(List<String> names) {
+    if (timerChanges != null) {
+      timerChanges.addAll(names);
+    }
+  }
+
+  @Override
+  public synchronized Optional<Set<String>> takeTimerChanges() {
+    Optional<Set<String>> taken = Optional.ofNullable(timerChanges);
+    timerChanges = new HashSet<>();
+    return taken;
   }
 
   @Override

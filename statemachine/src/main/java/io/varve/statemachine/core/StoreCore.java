@@ -7,6 +7,7 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.FireTimers;
 import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.replicated.v1.Stamped;
 import io.varve.sources.LogNames;
@@ -34,6 +35,7 @@ import io.varve.statemachine.store.read.PublishedState;
 import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import io.varve.statemachine.store.write.ExpireOperation;
+import io.varve.statemachine.store.write.FireOperation;
 import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.store.write.StagedStore;
 import java.nio.ByteBuffer;
@@ -135,19 +137,24 @@ public final class StoreCore implements AutoCloseable {
     }
     failed = true;
     ApplyResult applied = decide(command);
+    List<String> timersChanged = new ArrayList<>();
+    others.addChangedTimers(timersChanged);
     StoreState state = staged.commit(term, index);
     Set<String> changed = others.published();
     if (applied instanceof ApplyResult.LogsChanged listed) {
       changed = Set.copyOf(listed.names());
+      timersChanged.addAll(changed);
     }
     if (applied instanceof ApplyResult.Moved moved) {
       changed = Set.of(moved.name());
+      timersChanged.addAll(changed);
       logs.moved(index);
     }
     if (!changed.isEmpty()) {
       logs.changed(index, changed);
     }
     publish(state);
+    logs.timersChanged(timersChanged);
     advanced = false;
     failed = false;
     return applied;
@@ -190,6 +197,7 @@ public final class StoreCore implements AutoCloseable {
       case MOVE_LOG -> move(command.getMoveLog());
       case ERASE -> erase(command.getErase());
       case EXPIRE -> expire(command.getExpire());
+      case FIRE_TIMERS -> fire(command.getFireTimers());
       case REMOVE_MARKS -> {
         requireActive(Capability.GROUPS.level());
         staged.removeMarks(command.getRemoveMarks().getGroupId());
@@ -262,6 +270,18 @@ public final class StoreCore implements AutoCloseable {
               of -> expiredBytes.addAndGet(ExpireOperation.apply(of, expire.getStretchesList())));
     }
     return new ApplyResult.Removed();
+  }
+
+  private ApplyResult fire(FireTimers command) {
+    requireActive(Capability.TIMERS.level());
+    staged.seedSalts(command.getStamped().getSaltSeed());
+    FireOperation firing = new FireOperation(command, encoded);
+    List<AppendOutcome> fired = new ArrayList<>();
+    command.getLogsList().stream()
+        .map(name -> LogNames.isDefault(name) ? LogNames.DEFAULT : name)
+        .distinct()
+        .forEachOrdered(name -> named(name).map(firing::apply).ifPresent(fired::add));
+    return new ApplyResult.Appends(fired);
   }
 
   private Optional<StagedLog> named(String name) {

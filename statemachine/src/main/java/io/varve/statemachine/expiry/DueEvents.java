@@ -1,6 +1,7 @@
 package io.varve.statemachine.expiry;
 
 import io.varve.proto.v1.Rule;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
@@ -50,6 +51,7 @@ final class DueEvents {
   void forEach(ListedSource source, LongPredicate visitor) {
     long lastVersion = ExpiryPass.mayExpireUpTo(log, source.source());
     long surplus = rule.getMaxCount() == 0 ? 0 : source.version() - rule.getMaxCount();
+    boolean timers = TimerRecords.areIn(source.source());
     long nextVersion = 1;
     boolean more = surplus > 0 || old > 0 || rule.getNewestPerKey();
     for (int max = FIRST_BATCH; more; max = Math.min(ExpireOperation.MAX_POSITIONS, 4 * max)) {
@@ -63,13 +65,22 @@ final class DueEvents {
             || (!surely && !rule.getNewestPerKey())) {
           return;
         }
-        if ((surely || isSuperseded(position)) && !visitor.test(position)) {
+        if ((surely || isSuperseded(position))
+            && !(timers && isPendingTimer(position))
+            && !visitor.test(position)) {
           return;
         }
         nextVersion = event.version() + 1;
       }
       more = kept.size() == max;
     }
+  }
+
+  /** A record that finishes it meanwhile is not {@link #ripe}, and so cannot expire first. */
+  private boolean isPendingTimer(long position) {
+    return log.event(position) instanceof StoredEvent event
+        && event.type().equals(TimerRecords.SET)
+        && log.newestOfKey(event.source(), event.key()) == position;
   }
 
   private boolean isSuperseded(long position) {

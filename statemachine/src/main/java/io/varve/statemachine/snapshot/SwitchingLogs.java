@@ -66,6 +66,11 @@ final class SwitchingLogs implements LogCatalog {
   }
 
   @Override
+  public Optional<Set<String>> takeTimerChanges() {
+    return generations.read(core -> core.logs().takeTimerChanges());
+  }
+
+  @Override
   public long moveEpoch() {
     return generations.read(core -> core.logs().moveEpoch());
   }

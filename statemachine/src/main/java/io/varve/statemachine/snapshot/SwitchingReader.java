@@ -14,6 +14,8 @@ import io.varve.statemachine.Lookup;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreStatistics;
+import io.varve.statemachine.TimerSlot;
+import io.varve.statemachine.TimerState;
 import io.varve.statemachine.core.StoreCore;
 import java.util.List;
 import java.util.Optional;
@@ -163,6 +165,16 @@ final class SwitchingReader implements LogReader {
   @Override
   public long mark(Reaction reaction) {
     return read(reader -> reader.mark(reaction));
+  }
+
+  @Override
+  public Optional<TimerState> timerState() {
+    return read(LogReader::timerState);
+  }
+
+  @Override
+  public List<TimerSlot> timers(String source, TimerSlot after, int max) {
+    return read(reader -> reader.timers(source, after, max));
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.varve.statemachine.store.column.OriginsColumn;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.column.SourcesColumn;
 import io.varve.statemachine.store.column.StoreState;
+import io.varve.statemachine.store.column.TimersColumn;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
@@ -46,7 +47,8 @@ public record LogColumns(
     MetaColumn meta,
     RemovalsColumn gone,
     MarksColumn marks,
-    LandingsColumn landings) {
+    LandingsColumn landings,
+    TimersColumn timers) {
 
   LogColumns(LogStore store, int number, Map<String, Family> families) {
     this(
@@ -63,7 +65,8 @@ public record LogColumns(
         new MetaColumn(families.get(MetaColumn.NAME), number),
         new RemovalsColumn(families.get(MetaColumn.NAME), number),
         new MarksColumn(families.get(MetaColumn.NAME), number),
-        new LandingsColumn(families.get(AppendsColumn.NAME), number));
+        new LandingsColumn(families.get(AppendsColumn.NAME), number),
+        new TimersColumn(families.get(MetaColumn.NAME), number));
   }
 
   /** Converts a list number of this log to the store-wide one. */

@@ -5,6 +5,8 @@ import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TimerSlot;
+import io.varve.statemachine.TimerState;
 import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.AppendsColumn;
@@ -276,6 +278,24 @@ public final class StoreContents implements AutoCloseable {
                 action.accept(named(MetaColumn.NAME, key) + ": extra");
               }
             });
+  }
+
+  /** The rows of the timer index, in order. */
+  public void forEachTimer(Consumer<TimerSlot> action) {
+    TimerSlot unused =
+        log.timers()
+            .scan(
+                TimerSlot.FIRST,
+                log.store().wholeReads(),
+                slot -> {
+                  action.accept(slot);
+                  return true;
+                });
+  }
+
+  /** The stored state of the timers; empty if the log has had none. */
+  public Optional<TimerState> timerState() {
+    return log.timers().state();
   }
 
   // ---- One row

@@ -122,6 +122,11 @@ public final class StoredImage implements LogImage {
   }
 
   @Override
+  public boolean hasTimers() {
+    return log.timers().state().isPresent();
+  }
+
+  @Override
   public List<Reaction> reactions() {
     List<Reaction> marks = new ArrayList<>();
     log.marks()

@@ -12,6 +12,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.LogNames;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.condition.FilterItems;
@@ -34,8 +35,12 @@ public final class AppendStructure {
 
   private AppendStructure() {}
 
-  /** Refuses a malformed append with INVALID_ARGUMENT and the first offending field. */
-  public static Optional<Refused> check(Append append) {
+  /**
+   * Refuses a malformed append with INVALID_ARGUMENT and the first offending field.
+   *
+   * @param timers false below their format level, where their field is ignored
+   */
+  public static Optional<Refused> check(Append append, boolean timers) {
     Optional<Refused> refused = Optional.empty();
     if (append.hasOrigin()) {
       refused = checkRun(append);
@@ -48,7 +53,8 @@ public final class AppendStructure {
     }
     List<NewEvent> events = append.getEventsList();
     for (int i = 0; i < events.size() && refused.isEmpty(); i++) {
-      refused = check(events.get(i), i);
+      refused =
+          timers && events.get(i).hasTimer() ? checkTimer(append, i) : check(events.get(i), i);
     }
     List<Condition> conditions = append.getConditionsList();
     for (int i = 0; i < conditions.size() && refused.isEmpty(); i++) {
@@ -189,6 +195,16 @@ public final class AppendStructure {
         : refused(field, name.size() + " bytes, at most " + ORIGIN_NAME_BYTES + " are allowed");
   }
 
+  private static Optional<Refused> checkTimer(Append append, int index) {
+    NewEvent entry = append.getEvents(index);
+    return TimerStructure.check(append, index)
+        .or(
+            () ->
+                entry.getTimer().hasCancel()
+                    ? Optional.empty()
+                    : check(TimerRecords.fired(entry), index));
+  }
+
   private static Optional<Refused> check(NewEvent event, int index) {
     if (event.getSource().isEmpty()) {
       return refused(eventField(index, "source"), "an event needs a source");
@@ -255,7 +271,7 @@ public final class AppendStructure {
     return "append.conditions[" + index + "]" + field;
   }
 
-  private static String eventField(int index, String field) {
+  static String eventField(int index, String field) {
     return "append.events[" + index + "]." + field;
   }
 

@@ -31,7 +31,7 @@ public final class AppendValidator {
   private static final long FIRST_SECOND = -62_135_596_800L;
 
   /** 9999-12-31T23:59:59Z, where they end. */
-  private static final long LAST_SECOND = 253_402_300_799L;
+  static final long LAST_SECOND = 253_402_300_799L;
 
   private static final int MAX_NANOS = 999_999_999;
 
@@ -47,7 +47,7 @@ public final class AppendValidator {
     // field that older releases do not know.
     Optional<Refused> refused = checkNarrow(append.getConditionsList());
     if (refused.isEmpty()) {
-      refused = AppendStructure.check(append);
+      refused = AppendStructure.check(append, true);
     }
     if (refused.isPresent()) {
       return refused;
@@ -181,7 +181,9 @@ public final class AppendValidator {
         name(path, ".content_type", event.getContentType()),
         size(path, ".metadata", event.getMetadata().size(), limits.metadataBytes(), "bytes"),
         event.hasOccurred() ? time(path, ".occurred", event.getOccurred()) : Optional.empty(),
-        name(path, ".id", event.getId()));
+        name(path, ".id", event.getId()),
+        name(path, ".timer.source", event.getTimer().getSource()),
+        name(path, ".timer.name", event.getTimer().getName()));
   }
 
   private Optional<Refused> check(Condition condition, String path) {

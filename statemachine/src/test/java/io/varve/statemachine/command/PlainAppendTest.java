@@ -12,6 +12,7 @@ import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.Reaction;
+import io.varve.proto.v1.Timer;
 import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.condition.ConditionCheck;
 import io.varve.statemachine.condition.LogIndex;
@@ -44,7 +45,15 @@ class PlainAppendTest {
       seen.addAll(event().getAllFields().keySet());
     }
 
+    seen.add(NewEvent.getDescriptor().findFieldByName("timer")); // See the next test.
     assertThat(seen).containsExactlyInAnyOrderElementsOf(NewEvent.getDescriptor().getFields());
+  }
+
+  @Test
+  void leavesTimersToTheParser() {
+    NewEvent timer = event().toBuilder().setTimer(Timer.getDefaultInstance()).build();
+
+    assertThat(read(usual().addEvents(timer).build().toByteArray())).isFalse();
   }
 
   @Test
@@ -164,7 +173,7 @@ class PlainAppendTest {
 
   private void assertReadAs(Append append) {
     assertHasTheEventsOf(append);
-    assertThat(AppendStructure.check(append)).isEmpty();
+    assertThat(AppendStructure.check(append, true)).isEmpty();
     assertThat(append.hasOrigin() || append.hasRecorded() || append.hasReaction()).isFalse();
     assertThat(plain.holdsIn(log))
         .isEqualTo(new ConditionCheck(log).check(append.getConditionsList(), 0).isEmpty());

@@ -1,6 +1,7 @@
 package io.varve.statemachine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Activation;
@@ -15,10 +16,13 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TimerSlot;
+import io.varve.statemachine.TimerState;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.condition.FilterMatcher;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.statemachine.expiry.TimerErasure;
 import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
@@ -26,7 +30,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -34,12 +40,15 @@ import java.util.stream.LongStream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
+import net.jqwik.api.GenerationMode;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.RandomGenerator;
 import net.jqwik.api.ShrinkingMode;
 
 /**
- * Erasures and expiry among appends, retries, pushes and scopes: the core does what the model does.
+ * Erasures, expiry and timers among appends, retries, pushes and scopes: the core does what the
+ * model does.
  */
 class ErasureAndExpiryTest {
   /**
@@ -48,14 +57,20 @@ class ErasureAndExpiryTest {
    */
   private static final class World implements AutoCloseable {
     final Scratch scratch = new Scratch();
-    final LogModel model = new LogModel();
-    final LogReader expected = new ModelReader(model);
+    final LogModel model;
+    final LogReader expected;
     final CoreReplica calm = new CoreReplica(scratch, CoreReplica.SMALL);
     final CoreReplica shaken;
     final List<ByteString> raftLog = new ArrayList<>();
     final Random random;
 
     World(long seed) {
+      this(seed, new LogModel());
+    }
+
+    World(long seed, LogModel model) {
+      this.model = model;
+      expected = new ModelReader(model);
       random = new Random(seed);
       shaken =
           new CoreReplica(
@@ -68,6 +83,7 @@ class ErasureAndExpiryTest {
       int index = raftLog.size() - 1;
       List<AppendOutcome> outcomes = calm.apply(1, index, raftLog.get(index));
       assertThat(Comparison.normalized(outcomes))
+          .as("outcomes")
           .isEqualTo(Comparison.normalized(model.apply(command)));
       assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
       switch (random.nextInt(40)) {
@@ -81,25 +97,33 @@ class ErasureAndExpiryTest {
       }
     }
 
-    /** The first entries are from before format level 4. */
+    /**
+     * The first entries are from before format level 4. Half of the histories go on to have timers.
+     */
     void live(Plan plan) {
       Planner planner = new Planner();
       apply(Planner.founding(plan).toBuilder().setFormat(random.nextInt(1, 4)).build());
       int early = random.nextInt(4);
+      int level = random.nextBoolean() ? 4 : 6;
+      TimerCommands timers = new TimerCommands(random);
       for (Plan.Entry entry : plan.entries()) {
         if (early-- == 0) {
           apply(
               Command.newBuilder()
-                  .setFormat(4)
+                  .setFormat(level)
                   .setActivation(Activation.getDefaultInstance())
                   .build());
         }
         if (entry instanceof Plan.Appends) {
           apply(planner.command(entry, model).orElseThrow());
         }
+        if (early < 0 && level == 6) {
+          apply(timers.next(model));
+        }
         if (early < 0 && model.head() > 0) {
           letGo();
         }
+        requireSameTimers(expected, shaken.reader());
       }
     }
 
@@ -112,12 +136,24 @@ class ErasureAndExpiryTest {
               .boxed()
               .toList();
       switch (random.nextInt(6)) {
-        case 0 -> apply(Planner.erase(calm.reader(), some, model.recordedMicros() + 1));
+        case 0 ->
+            apply(
+                Planner.erase(
+                    calm.reader(),
+                    TimerErasure.of(calm.reader(), some).positions(),
+                    model.recordedMicros() + 1));
         case 1 -> {
-          // A notice never goes before what it names.
+          // A notice never goes before what it names, and timer records expire only by a rule.
           List<Long> events =
               some.stream()
                   .filter(at -> Notice.positions(model.events().get((int) (at - 1))).isEmpty())
+                  .filter(
+                      at ->
+                          !model
+                              .events()
+                              .get((int) (at - 1))
+                              .source()
+                              .startsWith(ModelTimers.SOURCES))
                   .toList();
           Command first =
               Planner.expire(
@@ -167,6 +203,8 @@ class ErasureAndExpiryTest {
     private boolean isDue(StoredEvent event, Rule rule, long ripe) {
       return !model.hasExpired(event.position())
           && event.recordedMicros() <= ripe
+          && model.pendingTimers().stream()
+              .noneMatch(timer -> timer.slot().position() == event.position())
           && ((rule.getMaxCount() > 0
                   && event.version() <= model.version(event.source()) - rule.getMaxCount())
               || (rule.hasMaxAge()
@@ -202,6 +240,53 @@ class ErasureAndExpiryTest {
       Reads.FILTERS.forEach(filter -> requireToldOfMissing(world, filter));
       assertThat(world.shaken.state(true)).isEqualTo(world.calm.state(true));
     }
+  }
+
+  private static void requireSameTimers(LogReader expected, LogReader actual) {
+    List<TimerSlot> all = expected.timers("", TimerSlot.FIRST, Integer.MAX_VALUE);
+    assertThat(actual.timerState().orElse(TimerState.NONE).pending())
+        .as("pending timers")
+        .isEqualTo(all.size());
+    for (String source : List.of("", "a")) {
+      for (TimerSlot after :
+          List.of(TimerSlot.FIRST, all.isEmpty() ? TimerSlot.FIRST : all.get(0))) {
+        assertThat(actual.timers(source, after, 3))
+            .as("pending timers")
+            .isEqualTo(expected.timers(source, after, 3));
+      }
+    }
+  }
+
+  @Property(generation = GenerationMode.EXHAUSTIVE, edgeCases = EdgeCasesMode.NONE)
+  void seededTimerBugsAreFound(@ForAll TimerMutant bug) {
+    RandomGenerator<Plan> plans = histories().generator(1000, false);
+    Random random = new Random(20261229);
+    assertThatThrownBy(
+            () -> {
+              for (int seed = 0; seed < 20; seed++) {
+                try (World world = new World(seed, bug.model())) {
+                  world.live(plans.next(random).value());
+                }
+              }
+            })
+        .isInstanceOf(AssertionError.class)
+        .hasMessageFindingMatch("pending timers|outcomes");
+  }
+
+  /** The timers that were pending at a position, less those that have been erased or expired. */
+  private static List<TimerSlot> pendingAt(World world, long position) {
+    Map<List<String>, StoredEvent> newest = new HashMap<>();
+    world.model.originals().stream()
+        .filter(event -> event.position() <= position)
+        .forEach(event -> newest.put(List.of(event.source(), event.key()), event));
+    return newest.values().stream()
+        .filter(
+            record ->
+                world.expected.event(record.position()) instanceof StoredEvent kept
+                    && kept.type().equals(ModelTimers.SET))
+        .map(record -> ModelTimers.Pending.of(record).slot())
+        .sorted()
+        .toList();
   }
 
   /** A reader of a filter hears of expired matches before it has passed the first, in order. */
@@ -274,6 +359,8 @@ class ErasureAndExpiryTest {
         for (long position = 1; position <= taken.position(); position++) {
           assertThat(core.reader().event(position)).isEqualTo(world.expected.event(position));
         }
+        assertThat(core.reader().timers("", TimerSlot.FIRST, Integer.MAX_VALUE))
+            .isEqualTo(pendingAt(world, taken.position()));
         if (!unnoticed.isEmpty()) {
           core.apply(
               1,

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.replicated.v1.FireTimers;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ConcurrencyScope;
@@ -28,6 +29,8 @@ import io.varve.statemachine.TestRecords;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,6 +145,8 @@ class LogModel {
       formatLevel = Math.max(formatLevel, command.getFormat());
     } else if (command.hasErase()) {
       erase(command.getErase());
+    } else if (command.hasFireTimers()) {
+      outcomes.add(fire(command.getFireTimers()));
     } else if (command.hasExpire()) {
       command
           .getExpire()
@@ -152,7 +157,11 @@ class LogModel {
       AppendBatch batch = command.getAppendBatch();
       saltSeed = batch.getSaltSeed();
       for (int i = 0; i < batch.getAppendsCount(); i++) {
-        outcomes.add(append(batch.getAppends(i), i, batch.getRecordedMicros(), budget));
+        Append sent = batch.getAppends(i);
+        Append stored = formatLevel < 6 ? sent : ModelTimers.withRecords(sent);
+        outcomes.add(
+            ModelTimers.withoutRecords(
+                stored, append(stored, i, batch.getRecordedMicros(), budget)));
       }
     }
     return outcomes;
@@ -191,6 +200,42 @@ class LogModel {
       return byConditions.get();
     }
     return land(append, recordedTime(stampedMicros));
+  }
+
+  // ---- Timers
+
+  private Appended fire(FireTimers command) {
+    saltSeed = command.getStamped().getSaltSeed();
+    long first = head() + 1;
+    for (ModelTimers.Pending timer :
+        pendingTimers().stream().limit(command.getMaxPerLog()).toList()) {
+      if (isDue(timer, command.getDueMicros())) {
+        land(timer.firing(), recordedTime(command.getStamped().getRecordedMicros()));
+      }
+    }
+    return new Appended(first, head(), List.of(), recordedMicros(), false);
+  }
+
+  protected boolean isDue(ModelTimers.Pending timer, long micros) {
+    return timer.slot().dueMicros() <= micros;
+  }
+
+  /** Whether a record ends the timer that an earlier record of its name has set. */
+  protected boolean endsTimer(StoredEvent record) {
+    return true;
+  }
+
+  /** In the order in which they fire. */
+  final List<ModelTimers.Pending> pendingTimers() {
+    Map<List<String>, StoredEvent> newest = new HashMap<>();
+    originals.stream()
+        .filter(event -> event.source().startsWith(ModelTimers.SOURCES) && endsTimer(event))
+        .forEach(record -> newest.put(List.of(record.source(), record.key()), record));
+    return newest.values().stream()
+        .filter(record -> record.type().equals(ModelTimers.SET) && !isGone(record.position()))
+        .map(ModelTimers.Pending::of)
+        .sorted(Comparator.comparing(ModelTimers.Pending::slot))
+        .toList();
   }
 
   // ---- Letting go

@@ -17,6 +17,8 @@ import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TimerSlot;
+import io.varve.statemachine.TimerState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,6 +56,21 @@ final class ModelReader implements LogReader {
   @Override
   public ByteString logIdentity() {
     return model.logIdentity();
+  }
+
+  @Override
+  public Optional<TimerState> timerState() {
+    throw new UnsupportedOperationException("the model has no index of timers");
+  }
+
+  @Override
+  public List<TimerSlot> timers(String source, TimerSlot after, int max) {
+    return model.pendingTimers().stream()
+        .filter(timer -> source.isEmpty() || source.equals(timer.source()))
+        .map(ModelTimers.Pending::slot)
+        .filter(slot -> slot.compareTo(after) > 0)
+        .limit(max)
+        .toList();
   }
 
   @Override

@@ -147,7 +147,7 @@ class AppendValidatorTest {
   @ParameterizedTest
   @MethodSource("malformed")
   void refusesWhatIsMalformedWhateverTheLimits(String field, Append append) {
-    assertThat(AppendStructure.check(append)).isEqualTo(validator.check(append));
+    assertThat(AppendStructure.check(append, true)).isEqualTo(validator.check(append));
     assertRefused(validator.check(append), field, "");
   }
 
@@ -233,7 +233,7 @@ class AppendValidatorTest {
   @MethodSource("tooLarge")
   void refusesWhatIsOverALimit(String field, String named, Append append) {
     assertRefused(validator.check(append), field, named);
-    assertThat(AppendStructure.check(append)).as("no matter of structure").isEmpty();
+    assertThat(AppendStructure.check(append, true)).as("no matter of structure").isEmpty();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.Condition;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
+import io.varve.client.Timer;
 import io.varve.client.internal.transport.Convert;
 import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
@@ -105,16 +106,22 @@ public final class AppendFrame {
   }
 
   /**
-   * Encodes the fields common to all attempts, using the given events and conditions instead of the
-   * request's.
+   * Encodes the fields common to all attempts, using the given conditions instead of the request's.
+   *
+   * @param writes false to leave out the events and timers
    */
   public static byte[] encodeBody(
-      AppendRequest request, List<NewEvent> events, List<Condition> conditions) {
+      AppendRequest request, boolean writes, List<Condition> conditions) {
     Append.Builder append = Append.newBuilder();
     request.recorded().ifPresent(time -> append.setRecorded(Convert.timestamp(time)));
     request.reaction().ifPresent(to -> append.setReaction(Convert.reaction(to)));
-    for (NewEvent event : events) {
-      append.addEvents(Convert.event(event));
+    if (writes) {
+      for (NewEvent event : request.events()) {
+        append.addEvents(Convert.event(event));
+      }
+      for (Timer timer : request.timers()) {
+        append.addEvents(Convert.timer(timer));
+      }
     }
     for (Condition condition : conditions) {
       append.addConditions(Convert.condition(condition));

@@ -7,9 +7,13 @@ import io.varve.client.Origin;
 import io.varve.client.OutcomeUnknownException;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,8 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     /** Not identified, and therefore sent again only if a move has rejected it. */
     NONE
   }
+
+  private static final Pattern ENTRY = Pattern.compile("append\\.events\\[(\\d{1,9})](.*)");
 
   final Naming naming;
   final byte[] body;
@@ -64,6 +70,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   @Nullable Failure lastFailure;
 
   private String traceparent = "";
+  private int firstTimer = Integer.MAX_VALUE;
 
   public AppendOp(AppendRequest.Identity identity, byte[] body, long deadlineNanos) {
     this.body = body;
@@ -88,6 +95,38 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   public AppendOp traced(String traceparent) {
     this.traceparent = traceparent;
     return this;
+  }
+
+  /** Notes which of the body's entries are timers. Call it before submitting. */
+  public AppendOp of(AppendRequest request) {
+    firstTimer = request.timers().isEmpty() ? Integer.MAX_VALUE : request.events().size();
+    return this;
+  }
+
+  /** Restates an error about an entry that is a timer in the terms of the request. */
+  Error restate(Error error) {
+    Matcher entry = ENTRY.matcher(error.getField());
+    int timer = entry.matches() ? Integer.parseInt(entry.group(1)) - firstTimer : -1;
+    if (timer < 0) {
+      return error;
+    }
+    if (error.getMessage().endsWith("an event needs a source")) {
+      return Error.newBuilder()
+          .setCode(ErrorCode.ERROR_CODE_FAILED_PRECONDITION)
+          .setMessage(
+              "this node predates timers: upgrade all nodes, then run 'varve cluster activate'")
+          .build();
+    }
+    String part = entry.group(2);
+    String field =
+        "append.timers["
+            + timer
+            + "]"
+            + (part.startsWith(".timer") ? part.substring(".timer".length()) : ".event" + part);
+    return error.toBuilder()
+        .setField(field)
+        .setMessage(error.getMessage().replace(error.getField(), field))
+        .build();
   }
 
   private void name(AppendId id) {

@@ -386,7 +386,7 @@ public final class Appender implements AppendStream.Owner {
           backoff.reset();
         }
       }
-      case ERROR -> refused(op, response.getError());
+      case ERROR -> refused(op, op.restate(response.getError()));
       case OUTCOME_NOT_SET ->
           results.fail(op, op.outcomeUnknown("the node gave no outcome this client knows", null));
     }

@@ -114,8 +114,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   private AppendOp op(SentConditions conditions, boolean withEvents) {
     return new AppendOp(
         request.identity(),
-        AppendFrame.encodeBody(
-            request, withEvents ? request.events() : List.of(), conditions.sent()),
+        AppendFrame.encodeBody(request, withEvents, conditions.sent()),
         deadlineNanos);
   }
 

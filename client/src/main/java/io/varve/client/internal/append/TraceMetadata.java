@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes {@code traceparent} in event metadata. The written bytes depend only on the
@@ -44,22 +46,27 @@ public final class TraceMetadata {
         : tracing.traceparent();
   }
 
-  /** Adds a traceparent to each event that can take one. */
+  /** Adds a traceparent to each event that can take one, also those of timers. */
   public static AppendRequest inject(AppendRequest request, String traceparent) {
     if (traceparent.isEmpty()
-        || request.events().stream().mapToLong(TraceMetadata::contentBytes).sum()
+        || Stream.concat(
+                    request.events().stream(),
+                    request.timers().stream().flatMap(timer -> timer.newEvent().stream()))
+                .mapToLong(TraceMetadata::contentBytes)
+                .sum()
             > MAX_CONTENT_BYTES) {
       return request;
     }
+    UnaryOperator<NewEvent> inject =
+        event -> event.toBuilder().metadata(inject(event.metadata(), traceparent)).build();
     return new AppendRequest(
-        request.events().stream()
-            .map(event -> event.toBuilder().metadata(inject(event.metadata(), traceparent)).build())
-            .toList(),
+        request.events().stream().map(inject).toList(),
         request.conditions(),
         request.identity(),
         request.deadline(),
         request.recorded(),
-        request.reaction());
+        request.reaction(),
+        request.timers().stream().map(timer -> timer.mapEvent(inject)).toList());
   }
 
   /** Splices the text, because rewriting it could change numbers, escapes and spacing. */

@@ -10,12 +10,15 @@ import io.varve.client.InternalException;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.ListSourcesOptions;
+import io.varve.client.ListTimersOptions;
 import io.varve.client.NodeReport;
 import io.varve.client.OriginProgress;
+import io.varve.client.PendingTimer;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
+import io.varve.client.TimersPage;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Nodes;
@@ -34,6 +37,8 @@ import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
+import io.varve.proto.v1.ListTimersRequest;
+import io.varve.proto.v1.ListTimersResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
@@ -273,6 +278,47 @@ public final class PointCalls {
                 ReadConsistency.atLeast(head), // no page is older than the one before
                 asked.deadline(),
                 asked.expiredFrom())));
+  }
+
+  /** A page of pending timers. */
+  public CompletableFuture<TimersPage> timers(ListTimersOptions options) {
+    return unary.call(
+        LogServiceGrpc.getListTimersMethod(),
+        () ->
+            ListTimersRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setSource(options.source())
+                .setAfterDue(Convert.timestamp(options.afterDue()))
+                .setAfterPosition(options.afterPosition())
+                .setLimit(options.pageSize())
+                .build(),
+        response -> page(options, response),
+        true,
+        deadline);
+  }
+
+  private TimersPage page(ListTimersOptions asked, ListTimersResponse response) {
+    log.learn(response.getLogIdentity(), response.getHead());
+    List<PendingTimer> timers =
+        response.getTimersList().stream()
+            .map(
+                one ->
+                    new PendingTimer(
+                        one.getName(),
+                        Convert.instant(one.getDue()),
+                        one.getPosition(),
+                        Convert.newEvent(one.getEvent())))
+            .toList();
+    Optional<PendingTimer> last =
+        response.getMore() ? Optional.of(timers.get(timers.size() - 1)) : Optional.empty();
+    return new TimersPage(
+        timers,
+        response.getHead(),
+        last.map(
+            one ->
+                new ListTimersOptions(
+                    asked.source(), one.due(), one.position(), asked.pageSize())));
   }
 
   /** The newest position recorded at or before a time. */

@@ -20,6 +20,7 @@ import io.varve.client.Origin;
 import io.varve.client.Reaction;
 import io.varve.client.ReadConsistency;
 import io.varve.client.SchemaViolation;
+import io.varve.client.Timer;
 import io.varve.proto.v1.Appended;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Conflict;
@@ -63,6 +64,23 @@ public final class Convert {
             .setMetadata(bytes(event.metadata()))
             .setId(event.id());
     event.occurred().ifPresent(at -> to.setOccurred(timestamp(at)));
+    return to.build();
+  }
+
+  public static io.varve.proto.v1.NewEvent timer(Timer timer) {
+    io.varve.proto.v1.NewEvent.Builder to =
+        timer
+            .newEvent()
+            .map(event -> event(event).toBuilder().clearSource())
+            .orElseGet(io.varve.proto.v1.NewEvent::newBuilder);
+    io.varve.proto.v1.Timer.Builder when =
+        to.getTimerBuilder().setSource(timer.source()).setName(timer.name()).setCancel(true);
+    timer.at().ifPresent(at -> when.setAt(timestamp(at)));
+    timer
+        .delay()
+        .ifPresent(
+            delay ->
+                when.getDelayBuilder().setSeconds(delay.getSeconds()).setNanos(delay.getNano()));
     return to.build();
   }
 
@@ -170,6 +188,23 @@ public final class Convert {
         from.getClientId(),
         from.getBufferId(),
         from.getClientSequence());
+  }
+
+  public static NewEvent newEvent(io.varve.proto.v1.NewEvent from) {
+    return new NewEvent(
+        from.getSource(),
+        from.getType(),
+        from.getSourceType(),
+        from.getStreamType(),
+        from.getStreamId(),
+        from.getTagsList(),
+        from.getKey(),
+        from.getTombstone(),
+        bytes(from.getData()),
+        from.getContentType(),
+        bytes(from.getMetadata()),
+        from.hasOccurred() ? Optional.of(instant(from.getOccurred())) : Optional.empty(),
+        from.getId());
   }
 
   public static AppendResult.Appended appended(Appended from) {

@@ -97,7 +97,7 @@ class AppendFrameTest {
     Append append =
         Append.parseFrom(
             AppendFrame.encodeBody(
-                AppendRequest.builder().build(), List.of(event), List.of(condition)));
+                AppendRequest.builder().event(event).build(), true, List.of(condition)));
 
     assertThat(append.getEventsList()).containsExactly(Convert.event(event));
     assertThat(append.getConditionsList()).containsExactly(Convert.condition(condition));

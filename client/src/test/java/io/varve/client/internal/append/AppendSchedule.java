@@ -143,7 +143,7 @@ final class AppendSchedule {
     AppendOp op =
         new AppendOp(
             identity,
-            AppendFrame.encodeBody(AppendRequest.builder().build(), List.of(event), List.of()),
+            AppendFrame.encodeBody(AppendRequest.builder().event(event).build(), true, List.of()),
             time.nanoTime() + deadline.toNanos());
     Handed append = new Handed(name, op);
     appends.add(append);

@@ -271,7 +271,7 @@ class CheckedAppendTest {
                     new AppendOp(
                         request.identity(),
                         AppendFrame.encodeBody(
-                            AppendRequest.builder().build(), List.of(EVENT), List.of()),
+                            AppendRequest.builder().event(EVENT).build(), true, List.of()),
                         0))
                 .join());
     assertThat(log.head()).isEqualTo(31);

@@ -66,6 +66,7 @@ final class ExactCopy {
             why -> {
               throw CommandException.refused(why);
             });
+    store.logs().reader(log).timerState().ifPresent(any -> cluster.requireTimerLevel());
     if (!from.equals(as)) {
       store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));
     }

@@ -14,6 +14,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.moves.MoveSide;
+import io.varve.cli.text.Counts;
 import io.varve.cli.transfer.LogCopy;
 import io.varve.client.EventStream;
 import io.varve.client.PermissionDeniedException;
@@ -28,6 +29,7 @@ import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.MoveReplay;
 import io.varve.node.restore.Restoration;
+import io.varve.node.restore.RestoredTimers;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
@@ -194,8 +196,17 @@ public final class LogRestoreCommand extends ClientCommand {
           warnOfGroups(
               client, GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
       warnOfReactions(GroupImages.names(store.reader(), store.logs(), from, as), output);
+      RestoredTimers timers = RestoredTimers.of(reader(store, backup), cut.cut() > 0);
+      if (timers.pending() > 0) {
+        output.remark(
+            "Warning: "
+                + as
+                + " gets "
+                + Counts.of(timers.pending(), "pending timer")
+                + ". If the original is still served, both logs will fire them.");
+      }
       RestoreReport.printExact(
-          backup, from, as, cut, copy.send(store, from, output), toRepeat, groups, output);
+          backup, from, as, cut, copy.send(store, from, output), toRepeat, groups, timers, output);
     }
   }
 
@@ -253,6 +264,9 @@ public final class LogRestoreCommand extends ClientCommand {
     List<ErasureReplay.ToRepeat> toRepeat =
         replayErasures(store, new ErasureReplay(store), backup, target, client);
     List<String> groups = warnOfGroups(client, List.of(), output);
+    if (log.timerState().isPresent()) {
+      output.remark("Warning: this copy leaves timers out. --exact keeps them.");
+    }
     client.logs().create(as);
     new LogCopy(log, cut, position)
         .into(

@@ -10,6 +10,7 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.Restoration;
+import io.varve.node.restore.RestoredTimers;
 import io.varve.proto.v1.ImageSummary;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
@@ -60,6 +61,7 @@ final class RestoreReport {
           Json.writeTexts(out, "moved", result.moved());
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
           writeToRepeat(out, result.toRepeat());
+          writeTimers(out, result.timers());
           writeLogs(out, backup, result);
           out.writeNumberField("head", result.head());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
@@ -91,6 +93,7 @@ final class RestoreReport {
       ImageSummary copy,
       List<ErasureReplay.ToRepeat> toRepeat,
       List<String> groupsFromStart,
+      RestoredTimers timers,
       Output output) {
     UUID identity = NodeIdentity.uuid(copy.getLogIdentity());
     output.result(
@@ -103,6 +106,7 @@ final class RestoreReport {
           Json.writeTexts(out, "lackingKeys", log.lackingKeys());
           writeToRepeat(out, toRepeat);
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
+          writeTimers(out, timers);
         },
         as
             + " is restored "
@@ -111,6 +115,7 @@ final class RestoreReport {
             + identity
             + "."
             + (log.cut() > 0 ? " Groups do not repeat reactions that were cut." : "")
+            + timersText(timers, toRepeat)
             + lackingKeysText(log.lackingKeys())
             + toRepeat(toRepeat));
   }
@@ -133,6 +138,27 @@ final class RestoreReport {
         + log.cut()
         + " cut"
         + doubts(backup, name, log.position(), log.maySplitAppend());
+  }
+
+  private static void writeTimers(JsonGenerator out, RestoredTimers timers) throws IOException {
+    out.writeNumberField("pendingTimers", timers.pending());
+    out.writeNumberField("overdueTimers", timers.overdue());
+  }
+
+  private static String timersText(RestoredTimers timers, List<ErasureReplay.ToRepeat> toRepeat) {
+    return (timers.pending() == 0
+            ? ""
+            : "\nPending timers: "
+                + timers.pending()
+                + ", of which "
+                + timers.overdue()
+                + " are overdue and fire at once."
+                + (toRepeat.isEmpty()
+                    ? ""
+                    : " Some may hold erased data: keep consumers stopped until you have repeated the erasures."))
+        + (timers.anyCut()
+            ? "\nTimers that the cut reactions had set are not set again, because groups do not repeat them."
+            : "");
   }
 
   private static String lackingKeysText(List<String> sources) {
@@ -181,7 +207,10 @@ final class RestoreReport {
           .append(String.join(", ", result.moved()))
           .append('.');
     }
-    return text + lackingKeysText(lackingKeys(result)) + toRepeat(result.toRepeat());
+    return text
+        + timersText(result.timers(), result.toRepeat())
+        + lackingKeysText(lackingKeys(result))
+        + toRepeat(result.toRepeat());
   }
 
   private static List<String> lackingKeys(Restoration.Result result) {

@@ -4,6 +4,7 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.MemberNames;
+import io.varve.cli.command.TimeFlags;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.load.AppendBench;
 import io.varve.cli.load.LoadResult;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -131,6 +133,14 @@ public final class BenchAppendCommand extends BenchLoadCommand {
       description = "Spread the sources over the logs bench-1 to bench-N, creating them if needed.")
   private @Nullable Integer logs;
 
+  @Option(
+      names = "--timers-at",
+      paramLabel = "TIME",
+      description = "Set each event as a new timer for this time, such as 2027-03-01T12:00:00Z.")
+  private @Nullable String timersAt;
+
+  private Optional<Instant> due = Optional.empty();
+
   public BenchAppendCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -152,6 +162,10 @@ public final class BenchAppendCommand extends BenchLoadCommand {
     range("--max-size", maxSize(), size, MAX_PAYLOAD_BYTES);
     range("--tags", tags, 0, MAX_TAGS);
     range("--subscribers", subscribers, 0, MAX_SUBSCRIBERS);
+    due = Optional.ofNullable(timersAt).map(time -> TimeFlags.parse("--timers-at", time));
+    if (due.isPresent() && subscribers > 0) {
+      throw new UsageException("--timers-at and --subscribers exclude each other");
+    }
     if (logs != null) {
       if (logFlag().isPresent()) {
         throw new UsageException("--log and --logs exclude each other");
@@ -200,6 +214,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
             sources(),
             spread(),
             subscribers,
+            due,
             UUID.randomUUID().toString().substring(0, 8)));
   }
 

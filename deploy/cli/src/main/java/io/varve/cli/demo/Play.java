@@ -181,6 +181,7 @@ public final class Play {
     readBack();
     syncOffline();
     Tenants.play(client, stage);
+    TimerStory.play(client, stage);
     SeatStory.play(cluster, client, stage);
     stage.close(
         "All of it held. `./varve demo` starts it all, with a canvas and a theatre that work offline;"

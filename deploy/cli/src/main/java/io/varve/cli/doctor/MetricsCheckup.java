@@ -32,6 +32,11 @@ final class MetricsCheckup {
               "a takeover would lose the appends of that time",
               "docs/standby.md#if-it-lags"),
           new Rule(
+              "varve_timers_late_seconds",
+              60,
+              "timers are overdue and have not fired",
+              "docs/timers.md#if-timers-are-late"),
+          new Rule(
               "varve_scrub_damaged_files_total",
               0,
               "damaged files were found since it started; it repairs itself",

@@ -56,7 +56,7 @@ import picocli.CommandLine.Option;
       "  varve append --source doc-1 --type Scanned --data @scan.pdf --content-type application/pdf",
       "  varve append --source s --type T --append-id 6f1c1f0e-3c57-4b52-9d1e-1f0a52d6a0b1"
     })
-public final class AppendCommand extends EventsCommand {
+public class AppendCommand extends EventsCommand {
 
   /** More than any log accepts, so that a mistaken file is refused before it fills memory. */
   private static final int MAX_PAYLOAD_BYTES = 64 << 20;
@@ -172,7 +172,7 @@ public final class AppendCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    AppendRequest.Builder append = AppendRequest.builder().event(event()).conditions(conditions());
+    AppendRequest.Builder append = request(event()).conditions(conditions());
     if (appendId != null) {
       append.appendId(new AppendId(appendId, knownPosition == null ? 0 : knownPosition));
     }
@@ -192,8 +192,17 @@ public final class AppendCommand extends EventsCommand {
       throw new CommandException(
           ExitCode.UNKNOWN, e.code().name(), e.getMessage() + hint(e), e.field());
     }
-    output.line(output.json() ? ResultJson.write(result) : ResultText.of(result));
+    output.line(output.json() ? ResultJson.write(result) : text(result));
     return result instanceof AppendResult.Conflict ? ExitCode.CONFLICT : ExitCode.DONE;
+  }
+
+  /** Starts the request for the event that the flags describe. */
+  protected AppendRequest.Builder request(NewEvent event) {
+    return AppendRequest.builder().event(event);
+  }
+
+  protected String text(AppendResult result) {
+    return ResultText.of(result);
   }
 
   /** Explains how to resolve an unknown outcome: retry with the same append id. */

@@ -7,7 +7,9 @@ import io.varve.client.AppendResult.Conflict;
 import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +56,7 @@ public final class AppendBench {
    * @param conditionalShare fraction of appends that expect an exact version, 0 to 1
    * @param sources total sources; at least one per slot if slots own them
    * @param subscribers concurrent subscriptions
+   * @param due if present, each event is set as a new timer for this time
    * @param run a unique id for this run's source names
    */
   public record Plan(
@@ -68,6 +71,7 @@ public final class AppendBench {
       int sources,
       Spread spread,
       int subscribers,
+      Optional<Instant> due,
       String run) {}
 
   private AppendBench(List<VarveClient> logs, Plan plan) {
@@ -154,7 +158,11 @@ public final class AppendBench {
       String name = prefix + source;
       AppendRequest.Builder append = AppendRequest.builder();
       for (int i = 0; i < plan.eventsPerAppend(); i++) {
-        append.event(event(name));
+        NewEvent event = event(name);
+        plan.due()
+            .ifPresentOrElse(
+                due -> append.timer(Timer.at(due, Long.toHexString(random.nextLong()), event)),
+                () -> append.event(event));
       }
       if (random.nextDouble() < plan.conditionalShare()) {
         append.expectVersion(name, versions.get(source));
@@ -171,7 +179,7 @@ public final class AppendBench {
         deliveries.ifPresent(subscribers -> subscribers.acknowledged(appended));
         meter.succeeded(slot.begunNanos());
         meter.events(plan.eventsPerAppend());
-        versions.set(source, appended.versions().get(name));
+        versions.set(source, appended.versions().getOrDefault(name, versions.get(source)));
         slot.done();
       } else if (result instanceof Conflict conflict) {
         meter.conflict();

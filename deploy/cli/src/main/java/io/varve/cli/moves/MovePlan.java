@@ -35,6 +35,9 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
       throw CommandException.invalid("--to names the cluster that has the log", "--to");
     }
     requireVacant(log.getName(), to, source.clusterId());
+    if (from.getContext().getHasTimers()) {
+      target.requireTimerLevel();
+    }
     List<String> risks = new ArrayList<>();
     if (to.getMove().getState() != MoveState.MOVE_STATE_ARRIVING) {
       target.lackOfSpace(log.getBytes()).ifPresent(risks::add);

@@ -2,12 +2,14 @@ package io.varve.cli.moves;
 
 import com.google.common.base.Suppliers;
 import io.grpc.MethodDescriptor;
+import io.varve.cli.command.CommandException;
 import io.varve.cli.text.Sizes;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.moves.ImageReader;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.AdvanceMoveRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateGroupRequest;
@@ -236,6 +238,16 @@ public final class MoveSide {
       return call.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Refuses this cluster as the target of a log with timer records, unless it supports them. */
+  public void requireTimerLevel() {
+    if (!Capability.TIMERS.isIn(describe(true).getContext().getFormatLevel())) {
+      throw CommandException.refused(
+          "the log has had timers, so the target needs format level "
+              + Capability.TIMERS.level()
+              + ": upgrade all its nodes, then run 'varve cluster activate'");
     }
   }
 }

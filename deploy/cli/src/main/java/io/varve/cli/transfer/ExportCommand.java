@@ -12,17 +12,21 @@ import io.varve.cli.command.SinceFlag;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.ListTimersOptions;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.json.EventJson;
 import io.varve.client.text.Printable;
+import io.varve.sources.TimerRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,6 +97,7 @@ public final class ExportCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    warnOfTimers(client, output);
     if (file.equals("-")) {
       new Run(output, line -> {}, true).export(client, firstPosition(client), "");
       return ExitCode.DONE;
@@ -112,6 +117,22 @@ public final class ExportCommand extends EventsCommand {
       throw CommandException.invalid("cannot write " + path + ": " + e.getMessage(), "");
     }
     return ExitCode.DONE;
+  }
+
+  private static void warnOfTimers(VarveClient client, Output output) {
+    try {
+      if (!client
+          .listTimersPageAsync(new ListTimersOptions("", Instant.EPOCH, 0, 1))
+          .join()
+          .timers()
+          .isEmpty()) {
+        output.remark(
+            "Warning: an export leaves timers out; 'varve timer list' shows the pending ones.");
+      }
+    } catch (CompletionException e) {
+      // The node predates timers, or the token reads only a prefix. The export reports other
+      // errors.
+    }
   }
 
   private long firstPosition(VarveClient client) {
@@ -167,7 +188,7 @@ public final class ExportCommand extends EventsCommand {
             }
             continue;
           }
-          if (!before.isEmpty() || since.includes(event)) {
+          if (!TimerRecords.areIn(event.source()) && (!before.isEmpty() || since.includes(event))) {
             write(event, line);
           }
           progress.show(events, (double) (event.position() - begin + 1) / (head - begin + 1));

@@ -11,6 +11,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.varve.client.AppendRequest;
 import io.varve.client.DeliveryStream;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
@@ -34,6 +35,7 @@ import io.varve.client.Schemas;
 import io.varve.client.StorageFullException;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
+import io.varve.client.Timer;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
@@ -108,6 +110,32 @@ class TenantsTest {
   }
 
   @Test
+  void timersNeedTheRightsOfTheirSource() throws IOException {
+    cluster.administer("log create timed");
+    try (VarveClient client = holder("timed --rights read,append --prefix own/ --log timed")) {
+      VarveClient log = client.log("timed");
+      log.append(
+              AppendRequest.builder()
+                  .timer(Timer.after(Duration.ofDays(1), "t", event("own/1")))
+                  .build())
+          .orThrow();
+
+      assertThat(log.listTimers("own/1").stream()).hasSize(1);
+      for (Timer timer :
+          List.of(Timer.cancel("other", "t"), Timer.after(Duration.ZERO, "t", event("other")))) {
+        assertThatThrownBy(() -> log.append(AppendRequest.builder().timer(timer).build()))
+            .isInstanceOf(PermissionDeniedException.class);
+      }
+      for (String source : List.of("", "other")) {
+        assertThatThrownBy(() -> log.listTimers(source).asOf())
+            .isInstanceOf(PermissionDeniedException.class);
+      }
+    }
+    assertThatThrownBy(() -> administrator.append(event("_varve/timers/own/1")))
+        .hasMessageContaining("_varve/timers/");
+  }
+
+  @Test
   void callsThatDestroyDataAreAuditedWithoutTheTenantsSourceNames() throws IOException {
     String log = "audited";
     cluster.administer("log create " + log);
@@ -161,7 +189,8 @@ class TenantsTest {
         switch (call.getBareMethodName()) {
           case "Append", "AppendStream" -> "log: 'LOG' append {events {source: 's' type: 'T'}}";
           case "GetAppend" -> "log: 'LOG' append_id {id: '0123456789abcdef' known_position: 0}";
-          case "Read", "Subscribe", "GetHead", "ListSources", "GetChainHash" -> "log: 'LOG'";
+          case "Read", "Subscribe", "GetHead", "ListSources", "ListTimers", "GetChainHash" ->
+              "log: 'LOG'";
           case "GetSource", "ReadLatest" -> "log: 'LOG' source: 'secret'";
           case "GetPosition" -> "log: 'LOG' recorded {}";
           case "GetOrigin" -> "log: 'LOG' client_id: 'c' buffer_id: 'b'";

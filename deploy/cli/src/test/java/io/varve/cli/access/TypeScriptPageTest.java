@@ -76,6 +76,8 @@ class TypeScriptPageTest {
               account-1 is at version 1
               conditions\\[0] does not hold: account-1 is at version 1
               fulfilled, rejected
+              PaymentTimedOut is pending
+              none is pending
               read Opened \\{"owner":"Ada"}
               followed version 4
               followed version 5

@@ -40,6 +40,7 @@ class PlayTest {
         .containsPattern("✓ all \\d+ heartbeats landed once")
         .contains("✓ tenant-birch has its own invoice-1")
         .contains("✓ the other is told why not: AlreadyTaken {\"seat\":\"C5\"}")
+        .contains("✓ the other gets PaymentTimedOut")
         .contains("All of it held.")
         .doesNotContain("✗");
     assertThat(shown.lines().filter(line -> line.matches(" *✓ node-\\d: .* events, digest .*")))
@@ -48,10 +49,10 @@ class PlayTest {
     Path notARepository = directory;
     List<JsonNode> steps = play(notARepository, true).lines().map(PlayTest::json).toList();
 
-    assertThat(steps).hasSize(12).allMatch(step -> step.get("held").asBoolean());
+    assertThat(steps).hasSize(13).allMatch(step -> step.get("held").asBoolean());
     assertThat(steps)
         .extracting(step -> step.get("step").asInt())
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
     assertThat(steps.get(0).get("facts").toString())
         .contains("events from earlier are still there");
     assertThat(steps.get(1).get("facts")).isEmpty();

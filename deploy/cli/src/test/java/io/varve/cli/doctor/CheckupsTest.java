@@ -136,6 +136,15 @@ class CheckupsTest {
     assertThat(MetricsCheckup.of("s", "varve_standby_lag_seconds +Inf")).hasSize(1);
   }
 
+  @Test
+  void timersOverAMinuteLateAreAWarning() {
+    assertThat(MetricsCheckup.of("n", "varve_timers_late_seconds 59")).isEmpty();
+    assertThat(MetricsCheckup.of("n", "varve_timers_late_seconds 61"))
+        .singleElement()
+        .asString()
+        .contains("timers.md");
+  }
+
   private static SurveyedNode clock(String id, long aheadMillis, long errorMillis) {
     return new SurveyedNode(
         "127.0.0.1:1",

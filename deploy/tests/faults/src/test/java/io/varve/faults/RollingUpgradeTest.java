@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Timestamp;
+import io.varve.client.AppendRequest;
 import io.varve.client.ClusterDescription;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
@@ -122,6 +125,7 @@ class RollingUpgradeTest {
           node + " to be ready", LIMIT, () -> AdminPort.ready(node, PROBE), cluster::summary);
       cluster.awaitReady();
       offerTimes(cluster);
+      offerTimer(cluster);
       workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
     }
@@ -146,6 +150,22 @@ class RollingUpgradeTest {
                 takesTimes
                     ? ErrorCode.ERROR_CODE_INVALID_ARGUMENT
                     : ErrorCode.ERROR_CODE_FAILED_PRECONDITION);
+      }
+    }
+  }
+
+  /** Old or new, leading or forwarding: no node may append the event at once, or drop the timer. */
+  private static void offerTimer(ProcessCluster cluster) {
+    NewEvent event = NewEvent.builder("timed", "T").build();
+    AppendRequest request =
+        AppendRequest.builder().event(event).timer(Timer.after(Duration.ZERO, "t", event)).build();
+    for (String address : cluster.target().split(",", -1)) {
+      try (VarveClient client =
+          VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {
+        assertThatThrownBy(() -> client.append(request))
+            .isInstanceOf(FailedPreconditionException.class)
+            .hasMessageContaining("varve cluster activate");
+        assertThat(client.version("timed")).isZero();
       }
     }
   }

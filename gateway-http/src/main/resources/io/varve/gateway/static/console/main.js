@@ -21,8 +21,9 @@ import * as overview from './views/overview.js';
 import * as source from './views/source.js';
 import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
+import * as timers from './views/timers.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, schemas, rules, clients, erase, access };
+const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, timers, schemas, rules, clients, erase, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
@@ -159,7 +160,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', m: 'schemas', u: 'rules', c: 'clients', e: 'erase', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', d: 'timers', m: 'schemas', u: 'rules', c: 'clients', e: 'erase', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {

@@ -145,7 +145,10 @@ public final class MetaColumn extends Column {
 
   /** Whether a {@code meta} key is valid in a log with this head. */
   public static boolean isExpected(byte[] key, long head) {
-    if (CatalogColumn.has(key) || RemovalsColumn.has(key) || MarksColumn.has(key)) {
+    if (CatalogColumn.has(key)
+        || RemovalsColumn.has(key)
+        || MarksColumn.has(key)
+        || TimersColumn.has(key)) {
       return true;
     }
     if (key.length == 1) {
@@ -170,6 +173,7 @@ public final class MetaColumn extends Column {
       return value.length == Long.BYTES && MarksColumn.decode(key, value).getVersion() >= 0;
     }
     return RemovalsColumn.isWellFormed(key, value)
+        || TimersColumn.isWellFormed(key, value)
         || Arrays.equals(key, SETTINGS_KEY)
         || (Arrays.equals(key, STATE_KEY) && readState(new ByteReader(value)).head() >= 0)
         || (key[0] == CHAIN_KEY_PREFIX

@@ -2,6 +2,7 @@ package io.varve.statemachine.store.column;
 
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.LogReader;
@@ -173,7 +174,7 @@ public final class RemovalsColumn extends Column {
           item.getTypesList().stream()
               .mapToLong(type -> mark(LabelKind.EVENT_TYPE.code(), type, options))
               .max()
-              .orElse(ofLog);
+              .orElseGet(() -> item.getTagsCount() > 0 ? markOfTagged(ofLog, options) : ofLog);
       if (!item.getSource().isEmpty()) {
         ofItem = Math.min(ofItem, mark(SOURCE, item.getSource(), options));
       }
@@ -182,6 +183,24 @@ public final class RemovalsColumn extends Column {
             Math.min(ofItem, mark(LabelKind.SOURCE_TYPE.code(), item.getSourceType(), options));
       }
       newest = Math.max(newest, ofItem);
+    }
+    return newest;
+  }
+
+  /** Timer records have no tags, so their housekeeping must not fail reads by tag. */
+  private long markOfTagged(long ofLog, ReadOptions options) {
+    int kind = LabelKind.EVENT_TYPE.code();
+    if (TimerRecords.TYPES.stream().noneMatch(type -> mark(kind, type, options) == ofLog)) {
+      return ofLog;
+    }
+    PrefixScan scan = new PrefixScan(markKey(kind, ""), markKey(kind, ""));
+    long newest = 0;
+    try (RowIterator rows = rows(options)) {
+      for (scan.start(rows); scan.contains(rows); rows.next()) {
+        if (!TimerRecords.TYPES.contains(markName(rows.key()))) {
+          newest = Math.max(newest, Keys.first(rows.value()));
+        }
+      }
     }
     return newest;
   }

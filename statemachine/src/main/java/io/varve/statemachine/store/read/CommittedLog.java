@@ -16,6 +16,8 @@ import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TimerSlot;
+import io.varve.statemachine.TimerState;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
@@ -233,6 +235,16 @@ public final class CommittedLog implements LogReader {
   @Override
   public long mark(Reaction reaction) {
     return readingUnbounded(() -> log.marks().version(MarksColumn.key(reaction)));
+  }
+
+  @Override
+  public Optional<TimerState> timerState() {
+    return readingUnbounded(log.timers()::state);
+  }
+
+  @Override
+  public List<TimerSlot> timers(String source, TimerSlot after, int max) {
+    return readingUnbounded(() -> TimerScans.page(log, source, after, max));
   }
 
   @Override

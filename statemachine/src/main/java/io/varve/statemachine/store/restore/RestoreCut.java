@@ -1,5 +1,8 @@
 package io.varve.statemachine.store.restore;
 
+import io.varve.sources.TimerRecords;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredTimer;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.Hole;
@@ -33,6 +36,12 @@ public final class RestoreCut {
       // An append has one time, so this splits none. A hole that follows may begin before the time.
       return endOfHole(byTime + 1).orElse(byTime);
     }
+    if (position > 0
+        && position < head
+        && log.event(position) instanceof StoredEvent event
+        && StoredTimer.is(event, TimerRecords.FIRED)) {
+      throw splits(position, position, position + 1);
+    }
     Optional<AppendRow> append = appendAcross(position);
     if (append.isEmpty()) {
       return endOfHole(position).orElse(position);
@@ -42,15 +51,17 @@ public final class RestoreCut {
     return endOfHole(first)
         .filter(end -> end >= position)
         .or(() -> endOfHole(position + 1).filter(end -> end >= last))
-        .orElseThrow(
-            () ->
-                new RestoreException(
-                    "position "
-                        + position
-                        + " is in the middle of an append: take "
-                        + (first - 1)
-                        + " or "
-                        + last));
+        .orElseThrow(() -> splits(position, first, last));
+  }
+
+  private static RestoreException splits(long position, long first, long last) {
+    return new RestoreException(
+        "position "
+            + position
+            + " is in the middle of an append: take "
+            + (first - 1)
+            + " or "
+            + last);
   }
 
   /**

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.RemovalTotals;
+import io.varve.statemachine.TimerState;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LabelReads;
 import io.varve.statemachine.store.LogColumns;
@@ -19,6 +20,7 @@ import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.index.Gap;
 import io.varve.statemachine.store.index.ListColumn;
 import io.varve.statemachine.store.read.CommittedLog;
+import io.varve.statemachine.store.read.TimerScans;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.KeyRange;
@@ -144,6 +146,24 @@ final class Rewind {
     if (log.number() != 0) {
       appendIds();
     }
+    if (log.timers().state().isPresent()) {
+      timers();
+    }
+  }
+
+  /** Rebuilds the index of pending timers from the records that are left. */
+  private void timers() {
+    log.timers().clear(batch);
+    TimerState[] state = {TimerState.NONE};
+    TimerScans.forEachRecorded(
+        log,
+        slot -> {
+          log.timers().put(batch, slot);
+          state[0] = state[0].plus(slot);
+          log.store().writeIfLarge(batch);
+        });
+    log.timers().put(batch, state[0]);
+    log.store().writeAndClear(batch);
   }
 
   /** Deletes the labels that no event has any more, and returns the next free number. */

@@ -29,6 +29,7 @@ final class DerivedRows {
       long source = staged.sources().find(event.source()).number();
       if (log.latest().find(source, event.key()) == event.position()) {
         log.latest().delete(staged.batch(), log.latest().key(source, event.key()));
+        staged.timers().removed(event);
       }
     }
   }

@@ -50,6 +50,7 @@ public final class StagedLog implements LogView {
   private final SourceTable sources;
   private final LabelTable labels;
   private final OriginTable origins;
+  private final StagedTimers timers;
   private final StagedStore staged;
   private final ChainHasher chain;
   private final Salts salts;
@@ -77,6 +78,7 @@ public final class StagedLog implements LogView {
     this.sources = new SourceTable(log, names, committed.nextSource());
     this.labels = new LabelTable(log, names, committed.nextLabel());
     this.origins = new OriginTable(log);
+    this.timers = new StagedTimers(this, log);
     this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -304,6 +306,10 @@ public final class StagedLog implements LogView {
     staged.tails().writeUpTo(log, position);
   }
 
+  public StagedTimers timers() {
+    return timers;
+  }
+
   LogColumns columns() {
     return log;
   }
@@ -332,6 +338,7 @@ public final class StagedLog implements LogView {
             labels.nextNumber(),
             chain.current());
     log.meta().putState(batch, state);
+    timers.stage();
     if (log.number() != 0) {
       stageAppendIds();
     }

@@ -85,7 +85,10 @@ class RecordCodecTest {
     StoredEvent event = StoredEvent.of(record(FULL, 300, 2, 1_000_000));
 
     assertThat(FULL.getAllFields().keySet())
-        .containsExactlyElementsOf(NewEvent.getDescriptor().getFields());
+        .containsExactlyElementsOf(
+            NewEvent.getDescriptor().getFields().stream()
+                .filter(field -> !field.getName().equals("timer"))
+                .toList());
     assertThat(event.toMessage()).isEqualTo(TestRecords.recorded(FULL, 300, 2, 1_000_000).build());
     assertThat(
             List.of(

@@ -124,6 +124,7 @@ final class BackupOperations {
     resetModel(backup, until, keptDespiteDrops(backup, until, report));
     for (ExpectedLog log : world.logs.values()) {
       repeatErasures(log, recorded, markers(log.name));
+      repeatTimerErasures(log, recorded, log.name);
       log.erased.forEach(event -> world.destroyed.add(event.marker()));
     }
     Checks.members(world);
@@ -170,6 +171,7 @@ final class BackupOperations {
       if (!recorded.dropped.contains(saved.name) || kept.contains(saved.name)) {
         ExpectedLog log = saved.copy();
         log.cut(event -> event.recorded().isAfter(until));
+        log.timers.changes.removeIf(change -> change.recorded().isAfter(until));
         world.logs.put(log.name, log);
       }
     }
@@ -189,6 +191,23 @@ final class BackupOperations {
         log.erased.add(event);
       }
     }
+  }
+
+  private void repeatTimerErasures(ExpectedLog log, Removals removals, String servedAs) {
+    List<Long> stubs =
+        World.read(world.client.log(servedAs), ReadOptions.builder()).stream()
+            .filter(Event::isErased)
+            .map(Event::position)
+            .toList();
+    log.timers.erase(
+        change ->
+            removals.erasedTimers.contains(change)
+                || (stubs.contains(change.position())
+                    && change
+                        .recorded()
+                        .isBefore(
+                            removals.wholeSources.getOrDefault(
+                                log.name + "/" + change.source(), Instant.MIN))));
   }
 
   /**
@@ -276,6 +295,7 @@ final class BackupOperations {
       JsonNode report = result.done();
       List<String> copied = markers(copy);
       log.cut(event -> event.position() > until);
+      log.timers.changes.removeIf(change -> change.position() > until);
       List<Removals> known = List.of(recorded, world.unrecorded);
       known.forEach(removals -> repeatErasures(log, removals, copied));
       assertThat(copied)
@@ -283,6 +303,7 @@ final class BackupOperations {
           .isEqualTo(log.live().stream().map(Written::marker).toList());
       known.forEach(removals -> revived(log, removals, report));
       if (exact) {
+        known.forEach(removals -> repeatTimerErasures(log, removals, copy));
         ExpectedLog same = log.copy(copy);
         Checks.reads(world.client(same), same);
         new WriteOperations(world).retryAll(same);

@@ -6,15 +6,18 @@ import io.varve.cli.Cli;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.Paged;
+import io.varve.client.PendingTimer;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.faults.whole.ExpectedTimers.Change;
 import io.varve.testing.ByteSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Compares the cluster with the model. */
 final class Checks {
@@ -33,9 +36,24 @@ final class Checks {
     assertThat(all.stream().filter(Event::isErased).map(Event::position))
         .as("stubs of %s", log.name)
         .containsExactlyElementsOf(
-            log.where(one -> log.erased.contains(one) && !log.expired.contains(one)).stream()
-                .map(Written::position)
+            Stream.concat(
+                    log
+                        .where(one -> log.erased.contains(one) && !log.expired.contains(one))
+                        .stream()
+                        .map(Written::position),
+                    log.timers.changes.stream()
+                        .filter(log.timers.erased::contains)
+                        .map(Change::position))
+                .sorted()
                 .toList());
+    try (Paged<PendingTimer> pending = client.listTimers()) {
+      assertThat(pending.stream().map(timer -> timer.position() + " " + timer.event().id()))
+          .as("pending timers of %s", log.name)
+          .containsExactlyElementsOf(
+              log.timers.pending().stream()
+                  .map(one -> one.position() + " " + one.event().orElseThrow().id())
+                  .toList());
+    }
     Filter tagged = Filter.tags("user:0");
     assertThat(World.read(client, ReadOptions.builder().filter(tagged)))
         .as("tagged events of %s", log.name)

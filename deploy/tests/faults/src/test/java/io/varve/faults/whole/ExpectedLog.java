@@ -43,6 +43,8 @@ final class ExpectedLog {
   final Set<Written> erased = new HashSet<>();
   final Set<Written> expired = new HashSet<>();
 
+  final ExpectedTimers timers = new ExpectedTimers();
+
   /** Appends of which a restore has cut retained events. */
   final List<AppendRequest> cut = new ArrayList<>();
 
@@ -66,6 +68,7 @@ final class ExpectedLog {
     copy.erased.addAll(erased);
     copy.expired.addAll(expired);
     copy.skipped.addAll(skipped);
+    copy.timers.copyFrom(timers);
     copy.rewoundTo = rewoundTo;
     return copy;
   }

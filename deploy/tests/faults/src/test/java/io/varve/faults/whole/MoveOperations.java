@@ -86,6 +86,8 @@ final class MoveOperations {
             writes::push,
             writes::schema,
             writes::park,
+            new TimerOperations(world)::set,
+            new TimerOperations(world)::fire,
             removals::eraseSource,
             removals::eraseTag,
             removals::erasePosition,

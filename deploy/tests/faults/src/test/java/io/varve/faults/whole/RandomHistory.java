@@ -36,6 +36,10 @@ final class RandomHistory {
     add(30, "append", true, writes::append);
     add(14, "push", true, writes::push);
     add(8, "retry", true, writes::retry);
+    TimerOperations timers = new TimerOperations(world);
+    add(6, "set a timer", true, timers::set);
+    add(2, "cancel a timer", true, timers::cancel);
+    add(4, "fire a timer", true, timers::fire);
     add(3, "create a log", true, log -> writes.createLog());
     add(3, "schema", true, writes::schema);
     add(3, "react", true, writes::react);

@@ -9,6 +9,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.faults.whole.ExpectedTimers.Change;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +38,11 @@ final class RemovalOperations {
   private void eraseWhole(
       ExpectedLog log, Erasures.Selection selection, Predicate<String> sources) {
     world.unrecorded.erased.addAll(
-        erase(log, selection, one -> sources.test(one.event().source())));
+        erase(
+            log,
+            selection,
+            one -> sources.test(one.event().source()),
+            timer -> sources.test(timer.source())));
     World.SOURCES.stream()
         .filter(sources)
         .forEach(
@@ -49,7 +54,8 @@ final class RemovalOperations {
     erase(
         log,
         new Erasures.Selection.Matching(Filter.tags(tag)),
-        one -> one.event().tags().contains(tag));
+        one -> one.event().tags().contains(tag),
+        timer -> timer.event().filter(event -> event.tags().contains(tag)).isPresent());
   }
 
   void erasePosition(ExpectedLog log) {
@@ -63,18 +69,43 @@ final class RemovalOperations {
     erase(
         log,
         new Erasures.Selection.Positions(events.stream().map(Written::position).toList()),
-        events::contains);
+        events::contains,
+        timer ->
+            events.stream()
+                .anyMatch(
+                    event ->
+                        event.position() == timer.position() + 1
+                            && event.request().events().isEmpty()));
   }
 
   private List<Written> erase(
-      ExpectedLog log, Erasures.Selection selection, Predicate<Written> selected) {
+      ExpectedLog log,
+      Erasures.Selection selection,
+      Predicate<Written> selected,
+      Predicate<Change> selectedTimers) {
     String reason = world.newName("request");
     List<Written> events = log.erasedWith(selected);
     world.note(" ", reason, "covers", events.stream().map(Written::position).toList());
+    List<Long> beforeFired =
+        events.stream()
+            .filter(one -> log.isLive(one) && one.request().events().isEmpty())
+            .map(one -> one.position() - 1)
+            .toList();
+    List<Change> timers =
+        log.timers.erase(
+            one ->
+                !log.timers.erased.contains(one)
+                    && (selectedTimers.test(one) || beforeFired.contains(one.position())));
+    world.unrecorded.erasedTimers.addAll(timers);
+    // An earlier timer's fired event is not erased with its records.
+    timers.stream()
+        .flatMap(timer -> timer.event().stream())
+        .filter(event -> log.where(one -> one.event().equals(event)).isEmpty())
+        .forEach(event -> world.destroyed.add(event.id()));
     Erasures erasures = world.client(log).erasures();
     assertThat(erasures.preview(selection).events())
         .as("the dry run")
-        .isEqualTo(events.stream().filter(log::isLive).count());
+        .isEqualTo(events.stream().filter(log::isLive).count() + timers.size());
     erasures.erase(selection, reason);
     for (Written event : events) {
       world.destroyed.add(event.marker());

@@ -1,6 +1,7 @@
 package io.varve.faults.whole;
 
 import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.faults.whole.ExpectedTimers.Change;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.Set;
 /** Erasures and drops, as a restore must repeat them. */
 final class Removals {
   final Set<Written> erased = new HashSet<>();
+  final Set<Change> erasedTimers = new HashSet<>();
   final Set<String> dropped = new HashSet<>();
 
   /** Expired events that an erasure matched but could not know, with its reason. */
@@ -20,10 +22,12 @@ final class Removals {
 
   void moveTo(Removals other) {
     other.erased.addAll(erased);
+    other.erasedTimers.addAll(erasedTimers);
     other.dropped.addAll(dropped);
     other.toRepeat.putAll(toRepeat);
     other.wholeSources.putAll(wholeSources);
     erased.clear();
+    erasedTimers.clear();
     dropped.clear();
     toRepeat.clear();
     wholeSources.clear();

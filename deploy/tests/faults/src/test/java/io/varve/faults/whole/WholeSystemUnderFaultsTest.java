@@ -41,4 +41,23 @@ class WholeSystemUnderFaultsTest {
         .cause()
         .hasMessageFindingMatch("\\[(tagged )?events of ");
   }
+
+  @Test
+  void modelDetectsTimersLostInAMove(@TempDir Path directory) {
+    try (World world =
+        new World(
+            new ProcessNodes(clusters, Options.plain().with(NodeBug.LOSES_TIMERS_IN_A_MOVE)), 1)) {
+      new WriteOperations(world).createLog();
+      ExpectedLog tenant = world.logs.get("tenant-1");
+      for (int i = 0; i < 8; i++) {
+        new TimerOperations(world).set(tenant);
+      }
+      MoveOperations moves =
+          new MoveOperations(
+              world, new BackupOperations(world, directory.resolve("backups")), directory);
+
+      assertThatThrownBy(() -> moves.thereAndBack(tenant))
+          .hasMessageContaining("[pending timers of tenant-1]");
+    }
+  }
 }

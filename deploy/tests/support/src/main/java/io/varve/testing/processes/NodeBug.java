@@ -1,8 +1,13 @@
 package io.varve.testing.processes;
 
+import static net.bytebuddy.matcher.ElementMatchers.any;
 import static net.bytebuddy.matcher.ElementMatchers.isStatic;
 import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.none;
 
+import io.varve.statemachine.store.column.MetaColumn;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Column;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
@@ -11,6 +16,8 @@ import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.function.UnaryOperator;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.asm.MemberSubstitution;
@@ -92,6 +99,42 @@ public enum NodeBug {
     }
   },
 
+  /** A log that arrives by a move loses the index of its pending timers. */
+  LOSES_TIMERS_IN_A_MOVE {
+    @Override
+    void install() throws ReflectiveOperationException {
+      Method put =
+          NodeBug.class.getMethod(
+              "putUnlessTimer", Column.class, Batch.class, byte[].class, byte[].class);
+      alter(
+          "io.varve.statemachine.store.StoredImage",
+          "io.varve.statemachine.store.LogColumns",
+          type ->
+              type.visit(
+                  MemberSubstitution.relaxed()
+                      .method(named("putEncoded"))
+                      .replaceWith(put)
+                      .on(any())));
+    }
+  },
+
+  /** Not a bug: the machine's clock is an hour ahead. */
+  CLOCK_AN_HOUR_AHEAD {
+    @Override
+    void install() throws ReflectiveOperationException {
+      Method ahead = NodeBug.class.getMethod("clockAnHourAhead");
+      alter(
+          "io.varve.node.pipeline.PipelineOptions",
+          "io.varve.node.pipeline.LogQuota",
+          type ->
+              type.visit(
+                  MemberSubstitution.relaxed()
+                      .method(isStatic().and(named("system")))
+                      .replaceWith(ahead)
+                      .on(named("defaults"))));
+    }
+  },
+
   /** Not a bug: the node supports only format level 1, like the first release. */
   KNOWS_ONLY_THE_FIRST_FORMAT {
     @Override
@@ -153,7 +196,10 @@ public enum NodeBug {
         MethodHandles.privateLookupIn(
             Class.forName(neighbour, false, loader), MethodHandles.lookup());
     alteration
-        .apply(new ByteBuddy().redefine(type, ClassFileLocator.ForClassLoader.of(loader)))
+        .apply(
+            new ByteBuddy()
+                .ignore(none())
+                .redefine(type, ClassFileLocator.ForClassLoader.of(loader)))
         .make()
         .load(loader, ClassLoadingStrategy.UsingLookup.of(lookup));
   }
@@ -173,5 +219,15 @@ public enum NodeBug {
       file.force(true);
     }
     return target;
+  }
+
+  public static InstantSource clockAnHourAhead() {
+    return InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
+  }
+
+  public static void putUnlessTimer(Column column, Batch batch, byte[] key, byte[] value) {
+    if (!(column instanceof MetaColumn && key[0] == 0x0D)) {
+      column.putEncoded(batch, key, value);
+    }
   }
 }

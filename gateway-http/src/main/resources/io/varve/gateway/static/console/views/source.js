@@ -3,6 +3,7 @@ import { digits, h, label, link, replace, time, visible } from '../dom.js';
 import { moveRow, preview } from '../events.js';
 import { only } from '../filter.js';
 import { pagedEvents } from './log.js';
+import { pendingTimers } from './timers.js';
 
 const PAGE = 100;
 
@@ -38,7 +39,7 @@ export function show(context) {
     actions: h('div', { class: 'row' },
       h('a', { class: 'button', href: link('tail', { filter: only('source', source) }) }, 'Tail'),
       h('a', { class: 'button', href: link('append', { source }) }, 'Append')),
-    element: h('div', {}, problem, facts, h('div', { class: 'row' }, tabs, body.tools ?? null), body.element),
+    element: h('div', {}, problem, facts, pendingTimers(context, source, null), h('div', { class: 'row' }, tabs, body.tools ?? null), body.element),
     keys: body.keys,
   };
 }

@@ -1,0 +1,102 @@
+package io.varve.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * Sets or cancels a timer, atomically with the append that it is part of. A timer is identified by
+ * its log, source and name, and fires once, by appending its event. Needs format level 6.
+ *
+ * <p>Return it from a command or an aggregate's update, which supply the source and encode the
+ * event. In an {@link AppendRequest}, the event must be a {@link NewEvent}.
+ *
+ * @param source up to 498 bytes; empty = that of the command or aggregate
+ * @param name 1 to 512 bytes. Setting a pending timer again replaces it
+ * @param at the due time, from 1970 on; a past one fires at once
+ * @param delay instead of {@code at}: 0 to 100 years after the append's recorded time
+ * @param event the event to append; empty for a cancellation
+ */
+public record Timer(
+    String source,
+    String name,
+    Optional<Instant> at,
+    Optional<Duration> delay,
+    Optional<Object> event) {
+
+  public Timer {
+    Objects.requireNonNull(source, "source");
+    Objects.requireNonNull(name, "name");
+    if (at.stream().count() + delay.stream().count() != event.stream().count()) {
+      throw new IllegalArgumentException(
+          "a timer has an event and either a time or a delay; a cancellation has none of them");
+    }
+    if (event.orElse(null) instanceof NewEvent encoded) {
+      source = encoded.source();
+    }
+  }
+
+  /** Sets a timer that fires a delay after the append. */
+  public static Timer after(Duration delay, String name, Object event) {
+    return new Timer("", name, Optional.empty(), Optional.of(delay), Optional.of(event));
+  }
+
+  /** Sets a timer that fires at a time. */
+  public static Timer at(Instant due, String name, Object event) {
+    return new Timer("", name, Optional.of(due), Optional.empty(), Optional.of(event));
+  }
+
+  /** Cancels a timer of the command's or aggregate's source, if it is pending. */
+  public static Timer cancel(String name) {
+    return cancel("", name);
+  }
+
+  /** Cancels a source's timer, if it is pending. */
+  public static Timer cancel(String source, String name) {
+    return new Timer(source, name, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * Returns this timer as an append takes it.
+   *
+   * @param defaultSource used unless the timer has a source
+   * @param encode encodes an event object for a source; not called for a {@link NewEvent}
+   */
+  public Timer encoded(String defaultSource, BiFunction<String, Object, NewEvent> encode) {
+    String owner = source.isEmpty() ? defaultSource : source;
+    return new Timer(
+        owner,
+        name,
+        at,
+        delay,
+        event.map(one -> one instanceof NewEvent ? one : encode.apply(owner, one)));
+  }
+
+  /**
+   * Returns the encoded event; empty for a cancellation.
+   *
+   * @throws IllegalArgumentException if the event is not a {@link NewEvent}
+   */
+  public Optional<NewEvent> newEvent() {
+    return event.map(
+        one -> {
+          if (one instanceof NewEvent encoded) {
+            return encoded;
+          }
+          throw new IllegalArgumentException(
+              "the timer '"
+                  + name
+                  + "' has a "
+                  + one.getClass().getName()
+                  + ": outside commands and aggregates, pass a NewEvent, such as codec.encode(source, event).build()");
+        });
+  }
+
+  /** Returns a copy whose encoded event, if it has one, is changed by a function. */
+  public Timer mapEvent(UnaryOperator<NewEvent> change) {
+    return new Timer(source, name, at, delay, newEvent().map(change));
+  }
+}

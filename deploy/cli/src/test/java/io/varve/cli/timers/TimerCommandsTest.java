@@ -1,0 +1,183 @@
+package io.varve.cli.timers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.cli.Cli;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.NodeCalls;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.EraseRequest;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TimerCommandsTest {
+  @TempDir Path directory;
+  private Cli cli = new Cli();
+
+  private Cli.Result run(String words) {
+    return cli.run((words + " --deadline=60").split(" ", -1));
+  }
+
+  private TestCluster start() {
+    TestCluster node = TestCluster.whole(directory.resolve("data"), 1).start().awaitReady();
+    cli = cli.with("VARVE_TARGET", node.target());
+    return node;
+  }
+
+  @Test
+  void setsReplacesListsCancelsAndFires() {
+    try (TestCluster node = start()) {
+      run("timer set late --source a --type T --in 15m --json").done();
+      run("timer set late --source a --type T --data {\"n\":1} --at 2126-03-01T01:00:00+01:00 --json")
+          .done();
+      run("timer set soon --source b --type T --in 1d --json").done();
+      assertThat(run("timer set other --source a --type T --in 1d --expected-version 7").exit())
+          .isEqualTo(3);
+
+      assertThat(run("timer list").lines())
+          .map(line -> line.split("  ", -1)[2])
+          .containsExactly("soon", "late");
+      assertThat(run("timer list --source a --json").out().strip())
+          .isEqualTo(
+              "{\"source\":\"a\",\"name\":\"late\",\"due\":\"2126-03-01T00:00:00.000000Z\",\"position\":2,"
+                  + "\"event\":{\"source\":\"a\",\"type\":\"T\",\"data\":{\"n\":1}}}");
+      run("timer cancel late --source a --json").done();
+      run("timer set soon --source b --type Fired --in 0s --json").done();
+      Eventually.holds(() -> run("read --source b").out().contains("Fired"));
+      assertThat(run("timer list").out()).isEmpty();
+      run("timer set far --source a --type T --in 1d --json").done();
+      Eventually.holds(
+          () ->
+              metrics(node)
+                  .containsAll(
+                      List.of(
+                          "varve_timers_pending 1",
+                          "varve_timers_fired_total 1",
+                          "varve_timers_late_seconds 0")));
+    }
+  }
+
+  private static List<String> metrics(TestCluster node) {
+    try (InputStream in =
+        URI.create("http://" + node.adminAddresses().get(0) + "/metrics").toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void erasureFromACallerThatPredatesTimersIsRefused() {
+    try (TestCluster node = start();
+        VarveClient client = VarveClient.builder().target(node.target()).build()) {
+      run("timer set t --source a --type T --in 1d --json").done();
+      var released = ClusterServiceGrpc.newBlockingStub(NodeCalls.channel(client, node.target()));
+
+      assertThatThrownBy(
+              () ->
+                  released.erase(
+                      EraseRequest.newBuilder().setReason("asked").addWholeSources("a").build()))
+          .hasMessageContainingAll("FAILED_PRECONDITION", "this log has timers");
+    }
+  }
+
+  @Test
+  void clusterBelowTheLevelTakesNeitherTimersNorALogThatHasThem() {
+    try (TestCluster older =
+            TestCluster.whole(
+                    directory.resolve("older"),
+                    1,
+                    config ->
+                        config.withRaft(raft -> raft.withStore(raft.store().withFormatLevel(5))))
+                .start()
+                .awaitReady();
+        TestCluster node = start()) {
+      run("log create shop --json").done();
+      run("timer set t --log shop --source a --type T --in 1d --json").done();
+
+      assertThat(run("timer cancel t --source a --target " + older.target()).err())
+          .contains("format level 6");
+      assertThat(
+              run("log move shop --yes --force --to "
+                      + older.target()
+                      + " --target "
+                      + node.target())
+                  .err())
+          .contains("the target needs format level 6");
+      run("timer cancel t --log shop --source a --json").done();
+    }
+  }
+
+  @Test
+  void badFlagsAreUsageErrors() {
+    Map.of(
+            "",
+            "either --at or --in",
+            " --in 1m --at 2126-03-01T00:00:00Z",
+            "either --at or --in",
+            " --in soon",
+            "--in: 'soon'",
+            " --at 2126-03-01T00:00:00",
+            "--at: ")
+        .forEach(
+            (flags, message) -> {
+              Cli.Result result = run("timer set t --source a --type T" + flags);
+              assertThat(result.exit()).isEqualTo(2);
+              assertThat(result.err()).contains(message);
+            });
+  }
+
+  @Test
+  void exportsCopiesAndRestoresSayWhatBecomesOfTimers() throws IOException {
+    Path backups = directory.resolve("backups");
+    try (TestCluster node = start()) {
+      run("log create shop --json").done();
+      run("timer set far --log shop --source a --type T --in 9d --json").done();
+      String before =
+          run("timer set due --log shop --source a --type T --in 0s --json")
+              .done()
+              .get("recorded")
+              .asText();
+      Eventually.holds(() -> !run("read --log shop --source a").out().isEmpty());
+      run("backup " + backups + " --json").done();
+
+      Cli.Result exported = run("export --log shop");
+      assertThat(run("export --log shop --source a").err()).contains("leaves timers out");
+      assertThat(exported.lines()).hasSize(1);
+      String copy = "log restore " + backups + " --from shop --as ";
+      assertThat(run(copy + "plain").err()).contains("leaves timers out");
+      assertThat(run(copy + "exact --exact").err())
+          .contains("1 pending timer", "both logs will fire");
+      assertThat(run("timer list --log plain").lines()).isEmpty();
+      assertThat(run("timer list --log exact").lines()).hasSize(1);
+      assertThat(run(copy + "split --exact --until-position 3").err()).contains("take 2 or 4");
+
+      String id = node.ids().get(0);
+      node.stop();
+      node.wipe(id);
+      assertThat(
+              run("restore "
+                      + backups
+                      + " --config "
+                      + node.configFile(id)
+                      + " --until-time "
+                      + before)
+                  .out())
+          .contains("Pending timers: 2, of which 1 are overdue", "not set again");
+      node.start().awaitReady();
+      Eventually.holds(() -> run("timer list --log shop").lines().size() == 1);
+      assertThat(run("read --log shop --source a").lines()).hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.varve.cli.timers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.DocumentedCommands;
+import io.varve.testing.Elections;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of {@code docs/timers.md}, in one shell beside a new demo. */
+@Tag("system")
+@Elections
+class TimersPageTest {
+  @Test
+  void commandsDoWhatThePageSays(@TempDir Path directory) throws Exception {
+    assertThat(new DocumentedCommands(directory).runBesideDemo("docs/timers.md"))
+        .containsSubsequence(
+            "the timer payment is due at ",
+            "order-7  payment  PaymentTimedOut",
+            "no timer payment of order-7 is pending now",
+            "\"versions\":{\"order-8\":1}",
+            "\"timers\":[{\"source\":\"order-8\",\"name\":\"payment\"");
+  }
+}

@@ -1,0 +1,87 @@
+package io.varve.faults.whole;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.Timer;
+import io.varve.client.VarveClient;
+import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.faults.whole.ExpectedTimers.Change;
+import io.varve.testing.ByteSearch;
+import io.varve.testing.Eventually;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The operations on timers. A timer is either never due in a test, or fires within its operation.
+ */
+final class TimerOperations {
+  private final World world;
+
+  TimerOperations(World world) {
+    this.world = world;
+  }
+
+  void set(ExpectedLog log) {
+    apply(log, Timer.after(Duration.ofDays(30), name(), event()));
+  }
+
+  void cancel(ExpectedLog log) {
+    apply(log, Timer.cancel(world.pick(World.SOURCES), name()));
+  }
+
+  void fire(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    NewEvent event = event();
+    Timer timer = Timer.after(Duration.ofMillis(world.random.nextInt(200)), name(), event);
+    AppendRequest request = apply(log, timer);
+    Event fired =
+        Eventually.value(
+                () ->
+                    World.read(client, ReadOptions.builder().source(event.source())).stream()
+                        .filter(one -> one.id().equals(event.id()))
+                        .findFirst(),
+                Optional::isPresent)
+            .orElseThrow();
+    log.timers.changes.add(
+        new Change(
+            fired.position() - 1,
+            fired.recorded(),
+            event.source(),
+            timer.name(),
+            Optional.empty()));
+    log.written.add(new Written(fired.position(), fired.recorded(), event, request));
+  }
+
+  private AppendRequest apply(ExpectedLog log, Timer timer) {
+    VarveClient client = world.client(log);
+    AppendRequest request =
+        AppendRequest.builder().timer(timer).appendId(client.newAppendId()).build();
+    AppendResult.Appended result = client.append(request).orThrow();
+    world.note(" ", timer.source(), timer.name(), "at", result.firstPosition());
+    log.timers.changes.add(
+        new Change(
+            result.firstPosition(),
+            result.recorded(),
+            timer.source(),
+            timer.name(),
+            timer.newEvent()));
+    return request;
+  }
+
+  private String name() {
+    return world.pick(List.of("x", "y"));
+  }
+
+  private NewEvent event() {
+    String marker = ByteSearch.marker(world.random);
+    return NewEvent.builder(world.pick(World.SOURCES), "Noted")
+        .id(marker)
+        .data('"' + marker + '"')
+        .tag("user:" + world.random.nextInt(5))
+        .build();
+  }
+}

@@ -1,0 +1,82 @@
+package io.varve.gateway.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.gateway.http.Http;
+import io.varve.gateway.identity.Device;
+import io.varve.gateway.identity.Grants;
+import io.varve.testing.Eventually;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class TimersGatewayTest extends WholeGatewayTest {
+  private static final String LATER =
+      "{'name':'%s','afterMillis':900000,'event':{'type':'Due','data':1}}";
+
+  private static Http.Answer send(Http as, String source, String... timers) {
+    return as.post(
+        "/v1/events?source=" + source,
+        ("{'timers':[" + String.join(",", timers) + "]}").replace('\'', '"'));
+  }
+
+  @Test
+  void setsListsInPagesCancelsAndFires() {
+    String source = fresh("canvas/");
+    assertThat(
+            send(asAlice, source, LATER.formatted("a"), LATER.formatted("b"), LATER.formatted("c"))
+                .status())
+        .isEqualTo(200);
+
+    String list = "/v1/timers?limit=2&source=" + source;
+    JsonNode first = asAlice.get(list).json();
+    JsonNode second =
+        asAlice.get(list + "&after=" + Http.encoded(first.get("next").asText())).json();
+    assertThat(first.findValuesAsText("name")).containsExactly("a", "b");
+    assertThat(second.findValuesAsText("name")).containsExactly("c");
+    assertThat(second.get("more").asBoolean()).isFalse();
+
+    send(
+        asAlice,
+        source,
+        "{'name':'a','cancel':true}",
+        "{'name':'b','at':'2020-01-01T00:00:00Z','event':{'type':'Due'}}");
+    Eventually.holds(() -> log.version(source) == 1);
+    assertThat(asAlice.get(list).json().findValuesAsText("name")).containsExactly("c");
+  }
+
+  @Test
+  void grantsApplyToTheTimersSourceAndType() {
+    Device till = new Device();
+    grant(till, new Grants(List.of(), List.of("canvas/"), List.of("Due")));
+    Http asTill = http.as(token(http, till));
+    String denied = "403 PERMISSION_DENIED";
+
+    refused(denied, "timers[0].source", () -> send(asAlice, "ledger", LATER.formatted("a")));
+    refused(
+        denied,
+        "timers[0].source",
+        () -> send(asAlice, "canvas/1", "{'name':'a','source':'ledger','cancel':true}"));
+    refused(denied, "timers[0].type", () -> send(asTill, "canvas/1", "{'name':'a','cancel':true}"));
+    refused(denied, "source", () -> asAlice.get("/v1/timers?source=ledger"));
+    assertThat(asAlice.get("/v1/timers").status()).isEqualTo(403);
+  }
+
+  @Test
+  void malformedTimersNameTheirField() {
+    Map.of(
+            "{'name':'a','event':{'type':'T'}}", "timers[0]",
+            "{'name':'a','cancel':true,'afterMillis':1}", "timers[0]",
+            "{'name':'a','at':'noon','event':{'type':'T'}}", "timers[0].at",
+            "{'name':'a','afterMillis':-1,'event':{'type':'T'}}", "timers[0].afterMillis",
+            "{'name':'a','in':'15m'}", "timers[0].in",
+            "{'afterMillis':1,'event':{'type':'T'}}", "timers[0].name")
+        .forEach(
+            (timer, field) ->
+                refused("400 INVALID_ARGUMENT", field, () -> send(asAlice, "canvas/1", timer)));
+    refused("400 INVALID_ARGUMENT", "after", () -> asOperator.get("/v1/timers?after=7"));
+  }
+}

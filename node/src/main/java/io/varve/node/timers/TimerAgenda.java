@@ -1,0 +1,111 @@
+package io.varve.node.timers;
+
+import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.TimerState;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Tracks when each log's next timer is due, and which due logs have their turn. Holds one entry for
+ * each log with timers, and wakes none. Not thread-safe.
+ */
+final class TimerAgenda {
+  private record Entry(String log, TimerState state, boolean sealed) {
+    long dueMicros() {
+      return state.next().dueMicros();
+    }
+  }
+
+  private final LogReader defaultLog;
+  private final LogCatalog logs;
+  private final Map<String, Entry> entries = new HashMap<>();
+
+  /** The open logs that were not due when last looked at. */
+  private final NavigableSet<Entry> waiting =
+      new TreeSet<>(Comparator.comparingLong(Entry::dueMicros).thenComparing(Entry::log));
+
+  /** The due logs, in the order of their turns. A log goes to the back when it has had one. */
+  private final Set<String> due = new LinkedHashSet<>();
+
+  /** The logs to read again. They are kept here, so that a failed read loses none. */
+  private final Set<String> stale = new HashSet<>();
+
+  private boolean allStale;
+  private long pending;
+
+  TimerAgenda(LogReader defaultLog, LogCatalog logs) {
+    this.defaultLog = defaultLog;
+    this.logs = logs;
+  }
+
+  /** Reads the state of the logs whose timers have changed. */
+  void refresh() {
+    logs.takeTimerChanges().ifPresentOrElse(stale::addAll, () -> allStale = true);
+    if (allStale) {
+      stale.addAll(entries.keySet());
+      logs.list("", "", Integer.MAX_VALUE).forEach(log -> stale.add(log.name()));
+      allStale = false;
+    }
+    update(LogNames.DEFAULT, defaultLog.timerState(), false);
+    for (Iterator<String> names = stale.iterator(); names.hasNext(); names.remove()) {
+      String name = names.next();
+      if (!LogNames.isDefault(name)) {
+        Optional<CatalogEntry> log = logs.find(name).filter(CatalogEntry::isReadable);
+        update(
+            name,
+            log.flatMap(one -> logs.reader(one).timerState()),
+            log.filter(CatalogEntry::isSealed).isPresent());
+      }
+    }
+  }
+
+  private void update(String log, Optional<TimerState> state, boolean sealed) {
+    Entry now =
+        state.filter(one -> one.pending() > 0).map(one -> new Entry(log, one, sealed)).orElse(null);
+    Entry before = now == null ? entries.remove(log) : entries.put(log, now);
+    pending +=
+        (now == null ? 0 : now.state.pending()) - (before == null ? 0 : before.state.pending());
+    if (before != null) {
+      waiting.remove(before);
+    }
+    // Setting further timers must not cost a log its place.
+    if (now == null
+        || sealed
+        || (before != null && !now.state.next().equals(before.state.next()))) {
+      due.remove(log);
+    }
+    if (now != null && !sealed && !due.contains(log)) {
+      waiting.add(now);
+    }
+  }
+
+  /** The logs whose turn it is at a time. */
+  List<String> turn(long micros, int max) {
+    while (!waiting.isEmpty() && waiting.first().dueMicros() <= micros) {
+      due.add(waiting.pollFirst().log);
+    }
+    return due.stream().filter(log -> entries.get(log).dueMicros() <= micros).limit(max).toList();
+  }
+
+  long pending() {
+    return pending;
+  }
+
+  /** The earliest time at which an open log may have a timer. */
+  long nextMicros() {
+    long next = waiting.isEmpty() ? Long.MAX_VALUE : waiting.first().dueMicros();
+    return due.stream().map(entries::get).mapToLong(Entry::dueMicros).reduce(next, Math::min);
+  }
+}

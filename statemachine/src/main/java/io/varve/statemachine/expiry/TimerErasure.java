@@ -1,0 +1,78 @@
+package io.varve.statemachine.expiry;
+
+import io.varve.sources.TimerRecords;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Lookup;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredTimer;
+import io.varve.statemachine.store.write.EraseOperation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The timer records that must be erased with some events: those of the timer that fired an event,
+ * which hold its copy, and a record's earlier ones, which a restore would take for pending.
+ *
+ * @param positions the events and these records, ascending
+ * @param mayMatchExpired whether an event may have been fired by a timer whose records have expired
+ */
+public record TimerErasure(List<Long> positions, boolean mayMatchExpired) {
+
+  public static TimerErasure of(LogReader log, Collection<Long> selected) {
+    SortedSet<Long> positions = new TreeSet<>(selected);
+    boolean mayMatchExpired = false;
+    // By source and timer name, the newest record to erase.
+    Map<String, Map<String, Long>> newest = new HashMap<>();
+    for (long position : log.timerState().isEmpty() ? List.<Long>of() : selected) {
+      if (!(log.event(position) instanceof StoredEvent event) || event.isErased()) {
+        continue;
+      }
+      Lookup before = log.event(position - 1);
+      StoredEvent record =
+          !TimerRecords.areIn(event.source())
+                  && before instanceof StoredEvent fired
+                  && StoredTimer.is(fired, TimerRecords.FIRED)
+              ? fired
+              : event;
+      if (TimerRecords.areIn(record.source())) {
+        newest
+            .computeIfAbsent(record.source(), any -> new HashMap<>())
+            .merge(record.key(), record.position(), Math::max);
+      } else if (before == Lookup.Missing.EXPIRED) {
+        mayMatchExpired |= log.newestExpired(TimerRecords.SOURCES + event.source()) >= position - 1;
+      }
+    }
+    newest.forEach((source, ofNames) -> addUpTo(log, source, ofNames, positions));
+    return new TimerErasure(List.copyOf(positions), mayMatchExpired);
+  }
+
+  private static void addUpTo(
+      LogReader log, String source, Map<String, Long> newest, Set<Long> positions) {
+    try (EventCursor records = log.source(source, 1, LogReader.Direction.FORWARD)) {
+      records.forEachRemaining(
+          record -> {
+            if (record.position() <= newest.getOrDefault(record.key(), 0L)
+                && !record.key().isEmpty()) {
+              positions.add(record.position());
+            }
+          });
+    }
+  }
+
+  /** The positions in steps of one command each; one empty step if there are none. */
+  public List<List<Long>> steps() {
+    List<List<Long>> steps = new ArrayList<>();
+    for (int from = 0; from == 0 || from < positions.size(); from += EraseOperation.MAX_POSITIONS) {
+      steps.add(
+          positions.subList(from, Math.min(positions.size(), from + EraseOperation.MAX_POSITIONS)));
+    }
+    return steps;
+  }
+}

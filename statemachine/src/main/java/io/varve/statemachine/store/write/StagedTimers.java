@@ -1,0 +1,104 @@
+package io.varve.statemachine.store.write;
+
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Timer;
+import io.varve.sources.TimerRecords;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredTimer;
+import io.varve.statemachine.TimerSlot;
+import io.varve.statemachine.TimerState;
+import io.varve.statemachine.store.LogColumns;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The writer's view of one log's pending timers. Not thread-safe. */
+public final class StagedTimers {
+  private record Id(String source, String name) {}
+
+  private final StagedLog staged;
+  private final LogColumns log;
+
+  /** The timers that the current entry has set, or cancelled (empty). */
+  private final Map<Id, Optional<TimerSlot>> changed = new HashMap<>();
+
+  /** Null unless the current entry has changed it. */
+  private @Nullable TimerState state;
+
+  StagedTimers(StagedLog staged, LogColumns log) {
+    this.staged = staged;
+    this.log = log;
+  }
+
+  public TimerState state() {
+    return state != null ? state : log.timers().state().orElse(TimerState.NONE);
+  }
+
+  /** Applies an append's timers, whose records have just landed from a position on. */
+  public void apply(List<NewEvent> requests, long position) {
+    TimerState now = state();
+    for (NewEvent request : requests) {
+      Timer timer = request.getTimer();
+      Optional<TimerSlot> slot =
+          timer.hasCancel()
+              ? Optional.empty()
+              : Optional.of(StoredTimer.slot(timer, staged.recordedMicros(), position));
+      position++;
+      Id id = new Id(timer.getSource(), timer.getName());
+      Optional<TimerSlot> replaced = changed.containsKey(id) ? changed.get(id) : stored(id);
+      changed.put(id, slot);
+      if (replaced.isPresent()) {
+        now = without(now, replaced.get());
+      }
+      if (slot.isPresent()) {
+        log.timers().put(staged.batch(), slot.get());
+        now = now.plus(slot.get());
+      }
+    }
+    state = now;
+  }
+
+  /** Looks up a timer as of the previous entry. */
+  private Optional<TimerSlot> stored(Id id) {
+    long source = staged.sources().find(TimerRecords.SOURCES + id.source).number();
+    long position = log.latest().find(source, id.name);
+    return position == 0
+        ? Optional.empty()
+        : StoredTimer.of(log.event(position)).map(StoredTimer::slot);
+  }
+
+  private TimerState without(TimerState before, TimerSlot slot) {
+    log.timers().delete(staged.batch(), slot);
+    return before.pending() > 1
+        ? new TimerState(before.pending() - 1, before.next())
+        : TimerState.NONE;
+  }
+
+  /** Cancels the timer, if any, of a key's newest event that is being removed. */
+  void removed(StoredEvent newestOfKey) {
+    StoredTimer.of(newestOfKey)
+        .filter(any -> state().pending() > 0)
+        .ifPresent(timer -> state = without(state(), timer.slot()));
+  }
+
+  /** Records that the first timers have fired, and their rows are deleted. */
+  void fired(int count, TimerSlot next) {
+    state = new TimerState(state().pending() - count, next);
+  }
+
+  /** Adds the state to the batch, if the entry has changed it. */
+  void stage() {
+    if (state != null) {
+      log.timers().put(staged.batch(), state);
+      changed.clear();
+      state = null;
+    }
+  }
+
+  /** Whether the current entry has changed a timer. */
+  public boolean isChanged() {
+    return state != null;
+  }
+}
