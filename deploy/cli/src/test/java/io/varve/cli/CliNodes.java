@@ -9,6 +9,8 @@ import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.Map;
 public final class CliNodes implements AutoCloseable {
   private final Map<String, String> environment = new HashMap<>(Cli.STEADY_ELECTIONS);
   private final TestCluster cluster;
+  private InstantSource clock = InstantSource.system();
 
   /** Creates the stopped nodes n1 to n3, with their files and data under {@code directory}. */
   public CliNodes(Path directory) {
@@ -33,15 +36,23 @@ public final class CliNodes implements AutoCloseable {
             List.of(idPrefix + 1, idPrefix + 2, idPrefix + 3),
             file ->
                 NodeConfig.load(
-                    file,
-                    NodeConfig.overrides().environment(environment),
-                    ProcessMemory.ofNode(environment)));
+                        file,
+                        NodeConfig.overrides().environment(environment),
+                        ProcessMemory.ofNode(environment))
+                    .withPipeline(
+                        given ->
+                            given.withClocksAndSalts(clock, given.nanoTime(), given.saltSeeds())));
   }
 
   /** Adds environment variables, which apply from each node's next start. */
   public CliNodes with(Map<String, String> variables) {
     environment.putAll(variables);
     return this;
+  }
+
+  /** Sets the clock that nodes get from their next start. It keeps running. */
+  public void setClock(Instant now) {
+    clock = InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), now));
   }
 
   /** Returns a command line that targets these nodes by default. */

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,10 +60,12 @@ class ReleasedDataTest {
   void everythingThatWasStoredIsThere(Path set) throws Exception {
     unpack(set.resolve("data.tar.xz"));
     String exported = unpacked(set.resolve("export.jsonl.xz"));
+    JsonNode head = read(set.resolve("head.json"));
+    // Twelve hours after an unpurged erasure, the leader appends a purge request.
+    nodes.setClock(Instant.parse(head.get("recorded").asText()).plusSeconds(3_600));
     nodes.startAll();
     Cli cli = nodes.cli();
 
-    JsonNode head = read(set.resolve("head.json"));
     assertThat(cli.run("head", "--json").onlyJson()).isEqualTo(head);
     assertThat(cli.run("export").out()).isEqualTo(exported);
     assertThat(cli.run("latest", "order-1", "--json").out())
