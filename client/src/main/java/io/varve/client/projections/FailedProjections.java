@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -26,7 +27,8 @@ final class FailedProjections {
   /** The log is empty unless the failure is a {@link LogsRunner}'s. */
   private record Key(String log, String name, int generation) {}
 
-  private record Failure(Key key, Throwable cause, AtomicInteger live, IntSupplier readLive) {}
+  private record Failure(
+      Key key, Throwable cause, AtomicInteger live, IntSupplier readLive, AtomicBoolean reading) {}
 
   // Guarded by the class.
   private static final Map<VarveClient, Map<Key, Failure>> FAILURES = new WeakHashMap<>();
@@ -64,7 +66,7 @@ final class FailedProjections {
       VarveClient client, Key key, Throwable why, int live, IntSupplier readLive) {
     FAILURES
         .computeIfAbsent(client, any -> new HashMap<>())
-        .put(key, new Failure(key, why, new AtomicInteger(live), readLive));
+        .put(key, new Failure(key, why, new AtomicInteger(live), readLive, new AtomicBoolean()));
   }
 
   static synchronized void started(VarveClient client, String log, String name, int generation) {
@@ -81,8 +83,10 @@ final class FailedProjections {
   static Map<String, Throwable> of(VarveClient client, boolean rebuilds) {
     List<Failure> all = all(client);
     all.removeIf(failure -> rebuilds && failure.key.generation <= failure.live.get());
-    if (!all.isEmpty()) {
-      refresh(all);
+    // One read at a time, or health checks would pile up threads while a store hangs.
+    List<Failure> idle = all.stream().filter(one -> !one.reading.getAndSet(true)).toList();
+    if (!idle.isEmpty()) {
+      refresh(idle);
     }
     Map<String, Throwable> found = new TreeMap<>();
     for (Failure failure : all) {
@@ -97,7 +101,14 @@ final class FailedProjections {
   private static void refresh(List<Failure> failures) {
     FutureTask<Void> read =
         new FutureTask<>(
-            () -> failures.forEach(one -> one.live.set(one.readLive.getAsInt())), null);
+            () -> {
+              try {
+                failures.forEach(one -> one.live.set(one.readLive.getAsInt()));
+              } finally {
+                failures.forEach(one -> one.reading.set(false));
+              }
+            },
+            null);
     new WorkerThreads().start("varve-projection-health", read);
     try {
       read.get(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -45,17 +45,19 @@ final class JdbcGenerations {
   /** Deletes all rows of a generation; throws if it is live. A prefix's pattern covers its logs. */
   static void forget(Connection connection, String projection, int generation, boolean hasLeases)
       throws SQLException {
-    if (lockLive(connection, projection).orElse(0) == generation) {
+    int live = lockLive(connection, projection).orElse(0);
+    if (live == generation) {
       throw StoreChecks.live(projection, generation);
     }
     int star = projection.indexOf('*');
     if (star >= 0) {
+      // After a switch-over, a generation is still live only for logs that have left the cluster.
       for (String name :
           query(
               connection,
               row -> row.getString(1),
               "SELECT projection FROM varve_projection WHERE live_generation <> ? AND projection NOT LIKE '%*%'",
-              generation)) {
+              live > 0 ? generation : 0)) {
         if (name.startsWith(projection.substring(0, star))
             && name.endsWith(projection.substring(star + 1))) {
           forget(connection, name, generation, hasLeases);

@@ -281,8 +281,9 @@ class LogsRunnerTest extends ProjectionTestBase {
     tenants.append("a");
     tenants.append("b");
     closeLater(tenants.start(1)).awaitAll(TIMEOUT);
-    closeLater(tenants.start(2)).switchOver(TIMEOUT, connection -> {});
     String pattern = "noted." + tenants.prefix + "*";
+    assertThatThrownBy(() -> database.store().forget(pattern, 1)).hasMessageContaining("is live");
+    closeLater(tenants.start(2)).switchOver(TIMEOUT, connection -> {});
 
     database.store().forget(pattern, 1);
 
