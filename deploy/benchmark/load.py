@@ -4,6 +4,7 @@ import math
 import os
 import signal
 import socket
+import statistics
 import sys
 from typing import NamedTuple
 
@@ -16,6 +17,10 @@ MAX_WARM_UP_RUNS = 12
 
 def scaled(count):
     return math.ceil(count * SCALE)
+
+
+def summary(values: list[float], form: str) -> str:
+    return f"{statistics.median(values):{form}} ({min(values):{form}}–{max(values):{form}})"
 
 
 def listens(port):

@@ -31,6 +31,7 @@ import io.varve.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -211,6 +212,23 @@ class TracingTest {
     assertThat(exporter.getFinishedSpanItems().toString())
         .contains("Happened")
         .doesNotContain("secret");
+  }
+
+  @Test
+  void handlerOfAFiredTimerContinuesTheSettingRequestsTrace() {
+    Timer timer = Timer.after(Duration.ZERO, "t", NewEvent.builder(source, "Due").build());
+    inRequest(() -> client.append(AppendRequest.builder().timer(timer).build()));
+    CompletableFuture<String> traceId = new CompletableFuture<>();
+
+    NODE.closeLater(
+        GroupConsumer.builder(client, RealNode.unique("g"))
+            .createIfMissing(GroupSettings.defaults().withFilter(Filter.types("Due")))
+            .otherwise(delivered -> traceId.complete(Span.current().getSpanContext().getTraceId()))
+            .start());
+
+    assertThat(traceId)
+        .succeedsWithin(Eventually.TIMEOUT)
+        .isEqualTo(spans("request", 1).get(0).getTraceId());
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.Rejection;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import io.varve.sources.TimerRecords;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -201,7 +202,7 @@ public final class Outcome {
     ReadOptions options =
         ReadOptions.builder().fromPosition(appended.firstPosition()).limit(count).build();
     try (EventStream events = client.read(options)) {
-      return events.stream().filter(event -> !event.source().startsWith("_varve/timers/")).toList();
+      return events.stream().filter(event -> !TimerRecords.areIn(event.source())).toList();
     }
   }
 

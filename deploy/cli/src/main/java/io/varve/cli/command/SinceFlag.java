@@ -5,7 +5,6 @@ import io.varve.client.Event;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -46,7 +45,7 @@ public final class SinceFlag {
         Instant time =
             DurationFlags.parse(text)
                 .map(Instant.now()::minus)
-                .orElseGet(() -> OffsetDateTime.parse(text.replace(' ', 'T')).toInstant());
+                .orElseGet(() -> TimeFlags.parse(text));
         return Comparators.max(MIN, Comparators.min(time, MAX));
       } catch (DateTimeParseException e) {
         throw new TypeConversionException(

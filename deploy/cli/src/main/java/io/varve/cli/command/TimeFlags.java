@@ -10,10 +10,14 @@ public final class TimeFlags {
 
   public static Instant parse(String flag, String text) {
     try {
-      return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+      return parse(text);
     } catch (DateTimeParseException e) {
       throw new UsageException(
           flag + ": '" + text + "' is not a time such as 2027-03-01T12:00:00Z");
     }
+  }
+
+  static Instant parse(String text) {
+    return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
   }
 }

@@ -12,9 +12,12 @@ import io.varve.cli.command.SinceFlag;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
-import io.varve.client.ListTimersOptions;
+import io.varve.client.Paged;
+import io.varve.client.PendingTimer;
+import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
+import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.json.EventJson;
@@ -23,10 +26,8 @@ import io.varve.sources.TimerRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -119,19 +120,16 @@ public final class ExportCommand extends EventsCommand {
     return ExitCode.DONE;
   }
 
-  private static void warnOfTimers(VarveClient client, Output output) {
-    try {
-      if (!client
-          .listTimersPageAsync(new ListTimersOptions("", Instant.EPOCH, 0, 1))
-          .join()
-          .timers()
-          .isEmpty()) {
+  private void warnOfTimers(VarveClient client, Output output) {
+    try (Paged<PendingTimer> timers = client.listTimers(selection.source().orElse(""))) {
+      if (timers.iterator().hasNext()) {
         output.remark(
             "Warning: an export leaves timers out; 'varve timer list' shows the pending ones.");
       }
-    } catch (CompletionException e) {
-      // The node predates timers, or the token reads only a prefix. The export reports other
-      // errors.
+    } catch (PermissionDeniedException e) {
+      output.remark("Warning: an export leaves timers out, and this token cannot list them.");
+    } catch (UnimplementedException e) {
+      // A node that predates timers has none.
     }
   }
 

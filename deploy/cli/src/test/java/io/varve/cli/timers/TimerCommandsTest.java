@@ -16,6 +16,9 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,13 +27,24 @@ import org.junit.jupiter.api.io.TempDir;
 class TimerCommandsTest {
   @TempDir Path directory;
   private Cli cli = new Cli();
+  private volatile Duration clockBehind = Duration.ZERO;
 
   private Cli.Result run(String words) {
     return cli.run((words + " --deadline=60").split(" ", -1));
   }
 
   private TestCluster start() {
-    TestCluster node = TestCluster.whole(directory.resolve("data"), 1).start().awaitReady();
+    InstantSource clock = () -> Instant.now().minus(clockBehind);
+    TestCluster node =
+        TestCluster.whole(
+                directory.resolve("data"),
+                1,
+                config ->
+                    config.withPipeline(
+                        given ->
+                            given.withClocksAndSalts(clock, given.nanoTime(), given.saltSeeds())))
+            .start()
+            .awaitReady();
     cli = cli.with("VARVE_TARGET", node.target());
     return node;
   }
@@ -178,6 +192,37 @@ class TimerCommandsTest {
       node.start().awaitReady();
       Eventually.holds(() -> run("timer list --log shop").lines().size() == 1);
       assertThat(run("read --log shop --source a").lines()).hasSize(1);
+    }
+  }
+
+  @Test
+  void restoreErasesExpiredTimersBySourceAndWarnsOfThoseErasedByFilter() throws IOException {
+    clockBehind = Duration.ofMinutes(2);
+    Path backups = directory.resolve("backups");
+    try (TestCluster node = start()) {
+      for (String source : List.of("a", "b")) {
+        run("timer set t --type T --tag person --in 9d --json --source " + source).done();
+      }
+      String first = run("backup " + backups + " --json").done().get("backup").asText();
+      run("timer cancel t --source a --json").done();
+      run("timer cancel t --source b --json").done();
+      clockBehind = Duration.ZERO;
+      run("rule set --prefix _varve/timers/ --max-age 1m --yes --json").done();
+      Eventually.holds(() -> !run("read").out().contains("TimerSet"));
+      run("erase --source a --reason asked --yes --json").done();
+      run("erase --filter {\"anyOf\":[{\"tags\":[\"person\"]}]} --reason asked --yes --json")
+          .done();
+      run("backup " + backups + " --json").done();
+
+      String id = node.ids().get(0);
+      node.stop();
+      node.wipe(id);
+      assertThat(
+              run("restore " + backups + " --backup " + first + " --config " + node.configFile(id))
+                  .out())
+          .contains("Pending timers: 1,", "keep consumers stopped");
+      node.start().awaitReady();
+      assertThat(run("timer list --json").done().get("source").asText()).isEqualTo("b");
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.SubscribeResponse;
@@ -18,6 +19,7 @@ import io.varve.testing.processes.ProcessCluster.Leader;
 import io.varve.testing.processes.ProcessCluster.Options;
 import io.varve.testing.processes.SmallDisk;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -68,6 +70,29 @@ class FullDiskTest {
 
     Eventually.value(
         () -> refusal(cluster, cluster.node(1)), code -> code == ErrorCode.ERROR_CODE_UNSPECIFIED);
+  }
+
+  @Test
+  void timerWaitsForDiskSpaceAndThenFires() {
+    ProcessCluster cluster = clusters.create(Options.plain().onSmallDisks()).start();
+    try (VarveClient client =
+        VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
+      Duration delay = Duration.ofSeconds(20);
+      Timer timer = Timer.after(delay, "t", NewEvent.builder("order", "TimedOut").build());
+      Instant due =
+          client
+              .append(AppendRequest.builder().timer(timer).build())
+              .orThrow()
+              .recorded()
+              .plus(delay);
+      cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(TOO_LITTLE_MIB));
+      Eventually.holds(() -> Instant.now().isAfter(due.plusSeconds(3)));
+      assertThat(client.source("order").version()).isZero();
+
+      cluster.nodes().forEach(node -> cluster.smallDisk(node).enlarge());
+
+      Eventually.holds("the timer to fire", LIMIT, () -> client.source("order").version() == 1);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 // @ts-check
 // The pending timers of the chosen log, or of one source.
+import { ProblemError } from '../api.js';
 import { h, label, link, replace, time } from '../dom.js';
 import { preview } from '../events.js';
 import { table } from '../table.js';
@@ -31,7 +32,8 @@ export function pendingTimers({ api, query, signal, fail }, source, whenEmpty) {
         more ? h('nav', { class: 'pager row', 'aria-label': 'Pages of timers' }, h('a', { class: 'button', href: link('timers', { source, after: next }) }, 'Later timers →')) : null);
     } catch (error) {
       // A source's page must also work with nodes that predate timers.
-      if (!signal.aborted && whenEmpty !== null) replace(element, fail(error, load));
+      const optional = whenEmpty === null && error instanceof ProblemError && error.problem.code === 'UNIMPLEMENTED';
+      if (!signal.aborted && !optional) replace(element, fail(error, load));
     }
   }
 
