@@ -27,6 +27,7 @@ class VersionTest {
       client/local/npm/package.json;          "version": "(.*)"
       client/typescript/package.json;         "version": "(.*)"
       client/typescript/package-lock.json;    client",\\s+"version": "(.*)"
+      client/python/pyproject.toml;           (?m)^version = "(.*)"
       k8s/chart/Chart.yaml;                   (?m)^version: (.*)
       k8s/chart/Chart.yaml;                   appVersion: "(.*)"
       deploy/Dockerfile;                      image.version="(.*)"

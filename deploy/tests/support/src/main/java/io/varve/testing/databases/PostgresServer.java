@@ -51,6 +51,12 @@ public final class PostgresServer extends DatabaseServer {
         + "?user=varve";
   }
 
+  /** Creates an empty database for programs in other languages, and returns its URI. */
+  public String createDatabase(String name) {
+    run("createdb", "-h", "127.0.0.1", "-p", "" + port, "-U", "varve", name);
+    return url(name).substring("jdbc:".length());
+  }
+
   /** Makes a replica that gets no later transaction. */
   public void replicate() {
     run(

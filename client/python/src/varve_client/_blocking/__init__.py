@@ -1,0 +1,1 @@
+"""The blocking API: the asyncio client, run on a background thread."""

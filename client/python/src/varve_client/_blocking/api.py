@@ -1,0 +1,294 @@
+"""The blocking classes. Each wraps its asyncio counterpart, which documents it."""
+
+import atexit
+import inspect
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
+from functools import partial
+from typing import Any, TypeAlias, TypeVar
+from uuid import UUID
+
+from .._append.types import Appended, AppendId, to_entries
+from .._client import AsyncClient
+from .._decide import AsyncDecider, AsyncDecision
+from .._errors import invalid
+from .._events import Entries, ErasureNotice, Event, NewEvent, Timer
+from .._filters import Filter
+from .._groups.consumer import AsyncConsumer
+from .._groups.context import AsyncContext
+from .._groups.groups import AsyncGroup
+from .._log import AsyncLog
+from .._logs import AsyncLogs
+from .._projection.projection import AsyncProjection, Handlers
+from .._transport.channels import Tls
+from .._waiting import run_handler
+from .bridge import HandlerThreads, is_running, on_caller, require_blocking, run, run_inline, submit
+from .wrappers import blocking, streaming, submitting
+
+C = TypeVar("C")
+
+_MAX_SUBMITTED = 2048
+
+
+class Decision:
+    """Reads for one attempt of a decision. Everything that it reads becomes a condition of the append."""
+
+    def __init__(self, core: AsyncDecision) -> None:
+        self._core = core
+
+    read = blocking(AsyncDecision.read)
+    version = blocking(AsyncDecision.version)
+
+
+Decider: TypeAlias = Callable[[Decision], Entries | None]
+
+
+def _on_caller(decider: Decider) -> AsyncDecider:
+    def decide(decision: AsyncDecision) -> list[NewEvent | Timer] | None:
+        decided = require_blocking(decider(Decision(decision)))
+        # A generator's code must run on this thread too.
+        return None if decided is None else to_entries(decided)
+
+    return lambda decision: on_caller(partial(decide, decision))
+
+
+class Log:
+    """One log. Thread-safe. Calls raise `VarveError`. A `timeout` is in seconds, and covers all retries."""
+
+    def __init__(self, core: AsyncLog, window: threading.Semaphore) -> None:
+        self._core, self._window = core, window
+
+    @property
+    def name(self) -> str:
+        return self._core.name
+
+    @property
+    def identity(self) -> UUID | None:
+        return self._core.identity
+
+    def forget_identity(self) -> None:
+        self._core.forget_identity()
+
+    def decide(
+        self, decider: Decider, *, attempts: int = 20, append_id: AppendId | None = None, timeout: float | None = None
+    ) -> Appended | None:
+        """As `AsyncLog.decide`. The decider runs on the calling thread."""
+        return run(self._core.decide(_on_caller(decider), attempts=attempts, append_id=append_id, timeout=timeout))
+
+    append = blocking(AsyncLog.append)
+    submit = submitting(AsyncLog.append)
+    """Starts an `append`, and returns its future. Blocks while 2,048 of the client's submitted appends are pending."""
+    new_append_id = blocking(AsyncLog.new_append_id)
+    get_append = blocking(AsyncLog.get_append)
+    head = blocking(AsyncLog.head)
+    version = blocking(AsyncLog.version)
+    position_at = blocking(AsyncLog.position_at)
+    erase = blocking(AsyncLog.erase)
+    read = streaming(AsyncLog.read)
+    subscribe = streaming(AsyncLog.subscribe)
+    read_latest = streaming(AsyncLog.read_latest)
+    list_sources = streaming(AsyncLog.list_sources)
+    list_timers = streaming(AsyncLog.list_timers)
+
+
+class Logs:
+    """The cluster's logs, as far as the token may access them."""
+
+    def __init__(self, core: AsyncLogs) -> None:
+        self._core = core
+
+    create = blocking(AsyncLogs.create)
+    drop = blocking(AsyncLogs.drop)
+    list = streaming(AsyncLogs.list)
+    watch = streaming(AsyncLogs.watch)
+
+
+class Context:
+    """The context of one call of a group's handler; see `AsyncContext`."""
+
+    def __init__(self, core: AsyncContext) -> None:
+        self._core = core
+        self.log, self.delivery, self.attempt, self.cancelled = core.log, core.delivery, core.attempt, core.cancelled
+
+    def more_time(self) -> None:
+        self._core.more_time()
+
+    append = blocking(AsyncContext.append)
+
+    def decide(
+        self, decider: Decider, *, log: str | None = None, attempts: int = 20, timeout: float | None = None
+    ) -> Appended | None:
+        return run(self._core.decide(_on_caller(decider), log=log, attempts=attempts, timeout=timeout))
+
+
+class Consumer:
+    """A consumer of a group; see `AsyncConsumer`. Handlers run on its own threads."""
+
+    def __init__(self, core: AsyncConsumer, threads: HandlerThreads) -> None:
+        self._core, self._threads = core, threads
+
+    def run(self) -> None:
+        """Runs until it is stopped. After Ctrl-C it stops gracefully and raises; a second one ends it at once."""
+        running = submit(self._core.run())
+        try:
+            running.result()
+        except (KeyboardInterrupt, SystemExit):
+            self.stop()
+            try:
+                running.exception()
+            finally:
+                running.cancel()
+            raise
+        finally:
+            if running.done():
+                self._threads.close()
+
+    def stop(self) -> None:
+        self._core.stop()
+
+
+class Group:
+    """The handle of a consumer group."""
+
+    def __init__(self, core: AsyncGroup) -> None:
+        self._core = core
+
+    def consumer(
+        self,
+        handler: Callable[[Event, Context], object],
+        *,
+        on_erased: Callable[[ErasureNotice, Context], object] | None = None,
+        on_missing: Callable[[Event, Context], object] | None = None,
+        concurrency: int = 1,
+        batch_events: int = 1,
+        until_idle: bool = False,
+        name: str | None = None,
+        on_confirmed: Callable[[int], object] | None = None,
+    ) -> Consumer:
+        """As `AsyncGroup.consumer`."""
+        threads = HandlerThreads()
+
+        def on_thread(function: Callable[[Any, Context], object]) -> Callable[[Any, AsyncContext], object]:
+            if not callable(function) or inspect.iscoroutinefunction(function):
+                raise invalid("handler", "must be a blocking function; use AsyncClient for an async one")
+            return lambda item, context: threads.call(
+                lambda: run_inline(run_handler(require_blocking(function(item, Context(context)))))
+            )
+
+        core = self._core.consumer(
+            on_thread(handler),
+            on_erased=on_thread(on_erased) if on_erased else None,
+            on_missing=on_thread(on_missing) if on_missing else None,
+            concurrency=concurrency,
+            batch_events=batch_events,
+            until_idle=until_idle,
+            name=name,
+            on_confirmed=on_confirmed,
+        )
+        return Consumer(core, threads)
+
+    create = blocking(AsyncGroup.create)
+    describe = blocking(AsyncGroup.describe)
+    resume = blocking(AsyncGroup.resume)
+    skip = blocking(AsyncGroup.skip)
+    rewind = blocking(AsyncGroup.rewind)
+    delete = blocking(AsyncGroup.delete)
+
+
+class Projection:
+    """A projection into SQL; see `AsyncProjection`. Transactions and handlers run on the thread that calls `run`."""
+
+    def __init__(self, core: AsyncProjection) -> None:
+        self._core = core
+
+    @property
+    def failures(self) -> Mapping[str, Exception]:
+        return self._core.failures
+
+    def stop(self) -> None:
+        self._core.stop()
+
+    run = blocking(AsyncProjection.run)
+    wait_for = blocking(AsyncProjection.wait_for)
+
+
+class Client(Log):
+    """A blocking client of one cluster, and the handle of one log; see `AsyncClient`. Thread-safe.
+
+    If it is still open when the interpreter exits, it is closed then.
+    """
+
+    _core: AsyncClient
+
+    def __init__(
+        self,
+        targets: str | Sequence[str],
+        *,
+        log: str = "default",
+        tls: Tls | None = None,
+        token: str | None = None,
+        timeout: float = 10,
+        log_identity: UUID | None = None,
+        learn_addresses: bool = True,
+    ) -> None:
+        core = AsyncClient(
+            targets,
+            log=log,
+            tls=tls,
+            token=token,
+            timeout=timeout,
+            log_identity=log_identity,
+            learn_addresses=learn_addresses,
+        )
+        super().__init__(core, threading.Semaphore(_MAX_SUBMITTED))
+        self.logs = Logs(core.logs)
+        atexit.register(self.close)
+
+    def log(self, name: str) -> Log:
+        return Log(self._core.log(name), self._window)
+
+    def group(self, name: str, *, log: str | None = None, log_prefix: str | None = None) -> Group:
+        return Group(self._core.group(name, log=log, log_prefix=log_prefix))
+
+    def projection(
+        self,
+        name: str,
+        transaction: Callable[[], AbstractContextManager[C]],
+        handler: Callable[[Event, C, str], object],
+        *,
+        on_erased: Callable[[ErasureNotice, C, str], object] | None = None,
+        on_missing: Callable[[Event, C, str], object] | None = None,
+        filter: Filter | None = None,
+        log: str | None = None,
+        log_prefix: str | None = None,
+        query: Callable[[C, str], Any] | None = None,
+    ) -> Projection:
+        """As `AsyncClient.projection`."""
+        handlers = Handlers(handler, on_erased, on_missing)
+        return Projection(
+            self._core._projection(
+                name,
+                transaction,
+                handlers,
+                filter,
+                log,
+                log_prefix,
+                query,
+                lambda work: on_caller(partial(run_inline, work)),
+            )
+        )
+
+    def close(self) -> None:
+        """As `AsyncClient.close`."""
+        atexit.unregister(self.close)
+        if is_running():
+            run(self._core.close())
+        else:
+            self._core._cluster.closed = True
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()

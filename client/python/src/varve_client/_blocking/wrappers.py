@@ -1,0 +1,86 @@
+"""Derives blocking methods from the asyncio ones, with their signatures and docstrings, so that they cannot differ."""
+
+import functools
+from collections import deque
+from collections.abc import Callable, Coroutine, Sequence
+from concurrent.futures import Future
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+
+from .._streams import AsyncStream
+from .bridge import run, submit
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class Stream(Generic[T]):
+    """Fetches items as they are iterated. Use it in `with`, or `close` it, if you may not reach its end.
+
+    It ends only when it is exhausted or closed; after an error, it keeps raising that. Interrupting a wait for the next
+    item loses nothing. For one thread at a time, but any thread may close it.
+    """
+
+    def __init__(self, core: AsyncStream[T]) -> None:
+        self._core = core
+        self._items: deque[T] = deque()
+        self._fetch: Future[Sequence[T] | None] | None = None
+        self._closed = False
+
+    def __iter__(self) -> "Stream[T]":
+        return self
+
+    def __next__(self) -> T:
+        while not self._items and not self._closed:
+            self._fetch = self._fetch or submit(self._core._next_page())
+            if (page := self._fetch.result()) is None:
+                break
+            self._items, self._fetch = deque(page), None
+        if self._closed or not self._items:
+            raise StopIteration
+        return self._items.popleft()
+
+    def close(self) -> None:
+        self._closed = True
+        submit(self._core.aclose())
+
+    def __enter__(self) -> "Stream[T]":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def __del__(self) -> None:
+        if self._fetch:
+            self._fetch.cancel()
+
+
+def blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]) -> Callable[Concatenate[Any, P], T]:
+    @functools.wraps(method)
+    def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return run(method(self._core, *args, **kwargs))
+
+    return call
+
+
+def streaming(method: Callable[Concatenate[Any, P], AsyncStream[T]]) -> Callable[Concatenate[Any, P], Stream[T]]:
+    @functools.wraps(method)
+    def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]:
+        return Stream(method(self._core, *args, **kwargs))
+
+    return call
+
+
+def submitting(
+    method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]],
+) -> Callable[Concatenate[Any, P], Future[T]]:
+    def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
+        self._window.acquire()
+        try:
+            future = submit(method(self._core, *args, **kwargs))
+        except BaseException:
+            self._window.release()
+            raise
+        future.add_done_callback(lambda _: self._window.release())
+        return future
+
+    return call

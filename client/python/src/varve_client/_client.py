@@ -1,0 +1,138 @@
+"""The asyncio client, which is also the core of the blocking one."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from contextlib import AbstractAsyncContextManager
+from typing import Any, TypeVar
+from uuid import UUID
+
+from ._errors import invalid
+from ._events import ErasureNotice, Event
+from ._filters import Filter, to_selection
+from ._groups.groups import AsyncGroup
+from ._log import AsyncLog
+from ._logs import AsyncLogs
+from ._projection.checkpoints import Checkpoints
+from ._projection.projection import AsyncProjection, Handlers
+from ._protocol import pb
+from ._read.batches import ReadBatches
+from ._transport.channels import Tls
+from ._transport.cluster import Cluster
+from ._transport.log_state import LogState
+from ._values import at_most_one, non_empty, text
+
+C = TypeVar("C")
+
+
+class AsyncClient(AsyncLog):
+    """A client of one cluster, and the handle of one log. It connects at its first call, and stays on that event loop.
+
+    `targets` are some nodes as `HOST:PORT`, in a list or separated by commas. The client learns of the others, unless
+    `learn_addresses` is False, as behind a load balancer. `timeout` is the default for calls, in seconds.
+    `log_identity` is the identity that the log must have; by default, the first that a node names.
+    """
+
+    def __init__(
+        self,
+        targets: str | Sequence[str],
+        *,
+        log: str = "default",
+        tls: Tls | None = None,
+        token: str | None = None,
+        timeout: float = 10,
+        log_identity: UUID | None = None,
+        learn_addresses: bool = True,
+    ) -> None:
+        if log_identity is not None and not isinstance(log_identity, UUID):
+            raise invalid("log_identity", f"must be a UUID, but is {type(log_identity).__name__}")
+        cluster = Cluster(targets, tls, token, timeout, learn_addresses)
+        super().__init__(cluster, ReadBatches(cluster), LogState(non_empty("log", log), log_identity))
+        self.logs = AsyncLogs(cluster)
+        self._handles: dict[str, AsyncLog] = {self.name: self}
+
+    def log(self, name: str) -> AsyncLog:
+        """Returns the handle of a log, which shares this client's connections. A missing log shows when it is used."""
+        return self._handles.get(name) or self._handles.setdefault(
+            name, AsyncLog(self._cluster, self._batches, LogState(non_empty("log", name)))
+        )
+
+    def group(self, name: str, *, log: str | None = None, log_prefix: str | None = None) -> AsyncGroup:
+        """Returns the handle of a consumer group of the client's log, of another `log`, or of all with a `log_prefix`.
+
+        With both, calls concern only that log of the prefix's group.
+        """
+        if log is None and log_prefix is None:
+            log = self.name
+        group = pb.GroupName(
+            name=text("name", name),
+            log="" if log is None else non_empty("log", log),
+            log_prefix="" if log_prefix is None else non_empty("log_prefix", log_prefix),
+        )
+        return AsyncGroup(self._cluster, self.log, group)
+
+    def projection(
+        self,
+        name: str,
+        transaction: Callable[[], AbstractAsyncContextManager[C]],
+        handler: Callable[[Event, C, str], object],
+        *,
+        on_erased: Callable[[ErasureNotice, C, str], object] | None = None,
+        on_missing: Callable[[Event, C, str], object] | None = None,
+        filter: Filter | None = None,
+        log: str | None = None,
+        log_prefix: str | None = None,
+        query: Callable[[C, str], Any] | None = None,
+    ) -> AsyncProjection:
+        """Returns a projection to `run`, which applies each event exactly once to PostgreSQL or SQLite.
+
+        `transaction()` returns a context manager that yields a connection, and then commits, or rolls back after an
+        exception. Handlers get an event, that connection and the log's name. The checkpoint commits with their writes,
+        under the `name`, in the table of `CHECKPOINT_DDL`. A failing event is retried until it succeeds, and holds up
+        only its log; so do expired events without `on_missing`. For a connection without DB-API cursors,
+        `query(connection, sql)` returns a statement's rows.
+        """
+        handlers = Handlers(handler, on_erased, on_missing)
+        return self._projection(name, transaction, handlers, filter, log, log_prefix, query, lambda work: work)
+
+    def _projection(
+        self,
+        name: str,
+        transaction: Callable[[], object],
+        handlers: Handlers,
+        filter: Filter | None,
+        log: str | None,
+        log_prefix: str | None,
+        query: Callable[[Any, str], Any] | None,
+        run: Callable[[Coroutine[Any, Any, Any]], Awaitable[Any]],
+    ) -> AsyncProjection:
+        at_most_one(log=log, log_prefix=log_prefix)
+        to_selection(None, filter)
+        if not callable(handlers.event):
+            raise invalid("handler", "must be callable")
+        checkpoints = Checkpoints(name, transaction, query, run)
+        return AsyncProjection(name, self if log is None else self.log(log), log_prefix, filter, handlers, checkpoints)
+
+    async def close(self) -> None:
+        """Stops consumers and projections gracefully, waits for pending appends, and closes the connections.
+
+        Other open calls and later ones raise `ClientClosedError`. Do not call it from a handler, which it waits for.
+        """
+        try:
+            for stop in self._cluster.workers.values():
+                stop()
+            if self._cluster.workers:
+                await asyncio.wait(self._cluster.workers)
+            # Lets appends begin whose tasks are scheduled.
+            await asyncio.sleep(0)
+            if appends := [result for log in list(self._handles.values()) for result in log._appender.open]:
+                await asyncio.wait(appends)
+        finally:
+            await self._cluster.close()
+        if tasks := [log._appender.task for log in list(self._handles.values()) if log._appender.task]:
+            await asyncio.wait(tasks)
+
+    async def __aenter__(self) -> "AsyncClient":
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.close()

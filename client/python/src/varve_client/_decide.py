@@ -1,0 +1,138 @@
+"""Decisions: appends that are conditional on everything that was read for them."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
+
+from ._append.types import Appended, AppendId, Condition, ExpectedVersion, Scope, to_entries
+from ._errors import AppendIdReusedError, ConflictError, EventsGoneError, VarveError, invalid
+from ._events import ERASED, MISSING, Entries, Event
+from ._filters import Filter
+from ._protocol import Message
+from ._values import integer
+from ._waiting import Backoff, resolve
+
+if TYPE_CHECKING:
+    from ._log import AsyncLog
+
+T = TypeVar("T")
+
+
+class Unfinished:
+    """Counts a callback's calls that have not finished, so that a missing `await` is an error and not a lost step."""
+
+    def __init__(self) -> None:
+        self.count = 0
+
+    def track(self, call: Callable[[], Awaitable[T]]) -> Coroutine[Any, Any, T]:
+        async def run() -> T:
+            try:
+                return await call()
+            finally:
+                self.count -= 1
+
+        self.count += 1
+        return run()
+
+
+class AsyncDecision:
+    """Reads for one attempt of a decision. Everything that it reads becomes a condition of the append."""
+
+    def __init__(self, log: "AsyncLog", timeout: float | None) -> None:
+        self._log, self._timeout = log, timeout
+        self._conditions: list[Condition] = []
+        self._reads = Unfinished()
+
+    def read(
+        self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
+    ) -> Coroutine[Any, Any, list[Event]]:
+        """Returns all events of a source, or all that match a filter, oldest first.
+
+        Erased or expired events raise `EventsGoneError`; with `include_gone`, their stubs and gap markers are returned.
+        """
+        return self._reads.track(lambda: self._read(source, filter, include_gone))
+
+    def version(self, source: str) -> Coroutine[Any, Any, int]:
+        """Returns a source's version without reading its events; 0 if it has none."""
+        return self._reads.track(lambda: self._version(source))
+
+    async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
+        if source is None and filter is None:
+            raise invalid("source", "a decision reads a source or a filter")
+        read = self._log._read(source, filter, self._timeout, tell_missing=True)
+        events = await read.all()
+        if filter:
+            self._require(Scope(filter, read.head or 0))
+        elif source is not None:
+            self._require(ExpectedVersion(source, events[-1].version if events else 0))
+        gone = [event for event in events if event.type in (ERASED, MISSING)]
+        if gone and not include_gone:
+            how = "is erased" if gone[0].is_erased else "has expired"
+            advice = "pass include_gone=True to decide anyway"
+            if filter and gone[0].is_missing:
+                advice += (
+                    ". A filter by tag alone may have matched any expired event: add its types, source type or source"
+                )
+            raise EventsGoneError(f"the decision reads position {gone[0].position}, which {how}; {advice}")
+        return events
+
+    async def _version(self, source: str) -> int:
+        version = await self._log.version(source, timeout=self._timeout)
+        self._require(ExpectedVersion(source, version))
+        return version
+
+    def _require(self, condition: Condition) -> None:
+        if condition not in self._conditions:
+            self._conditions.append(condition)
+
+
+AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | Entries | None]
+
+
+async def decide(
+    log: "AsyncLog",
+    decider: AsyncDecider,
+    attempts: int,
+    append_id: AppendId | None,
+    reaction: Message | None,
+    timeout: float | None,
+) -> Appended | None:
+    async def committed() -> Appended | None:
+        return await log.get_append(append_id, timeout=timeout) if append_id else None
+
+    # Several reads may show different moments, and a repeated request or reaction may have read its own events.
+    # An append without events shows whether a rejection rests on either.
+    async def check_reads(conditions: list[Condition]) -> Appended | None:
+        if len(conditions) > (0 if reaction else 1):
+            checked = await log._append([], conditions, None, reaction, timeout)
+            if checked.done_before:
+                return checked
+        return await committed()
+
+    async def attempt() -> Appended | None:
+        decision = AsyncDecision(log, timeout)
+        try:
+            decided = await resolve(decider(decision))
+            events = [] if decided is None else to_entries(decided)
+        except Exception as rejection:
+            if not isinstance(rejection, VarveError) or isinstance(rejection, EventsGoneError):
+                if earlier := await check_reads(decision._conditions):
+                    return earlier
+            raise
+        if decision._reads.count:
+            raise invalid("decider", "returned before all of its reads had finished; await them")
+        if not events:
+            return await check_reads(decision._conditions)
+        return await log._append(events, decision._conditions, append_id, reaction, timeout)
+
+    left = integer("attempts", attempts, 1)
+    backoff = Backoff()
+    while True:
+        try:
+            return await committed() or await attempt()
+        # The id is in use if the same request, decided elsewhere, has just committed.
+        except (ConflictError, AppendIdReusedError):
+            if (left := left - 1) == 0:
+                raise
+        if left < attempts - 1:
+            await asyncio.sleep(backoff.next())

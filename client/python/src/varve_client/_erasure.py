@@ -1,0 +1,235 @@
+"""Resolves an erasure's selection to positions. The log never stores the selection, which may be personal."""
+
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import TYPE_CHECKING, Any, Literal
+
+from ._errors import FailedPreconditionError, invalid
+from ._events import ERASED, NOTICE, Event, from_new_event
+from ._filters import Filter
+from ._protocol import Message, pb, rpc
+from ._values import at_most_one, integer, non_empty
+
+if TYPE_CHECKING:
+    from ._log import AsyncLog
+
+_TIMERS = "_varve/timers/"
+_MAX_TIMER_OWNER_BYTES = 512 - len(_TIMERS)
+_MAX_PASSES = 10
+# Every node reads and hashes a step's events, and applies nothing else meanwhile.
+_MAX_POSITIONS, _MAX_BYTES, _MAX_WHOLE_SOURCES = 4096, 128 << 20, 1000
+# A page costs one read of each source in which it has a key, so pages are large.
+_PAGE_EVENTS = 32_768
+
+
+@dataclass(frozen=True)
+class ErasureReport:
+    """The result of an erasure or its dry run."""
+
+    #: How many events and timer records were erased.
+    events: int
+    #: What became of matching events that had expired. `unidentified`: no notice names them, so older backups and
+    #: read models may keep them. `not-covered`: activate format level 5, and erase again.
+    expired: Literal["none", "covered", "unidentified", "not-covered"]
+    #: The consumer groups that get a notice only after a parked source is resumed or skipped.
+    blocked_groups: Sequence[str]
+    #: The log's original and exact copies that may still have these events. Repeat the erasure there.
+    related_logs: Sequence[str]
+
+
+async def erase(
+    log: "AsyncLog",
+    template: Message,
+    source: str | None,
+    prefix: str | None,
+    filter: Filter | None,
+    positions: Iterable[int] | None,
+    timeout: float | None,
+) -> ErasureReport:
+    at_most_one(source=source, prefix=prefix, filter=filter, positions=positions)
+    erasure = _Erasure(log, template, timeout)
+    listed = sorted({integer("positions", position, 1) for position in positions or ()})
+    scan: Callable[[], Awaitable[None]]
+    if source is not None:
+        scan = partial(erasure.scan_with_timers, erasure.scan_source, non_empty("source", source))
+    elif prefix is not None:
+        scan = partial(erasure.scan_with_timers, erasure.scan_prefix, non_empty("prefix", prefix))
+    elif filter is not None:
+        scan = partial(erasure.scan_filter, filter)
+    elif positions is not None:
+        scan = partial(erasure.scan_positions, listed)
+    else:
+        raise invalid("source", "pass one of source, prefix, filter and positions")
+    await erasure.check(listed)
+    for _ in range(_MAX_PASSES):
+        before = erasure.found
+        await scan()
+        await erasure.flush()
+        if template.dry_run or erasure.found == before:
+            return erasure.report()
+    raise FailedPreconditionError(
+        f"{erasure.report().events} events are erased, but more keep being appended: stop their writer, and erase again"
+    )
+
+
+def _has_system_records(source: str) -> bool:
+    return source.startswith("_varve/") and not source.startswith(("_varve/intents/", "_varve/verdicts/", _TIMERS))
+
+
+class _Erasure:
+    def __init__(self, log: "AsyncLog", template: Message, timeout: float | None) -> None:
+        self.found = 0
+        self._log, self._template, self._timeout = log, template, timeout
+        self._positions: list[int] = []
+        self._bytes = 0
+        self._whole_sources: list[str] = []
+        self._may_match_expired = False
+        self._expired: Literal["none", "covered", "unidentified"] = "none"
+        self._total = pb.EraseResponse()
+
+    async def check(self, positions: list[int]) -> None:
+        """Reports a missing right, format level or reason, or an invalid position, before anything is erased."""
+        for start in range(0, len(positions) or 1, _MAX_POSITIONS):
+            response = await self._call(dry_run=True, positions=positions[start : start + _MAX_POSITIONS])
+            self._total.covers_expired = response.covers_expired
+
+    async def scan_with_timers(self, scan: Callable[[str], Awaitable[None]], name: str) -> None:
+        """Timers come first, so that they fire no further events."""
+        if len(name.encode()) <= _MAX_TIMER_OWNER_BYTES:
+            await scan(_TIMERS + name)
+        await scan(name)
+
+    async def scan_prefix(self, prefix: str) -> None:
+        async for source in self._log.list_sources(prefix, timeout=self._timeout):
+            if not _has_system_records(source):
+                await self.scan_source(source)
+
+    async def scan_source(self, source: str) -> None:
+        if _has_system_records(source):
+            raise invalid("source", "is a system source, which cannot be erased")
+        has_expired = False
+        async for event in self._read(source=source):
+            if event.is_missing:
+                has_expired = True
+            else:
+                await self._add(event.position, len(event.data))
+        # Last, because its notice declares everything up to the expired events erased.
+        if has_expired:
+            self._expired = "covered"
+            self._whole_sources.append(source)
+            if len(self._whole_sources) == _MAX_WHOLE_SOURCES:
+                await self.flush()
+
+    async def scan_filter(self, filter: Filter) -> None:
+        # The labels of timers' events have no index.
+        async for record in self._read(filter=Filter(types=["_varve/TimerSet"])):
+            if record.is_missing:
+                self._note_expired()
+            elif record.source.startswith(_TIMERS) and filter.matches(
+                from_new_event(pb.NewEvent.FromString(record.data))
+            ):
+                await self._add(record.position, len(record.data))
+        matches = (
+            event
+            async for event in self._read(filter=filter)
+            if event.is_missing or not event.source.startswith(_TIMERS)
+        )
+        await self._select(matches, filter.matches)
+
+    async def scan_positions(self, positions: list[int]) -> None:
+        async def events() -> AsyncIterator[Event]:
+            for position in positions:
+                async for event in self._read(from_position=position, limit=1):
+                    yield event
+                    if event.is_missing and position > 1:
+                        # A timer's records can outlive its expired event, and have a copy of it.
+                        async for record in self._read(from_position=position - 1, limit=1):
+                            if record.type == "_varve/TimerFired":
+                                await self._add(record.position, 0)
+
+        selected = set(positions)
+        await self._select(events(), lambda event: event.position in selected)
+
+    async def _select(self, events: AsyncIterator[Event], selected: Callable[[Event], bool]) -> None:
+        page: list[tuple[int, int]] = []
+        newest: dict[str, dict[str, int]] = {}
+
+        # A key's newest event comes last, so that a rerun can still find the older ones through it.
+        async def finish_page() -> None:
+            while newest:
+                await self._add_older(*newest.popitem(), selected)
+            for position, size in page:
+                await self._add(position, size)
+            page.clear()
+
+        async for event in events:
+            if event.is_missing:
+                self._note_expired()
+                continue
+            page.append((event.position, len(event.data)))
+            if event.key:
+                newest.setdefault(event.source, {})[event.key] = event.position
+            if len(page) == _PAGE_EVENTS:
+                await finish_page()
+        await finish_page()
+
+    async def _add_older(self, source: str, newest: dict[str, int], selected: Callable[[Event], bool]) -> None:
+        """Adds the older events of keys whose newest event is erased, or a replay would bring back an old value."""
+        passed_newest = False
+        async for event in self._read(source=source, backward=True):
+            if event.is_missing:
+                if passed_newest:
+                    self._note_expired()
+            elif event.position > newest.get(event.key, 0):
+                newest.pop(event.key, None)
+            elif selected(event):
+                passed_newest = True
+            else:
+                await self._add(event.position, len(event.data))
+
+    async def _read(self, **selection: Any) -> AsyncIterator[Event]:
+        """Yields erasable events and gap markers."""
+        async with self._log.read(**selection, tell_missing=True, timeout=self._timeout) as events:
+            async for event in events:
+                if event.is_missing or not (event.type in (ERASED, NOTICE) or _has_system_records(event.source)):
+                    yield event
+
+    def _note_expired(self) -> None:
+        if self._expired == "none":
+            self._expired, self._may_match_expired = "unidentified", True
+
+    async def _add(self, position: int, size: int) -> None:
+        if len(self._positions) == _MAX_POSITIONS or self._bytes + size > _MAX_BYTES:
+            await self.flush()
+        self._positions.append(position)
+        self._bytes += size
+        self.found += 1
+
+    async def flush(self) -> None:
+        if not (self._positions or self._whole_sources or self._may_match_expired):
+            return
+        response = await self._call(
+            dry_run=self._template.dry_run,
+            positions=self._positions,
+            whole_sources=self._whole_sources,
+            may_match_expired=self._may_match_expired,
+        )
+        self._positions, self._bytes, self._whole_sources, self._may_match_expired = [], 0, [], False
+        if response.may_match_expired and self._expired == "none":
+            self._expired = "unidentified"
+        response.erased += self._total.erased
+        self._total.MergeFrom(response)
+
+    async def _call(self, **fields: Any) -> Message:
+        fields |= {"reason": self._template.reason, "by": self._template.by, "includes_timers": True}
+        return await self._log._cluster.call(rpc.Erase, self._timeout, **self._log._state.fields(), **fields)
+
+    def report(self) -> ErasureReport:
+        total = self._total
+        return ErasureReport(
+            total.erased,
+            self._expired if total.covers_expired or self._expired == "none" else "not-covered",
+            sorted(set(total.blocked_groups)),
+            sorted(set(total.related_logs)),
+        )

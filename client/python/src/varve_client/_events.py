@@ -1,0 +1,250 @@
+"""Events and timers."""
+
+import json
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass
+from datetime import datetime, timedelta
+from typing import Any, TypeAlias
+
+from ._errors import EventsGoneError, invalid
+from ._protocol import Message
+from ._values import from_timestamp, text, texts, to_duration, to_timestamp
+
+ERASED = "_varve/Erased"
+NOTICE = "_varve/ErasureNotice"
+MISSING = "_varve/Missing"
+
+#: Bytes are stored as they are, a str as UTF-8, and a dict or list as JSON.
+Payload: TypeAlias = bytes | str | Mapping[str, Any] | Sequence[Any]
+
+_OPTIONAL_NAMES = ("source_type", "stream_type", "stream_id", "key", "content_type", "id")
+_encode_json = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
+
+
+@dataclass(slots=True)
+class NewEvent:
+    """An event to append. Names have at most 512 bytes; an empty one is not set."""
+
+    #: What the event is about: its stream or aggregate.
+    source: str
+    type: str
+    #: At most 1 MiB.
+    data: Payload = b""
+    _: KW_ONLY
+    #: At most 32 labels for filters, such as `order:42`.
+    tags: Collection[str] = ()
+    #: At most 16 KiB; by convention a JSON object.
+    metadata: Payload = b""
+    source_type: str = ""
+    stream_type: str = ""
+    stream_id: str = ""
+    #: The entity within the source that this event overwrites.
+    key: str = ""
+    #: Whether the event removes its key.
+    tombstone: bool = False
+    #: The payload's media type; empty means JSON.
+    content_type: str = ""
+    #: When it happened, by the caller's clock. Does not affect ordering.
+    occurred: datetime | None = None
+    #: The application's own id of the event. It does not deduplicate appends: an `AppendId` does.
+    id: str = ""
+
+
+@dataclass(frozen=True)
+class Timer:
+    """Sets or cancels a timer, atomically with the append that it is part of. Needs format level 6.
+
+    A timer is identified by its log, source and name, and fires once, by appending its event.
+    """
+
+    source: str
+    name: str
+    #: A time, or a delay from the append's recorded time; None for a cancellation.
+    due: datetime | timedelta | None
+    event: NewEvent | None
+
+    @staticmethod
+    def after(delay: timedelta, name: str, event: NewEvent) -> "Timer":
+        """Sets or replaces a timer that is due up to 100 years after the append."""
+        return Timer(event.source, name, delay, event)
+
+    @staticmethod
+    def at(time: datetime, name: str, event: NewEvent) -> "Timer":
+        """Sets or replaces a timer that is due at a time; a past one fires at once."""
+        return Timer(event.source, name, time, event)
+
+    @staticmethod
+    def cancel(source: str, name: str) -> "Timer":
+        """Cancels a timer, if it is pending."""
+        return Timer(source, name, None, None)
+
+
+@dataclass(frozen=True)
+class PendingTimer:
+    """A timer that has not fired yet. Its event's payload and metadata are bytes."""
+
+    name: str
+    due: datetime
+    event: NewEvent
+
+
+#: What an append takes: one event or timer, or several.
+Entries: TypeAlias = NewEvent | Timer | Iterable[NewEvent | Timer]
+
+
+@dataclass(frozen=True)
+class ErasureNotice:
+    """Follows an erasure in each source that it touched. Delete your copies of the versions that it `covers`."""
+
+    source: str
+    #: The notice's own position.
+    position: int
+    #: The erased events' versions, ascending. It lacks those that had expired.
+    versions: Sequence[int]
+    #: The positions of the same events.
+    positions: Sequence[int]
+    #: All events of the source up to and including this version are covered too; 0 = none.
+    up_to_version: int
+    reason: str
+    by: str
+
+    def covers(self, version: int) -> bool:
+        return version <= self.up_to_version or version in self.versions
+
+
+# Not frozen, which would triple the cost of reading an event.
+@dataclass(slots=True)
+class Event:
+    """A recorded event: the fields of `NewEvent`, and those that the log assigns."""
+
+    #: Its place in the log, from 1.
+    position: int
+    source: str
+    #: Its place in its source, from 1.
+    version: int
+    type: str
+    data: bytes
+    tags: tuple[str, ...]
+    metadata: bytes
+    #: When the log recorded it, in UTC.
+    recorded: datetime
+    occurred: datetime | None
+    source_type: str
+    stream_type: str
+    stream_id: str
+    key: str
+    tombstone: bool
+    content_type: str
+    id: str
+    #: The device that wrote it; empty if a service did.
+    client_id: str
+
+    def json(self) -> Any:
+        """Parses the payload. Raises `ValueError` if it is not JSON, and `EventsGoneError` if it is erased."""
+        if self.type == ERASED:
+            raise EventsGoneError(f"the event at position {self.position} is erased")
+        return json.loads(self.data)
+
+    @property
+    def is_erased(self) -> bool:
+        """Whether this is the stub of an erased event, which keeps only its place, source and recorded time."""
+        return self.type == ERASED
+
+    @property
+    def is_missing(self) -> bool:
+        """Whether this is a gap marker, which stands for expired events."""
+        return self.type == MISSING
+
+    @property
+    def erasure_notice(self) -> ErasureNotice | None:
+        """The notice, if this event is one."""
+        if self.type != NOTICE:
+            return None
+        data = self.json()
+        covered = data["versions"], data["positions"], data.get("upToVersion", 0)
+        return ErasureNotice(self.source, self.position, *covered, data["reason"], data["by"])
+
+
+def to_new_event(field: str, event: object) -> dict[str, Any]:
+    if isinstance(event, Timer):
+        return _to_timer(field, event)
+    if not isinstance(event, NewEvent):
+        raise invalid(field, f"must be a NewEvent or a Timer, but is {type(event).__name__}")
+    fields: dict[str, Any] = {
+        "source": text(f"{field}.source", event.source),
+        "type": text(f"{field}.type", event.type),
+        "data": _to_bytes(f"{field}.data", event.data),
+    }
+    for name in _OPTIONAL_NAMES:
+        if (value := getattr(event, name)) != "":
+            fields[name] = text(f"{field}.{name}", value)
+    if event.tags:
+        fields["tags"] = texts(f"{field}.tags", event.tags)
+    if event.metadata != b"":
+        fields["metadata"] = _to_bytes(f"{field}.metadata", event.metadata)
+    if event.tombstone:
+        fields["tombstone"] = True
+    if event.occurred is not None:
+        fields["occurred"] = to_timestamp(f"{field}.occurred", event.occurred)
+    return fields
+
+
+def _to_timer(field: str, timer: Timer) -> dict[str, Any]:
+    fields: dict[str, Any] = {
+        "source": text(f"{field}.source", timer.source),
+        "name": text(f"{field}.name", timer.name),
+    }
+    if timer.event is None:
+        return {"timer": fields | {"cancel": True}}
+    if isinstance(timer.due, datetime):
+        fields["at"] = to_timestamp(f"{field}.due", timer.due)
+    else:
+        fields["delay"] = to_duration(f"{field}.due", timer.due)
+    # Without a source, a node that predates timers rejects the event instead of appending it at once.
+    return to_new_event(field, timer.event) | {"source": "", "timer": fields}
+
+
+def _to_bytes(field: str, payload: object) -> bytes:
+    if isinstance(payload, bytes | bytearray | memoryview):
+        return bytes(payload)
+    if not isinstance(payload, str | Mapping | Sequence):
+        raise invalid(field, f"must be bytes, a str, a dict or a list, but is {type(payload).__name__}")
+    try:
+        return (payload if isinstance(payload, str) else _encode_json(payload)).encode()
+    except (TypeError, ValueError) as error:
+        raise invalid(field, f"cannot be encoded: {error}") from error
+
+
+def from_recorded(event: Message) -> Event:
+    return Event(
+        event.position,
+        event.source,
+        event.version,
+        event.type,
+        event.data,
+        tuple(event.tags[:]),  # Slicing is several times faster than iterating.
+        event.metadata,
+        from_timestamp(event.recorded),
+        from_timestamp(event.occurred) if event.HasField("occurred") else None,
+        event.source_type,
+        event.stream_type,
+        event.stream_id,
+        event.key,
+        event.tombstone,
+        event.content_type,
+        event.id,
+        event.client_id,
+    )
+
+
+def from_new_event(event: Message) -> NewEvent:
+    return NewEvent(
+        event.timer.source or event.source,
+        event.type,
+        event.data,
+        tags=tuple(event.tags),
+        metadata=event.metadata,
+        tombstone=event.tombstone,
+        occurred=from_timestamp(event.occurred) if event.HasField("occurred") else None,
+        **{name: getattr(event, name) for name in _OPTIONAL_NAMES},
+    )

@@ -1,0 +1,78 @@
+"""Filters, which select events by their labels."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ._errors import invalid
+from ._events import Event, NewEvent
+from ._values import at_most_one, text, texts
+
+_LABELS = ("source", "source_type", "stream_type", "stream_id")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Filter:
+    """Selects the events that match everything that is set. At least one field must be."""
+
+    #: The event's type is any of these, 1 to 64.
+    types: Collection[str] | None = None
+    #: The event has all of these, 1 to 32.
+    tags: Collection[str] | None = None
+    source: str | None = None
+    source_type: str | None = None
+    stream_type: str | None = None
+    stream_id: str | None = None
+    #: Instead of the fields above: 1 to 16 alternatives, which set only those fields.
+    any_of: Sequence["Filter"] | None = None
+    #: The event's type is none of these, 1 to 64. Not for conditions and decisions.
+    except_types: Collection[str] | None = None
+    #: The source starts with one of these, 1 to 16. Not for conditions and decisions.
+    source_prefixes: Collection[str] | None = None
+
+    def __post_init__(self) -> None:
+        for name in ("types", "tags", "except_types", "source_prefixes"):
+            if (values := getattr(self, name)) is not None:
+                object.__setattr__(self, name, tuple(texts(f"filter.{name}", values)))
+        for name, value in vars(self).items():
+            # On the wire, empty means "any", which is not what a caller's empty value says.
+            if value is not None and not (text(f"filter.{name}", value) if name in _LABELS else value):
+                raise invalid(f"filter.{name}", "must not be empty; leave it out to match any")
+        if self.any_of is None:
+            if all(value is None for value in vars(self).values()):
+                raise invalid("filter", "must set at least one field")
+        elif _labels(self):
+            raise invalid("filter.any_of", f"cannot be combined with {', '.join(_labels(self))}")
+        elif not all(isinstance(one, Filter) and one == Filter(**_labels(one)) for one in self.any_of):
+            raise invalid("filter.any_of", "must have only Filters without any_of, except_types and source_prefixes")
+
+    def matches(self, event: Event | NewEvent) -> bool:
+        return (
+            (self.types is None or event.type in self.types)
+            and all(tag in event.tags for tag in self.tags or ())
+            and all(getattr(self, name) in (None, getattr(event, name)) for name in _LABELS)
+            and (self.any_of is None or any(one.matches(event) for one in self.any_of))
+            and event.type not in (self.except_types or ())
+            and event.source.startswith(tuple(self.source_prefixes or [""]))
+        )
+
+
+def _labels(filter: Filter) -> dict[str, Any]:
+    return {name: value for name in ("types", "tags", *_LABELS) if (value := getattr(filter, name)) is not None}
+
+
+def to_filter(filter: object) -> dict[str, Any]:
+    if not isinstance(filter, Filter):
+        raise invalid("filter", f"must be a Filter, but is {type(filter).__name__}")
+    items = [labels for one in filter.any_of or [filter] if (labels := _labels(one))]
+    broad = {"any_of": items, "except_types": filter.except_types or ()}
+    if filter.source_prefixes:
+        return {"prefixed": {"source_prefixes": filter.source_prefixes, "of": broad}}
+    return {"broad": broad} if filter.except_types else {"any_of": items}
+
+
+def to_selection(source: str | None, filter: Filter | None) -> dict[str, Any]:
+    at_most_one(source=source, filter=filter)
+    if source is not None:
+        return {"source": text("source", source)}
+    return {} if filter is None else {"filter": to_filter(filter)}

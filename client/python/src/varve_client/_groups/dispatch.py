@@ -1,0 +1,76 @@
+"""Passes each event to the application's handler for it, and reports failures."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+from .._events import Event, from_recorded
+from .._log import AsyncLog
+from .._transport.cluster import logger
+from .._waiting import run_handler
+from .context import AsyncContext, Refusal
+from .delivery import Delivery
+
+# Causes can form a cycle.
+_MAX_CAUSES = 8
+
+
+@dataclass
+class Dispatch:
+    group: str
+    logs: Callable[[str], AsyncLog]
+    handler: Callable[[Event, AsyncContext], object]
+    on_erased: Callable[[Any, AsyncContext], object] | None
+    on_missing: Callable[[Event, AsyncContext], object] | None
+    _warned: set[str] = field(default_factory=set)
+
+    async def handle_next(self, delivery: Delivery) -> None:
+        """Counts the delivery's current event as handled or refuses it, unless the handler is cancelled."""
+        event = from_recorded(delivery.message.events[delivery.handled])
+        context = AsyncContext(self.logs, delivery, event)
+        try:
+            await run_handler(self._call(event, context))
+            if context._reactions.count:
+                raise RuntimeError("the handler returned before its reaction had finished; await it")
+            if not delivery.cancelled.is_set():
+                delivery.handled += 1
+        # A handler that awaits a cancelled task has failed too.
+        except BaseException as error:
+            if not delivery.cancelled.is_set() and not isinstance(error, Refusal):
+                logger.warning("%s failed in attempt %d", self.describe(delivery), context.attempt, exc_info=error)
+            if isinstance(error, KeyboardInterrupt | GeneratorExit):
+                raise
+            delivery.refuse(str(error) if isinstance(error, Refusal) else _with_causes(error))
+        finally:
+            context._returned = True
+
+    def describe(self, delivery: Delivery) -> str:
+        event = delivery.message.events[min(delivery.handled, len(delivery.message.events) - 1)]
+        log = delivery.message.log or "default"
+        return f"the handler of the group {self.group} for version {event.version} of {event.source} in the log {log}"
+
+    def _call(self, event: Event, context: AsyncContext) -> object:
+        if notice := event.erasure_notice:
+            if self.on_erased:
+                return self.on_erased(notice, context)
+            self._warn_once("on_erased", event)
+        elif event.is_missing:
+            if self.on_missing:
+                return self.on_missing(event, context)
+            self._warn_once("on_missing", event)
+        return self.handler(event, context)
+
+    def _warn_once(self, argument: str, event: Event) -> None:
+        if argument not in self._warned:
+            self._warned.add(argument)
+            logger.warning(
+                "a consumer of %s has no %s, so its handler gets %s events", self.group, argument, event.type
+            )
+
+
+def _with_causes(error: BaseException | None) -> str:
+    texts: list[str] = []
+    while error is not None and len(texts) < _MAX_CAUSES:
+        texts.append(f"{type(error).__name__}: {error}")
+        error = error.__cause__
+    return "; caused by ".join(texts)

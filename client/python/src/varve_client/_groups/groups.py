@@ -1,0 +1,165 @@
+"""Manages consumer groups, and creates their consumers."""
+
+import os
+import socket
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any, Literal, TypeAlias
+
+from .._errors import invalid
+from .._events import ErasureNotice, Event
+from .._filters import Filter, to_filter
+from .._log import AsyncLog
+from .._protocol import Message, Method, pb, rpc
+from .._transport.cluster import Cluster
+from .._values import integer, text, to_duration, to_timestamp
+from .consumer import AsyncConsumer
+from .context import AsyncContext
+from .dispatch import Dispatch
+
+#: At the first event, after the head, after a position, or after a time.
+GroupStart: TypeAlias = Literal["first", "head"] | int | datetime
+
+
+@dataclass(frozen=True)
+class FailedSource:
+    """A source whose event has failed; `version` is that event's."""
+
+    log: str
+    source: str
+    version: int
+    attempts: int
+    error: str
+
+
+@dataclass(frozen=True)
+class GroupStatus:
+    """A group's lag and failures."""
+
+    #: The number of unacknowledged events, excluding parked sources. Counting stops after two seconds.
+    waiting: int
+    #: The names of the connected consumers.
+    consumers: Sequence[str]
+    #: Up to 100 sources that have attempts left.
+    failing: Sequence[FailedSource]
+    #: Up to 1,000 parked (dead-lettered) sources.
+    parked: Sequence[FailedSource]
+    #: Logs with so many parked sources that nothing is delivered.
+    stalled_logs: Sequence[str]
+
+
+class AsyncGroup:
+    """The handle of a consumer group. Calls other than `create` raise `GroupNotFoundError` if it does not exist."""
+
+    def __init__(self, cluster: Cluster, logs: Callable[[str], AsyncLog], name: Message) -> None:
+        self._cluster, self._logs, self._name = cluster, logs, name
+
+    async def create(
+        self,
+        *,
+        filter: Filter | None = None,
+        start: GroupStart = "first",
+        ack_timeout: timedelta | None = None,
+        attempts: int | None = None,
+        backoff: timedelta | None = None,
+        max_backoff: timedelta | None = None,
+        max_behind: int | None = None,
+        retry_parked: timedelta | None = None,
+        update: bool = False,
+        timeout: float | None = None,
+    ) -> None:
+        """Creates the group, unless it exists with the same filter and settings.
+
+        A handler gets `ack_timeout` (30 s) per event. A failed event is retried after `backoff` (1 s), which doubles up
+        to `max_backoff` (1 min). After `attempts` (10) its source is parked, and retried every `retry_parked` (never).
+        At most `max_behind` (4,096) sources per log are in flight, failing or parked. With `update`, an existing group
+        takes these settings, and the defaults for the others.
+        """
+        durations = {
+            "time_to_answer": ack_timeout,
+            "backoff": backoff,
+            "max_backoff": max_backoff,
+            "retry_parked": retry_parked,
+        }
+        counts = {"attempts": attempts, "max_behind": max_behind}
+        group = pb.Group(
+            name=self._name,
+            filter=None if filter is None else to_filter(filter),
+            **{name: to_duration(name, value) for name, value in durations.items() if value is not None},
+            **{name: integer(name, value, 1, 1_000_000) for name, value in counts.items() if value is not None},
+        )
+        await self._cluster.call(rpc.CreateGroup, timeout, group=group, start=_to_start(start), update=update)
+
+    def consumer(
+        self,
+        handler: Callable[[Event, AsyncContext], object],
+        *,
+        on_erased: Callable[[ErasureNotice, AsyncContext], object] | None = None,
+        on_missing: Callable[[Event, AsyncContext], object] | None = None,
+        concurrency: int = 1,
+        batch_events: int = 1,
+        until_idle: bool = False,
+        name: str | None = None,
+        on_confirmed: Callable[[int], object] | None = None,
+    ) -> AsyncConsumer:
+        """Returns a consumer to `run`. A handler acknowledges its event by returning, and fails it by raising.
+
+        `on_erased` and `on_missing` get erasure notices and gap markers; without them, the handler does. Up to
+        `concurrency` (1 to 1,024) handlers run at a time, each for another source. A delivery has up to `batch_events`
+        (1 to 1,000) events of one source. With `until_idle`, it stops once all events are acknowledged or parked.
+        Operators see the `name`. `on_confirmed` gets the number of each durably acknowledged delivery; it must not
+        block.
+        """
+        if not callable(handler):
+            raise invalid("handler", "must be callable")
+        join = pb.Join(
+            group=self._name,
+            consumer=f"{socket.gethostname()[:100]}:{os.getpid()}" if name is None else text("name", name),
+            batch_events=integer("batch_events", batch_events, 1, 1000),
+            resumable=True,
+        )
+        dispatch = Dispatch(self._name.name, self._logs, handler, on_erased, on_missing)
+        concurrency = integer("concurrency", concurrency, 1, 1024)
+        return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
+
+    async def describe(self, *, timeout: float | None = None) -> GroupStatus:
+        status = await self._call(rpc.DescribeGroup, timeout)
+        failing, parked = (
+            [FailedSource(one.log, one.source, one.version, one.attempts, one.error) for one in sources]
+            for sources in (status.failing, status.parked)
+        )
+        return GroupStatus(
+            status.waiting, [one.name for one in status.consumers], failing, parked, list(status.stalled_logs)
+        )
+
+    async def resume(self, source: str | None = None, *, timeout: float | None = None) -> int:
+        """Delivers a parked source again, or all of them. Returns how many were parked."""
+        source = None if source is None else text("source", source)
+        return int((await self._call(rpc.ResumeSources, timeout, source=source)).resumed)
+
+    async def skip(self, source: str, up_to_version: int, *, timeout: float | None = None) -> bool:
+        """Skips a parked source's events up to a version. Returns False unless it is parked at or below it."""
+        fields = {"source": text("source", source), "up_to_version": integer("up_to_version", up_to_version)}
+        return bool((await self._call(rpc.SkipEvents, timeout, **fields)).skipped)
+
+    async def rewind(self, start: GroupStart, *, timeout: float | None = None) -> None:
+        """Moves the group to an earlier or later start, and unparks all sources. Reactions do not commit again."""
+        await self._call(rpc.RewindGroup, timeout, start=_to_start(start))
+
+    async def delete(self, *, timeout: float | None = None) -> bool:
+        """Deletes the group with its progress. Returns whether it existed."""
+        return bool((await self._call(rpc.DeleteGroup, timeout)).deleted)
+
+    async def _call(self, method: Method, timeout: float | None, **fields: Any) -> Message:
+        return await self._cluster.call(method, timeout, group=self._name, **fields)
+
+
+def _to_start(start: GroupStart) -> dict[str, Any]:
+    if isinstance(start, datetime):
+        return {"after_time": to_timestamp("start", start)}
+    if isinstance(start, int):
+        return {"after_position": integer("start", start)}
+    if start not in ("first", "head"):
+        raise invalid("start", f"must be 'first', 'head', a position or a datetime, but is {start!r}")
+    return {"after_head": True} if start == "head" else {}

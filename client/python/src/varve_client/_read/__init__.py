@@ -1,0 +1,1 @@
+"""Reads, subscriptions and watches, which resume on another node."""

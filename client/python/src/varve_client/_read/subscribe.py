@@ -1,0 +1,60 @@
+"""A subscription, whichever nodes serve it."""
+
+import asyncio
+from collections.abc import AsyncGenerator
+
+from .._errors import UnavailableError, VarveError
+from .._events import Event, from_recorded
+from .._protocol import Message, rpc
+from .._transport.calls import ServerStream
+from .._transport.cluster import Cluster
+from .._transport.log_state import LogState
+from .._waiting import Backoff
+from .read import check_order, may_resume
+
+# A partitioned node sends nothing, like one with nothing to send. After so long, the head shows which it is.
+_SILENCE = 5
+# A node reports its progress within 1.5 s, even if a filter skips all new events.
+_PROGRESS_WAIT = 2
+
+
+async def subscribe(cluster: Cluster, log: LogState, request: Message) -> AsyncGenerator[list[Event], None]:
+    selector = request.WhichOneof("selector")
+    reached: int = request.after_position
+    backoff = Backoff()
+    while True:
+        request.log_identity = log.identity
+        stream = ServerStream(cluster, cluster.nodes.any(), rpc.Subscribe, request)
+        try:
+            response = await stream.receive(_SILENCE)
+            while response is not None:
+                events = list(map(from_recorded, response.batch.events))
+                progress = max(response.caught_up.position, response.checkpoint.position)
+                log.learn(response.log_identity, events[-1].position if events else progress)
+                backoff.reset()
+                for event in events:
+                    check_order(reached, event, 1, selector is None)
+                    reached = event.position
+                reached = max(reached, progress)
+                if events and selector == "source":
+                    request.after_version = events[-1].version
+                elif request.WhichOneof("start") != "after_version":
+                    request.after_position = reached
+                if events:
+                    yield events
+                response = await _receive_unless_behind(cluster, log, stream, reached)
+            raise UnavailableError(f"{stream.address} ended the stream")
+        except VarveError as error:
+            if not may_resume(error, reached, log):
+                raise
+            delay = cluster.endless_delay(f"a subscription to the log {log.name}", stream.address, backoff, error)
+        finally:
+            stream.end()
+        await asyncio.sleep(delay)
+
+
+async def _receive_unless_behind(cluster: Cluster, log: LogState, stream: ServerStream, reached: int) -> Message | None:
+    while not await stream.wait(_SILENCE):
+        if (await cluster.call(rpc.GetHead, None, **log.fields())).head > reached:
+            break
+    return await stream.receive(_PROGRESS_WAIT)

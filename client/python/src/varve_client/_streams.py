@@ -1,0 +1,81 @@
+"""The iterator that reads, subscriptions and listings return."""
+
+import asyncio
+import contextlib
+from collections import deque
+from collections.abc import AsyncGenerator, Sequence
+from typing import Generic, TypeVar
+
+from ._errors import ClientClosedError
+
+T = TypeVar("T")
+
+
+class AsyncStream(Generic[T]):
+    """Fetches items as they are iterated. Use it in `async with`, or `aclose` it, if you may not reach its end.
+
+    It ends only when it is exhausted or closed; after an error, it keeps raising that. Cancelling a wait for the next
+    item, as `asyncio.wait_for` does, loses nothing. For one task at a time, but any task may close it.
+    """
+
+    def __init__(self, pages: AsyncGenerator[Sequence[T], None]) -> None:
+        self._pages = pages
+        self._items: deque[T] = deque()
+        self._fetch: asyncio.Task[Sequence[T] | Exception | None] | None = None
+        self._closed = False
+
+    def __aiter__(self) -> "AsyncStream[T]":
+        return self
+
+    async def __anext__(self) -> T:
+        while not self._items:
+            if (page := await self._next_page()) is None:
+                raise StopAsyncIteration
+            self._items.extend(page)
+        return self._items.popleft()
+
+    async def to_list(self) -> list[T]:
+        """Returns all remaining items."""
+        async with self:
+            while (page := await self._next_page()) is not None:
+                self._items.extend(page)
+            return list(self._items)
+
+    async def aclose(self) -> None:
+        self._closed = True
+        self._items.clear()
+        if self._fetch and self._fetch.cancel():
+            await asyncio.wait([self._fetch])
+        await self._pages.aclose()
+
+    async def __aenter__(self) -> "AsyncStream[T]":
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.aclose()
+
+    def __del__(self) -> None:
+        if self._fetch and not self._fetch.done():
+            with contextlib.suppress(RuntimeError):  # The loop is closed.
+                self._fetch.get_loop().call_soon_threadsafe(self._fetch.cancel)
+
+    async def _next_page(self) -> Sequence[T] | None:
+        if self._closed:
+            return None
+        # In a task, because a cancellation would finish the generator, and the stream would seem exhausted.
+        fetch = self._fetch = self._fetch or asyncio.create_task(_fetch(self._pages))
+        await asyncio.wait([fetch])
+        if self._closed:
+            return None
+        page = ClientClosedError("the event loop has cancelled this stream") if fetch.cancelled() else fetch.result()
+        if isinstance(page, Exception):
+            raise page
+        self._fetch = None
+        return page
+
+
+async def _fetch(pages: AsyncGenerator[Sequence[T], None]) -> Sequence[T] | Exception | None:
+    try:
+        return await anext(pages, None)
+    except Exception as error:
+        return error

@@ -1,0 +1,1 @@
+"""Connections, node discovery and retries."""

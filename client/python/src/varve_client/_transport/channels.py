@@ -1,0 +1,101 @@
+"""The gRPC channels to the nodes."""
+
+import logging
+import os
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import grpc
+
+from .._errors import invalid
+
+# Nodes limit the calls per connection, and gRPC would queue further ones silently.
+_MAX_CALLS = 100
+_OPTIONS = {
+    # Only this client knows which calls may be sent again.
+    "grpc.enable_retries": 0,
+    "grpc.use_local_subchannel_pool": 1,
+    "grpc.enable_http_proxy": 0,
+    "grpc.service_config_disable_resolution": 1,
+    "grpc.keepalive_time_ms": 10_000,
+    "grpc.keepalive_timeout_ms": 5_000,
+    # Newer versions of gRPC wait this long for a keepalive response instead, by default a minute.
+    "grpc.http2.ping_timeout_ms": 5_000,
+    "grpc.http2.max_pings_without_data": 0,
+    "grpc.max_receive_message_length": 64 << 20,
+    # The defaults would leave a restarted or moved node unused for minutes.
+    "grpc.initial_reconnect_backoff_ms": 100,
+    "grpc.max_reconnect_backoff_ms": 500,
+    "grpc.dns_min_time_between_resolutions_ms": 1_000,
+}
+
+
+def _is_not_lost_wakeup(record: logging.LogRecord) -> bool:
+    """In older grpcio, all event loops of a process read one wakeup socket, and those that find it empty raise."""
+    return not (
+        record.exc_info and record.exc_info[0] is BlockingIOError and "PollerCompletionQueue" in str(record.msg)
+    )
+
+
+logging.getLogger("asyncio").addFilter(_is_not_lost_wakeup)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Tls:
+    """Enables TLS. Each field is the path of a PEM file, or its contents as bytes. Files are read once per client."""
+
+    #: The authorities to trust; by default, gRPC's.
+    ca: str | os.PathLike[str] | bytes | None = None
+    #: The client's own certificate chain; needs `key`.
+    certificate: str | os.PathLike[str] | bytes | None = None
+    key: str | os.PathLike[str] | bytes | None = field(default=None, repr=False)
+
+
+def _read_pem(tls: Tls, name: str) -> bytes | None:
+    given = getattr(tls, name)
+    if isinstance(given, str) and "-----BEGIN" in given:
+        given = given.encode()
+    try:
+        pem = given if given is None or isinstance(given, bytes) else Path(given).read_bytes()
+    except OSError as error:
+        raise invalid(f"tls.{name}", str(error)) from error
+    if pem is not None and b"-----BEGIN" not in pem:
+        raise invalid(f"tls.{name}", "is not in the PEM format")
+    return pem
+
+
+@dataclass
+class Channel:
+    address: str
+    grpc: Any
+    calls: int = 0
+
+
+class Channels:
+    def __init__(self, tls: Tls | None) -> None:
+        if tls is not None and not isinstance(tls, Tls):
+            raise invalid("tls", f"must be a Tls, but is {type(tls).__name__}")
+        # gRPC would abort the process.
+        if tls and (tls.certificate is None) != (tls.key is None):
+            raise invalid("tls", "needs both certificate and key, or neither")
+        self._pems = [_read_pem(tls, name) for name in ("ca", "key", "certificate")] if tls else None
+        self._open: list[Channel] = []
+
+    def take(self, address: str) -> Channel:
+        """Counts a call on a channel that has capacity. The caller subtracts it when it ends."""
+        channel = next((one for one in self._open if one.address == address and one.calls < _MAX_CALLS), None)
+        if channel is None:
+            channel = Channel(address, self._connect(f"dns:///{address}"))
+            self._open.append(channel)
+        channel.calls += 1
+        return channel
+
+    def _connect(self, target: str) -> Any:
+        if self._pems is None:
+            return grpc.aio.insecure_channel(target, list(_OPTIONS.items()))
+        return grpc.aio.secure_channel(target, grpc.ssl_channel_credentials(*self._pems), list(_OPTIONS.items()))
+
+    async def close(self) -> None:
+        while self._open:
+            await self._open.pop().grpc.close()

@@ -1,0 +1,128 @@
+"""What all logs of a client share: nodes, channels, settings and the retry loop."""
+
+import asyncio
+import logging
+import os
+import re
+from collections.abc import Callable, Sequence
+from time import monotonic
+from typing import Any
+
+from .._errors import ClientClosedError, FailedPreconditionError, OverloadedError, VarveError, invalid
+from .._protocol import Message, Method
+from .._values import seconds
+from .._waiting import Backoff
+from .calls import UnaryCall
+from .channels import Channels, Tls
+from .failure import RETRIABLE
+from .nodes import Nodes
+
+logger = logging.getLogger("varve_client")
+
+# After so many seconds a call tries another node. It doubles when used up, so that slow responses arrive too.
+FIRST_ATTEMPT = 3.0
+_FAILURES_PER_WARNING = 60
+_FAILURES_BEFORE_WARNING = 10
+
+_grpc_process: int | None = None
+
+
+def check_process() -> None:
+    """gRPC's threads do not survive a fork, and calls in the child would hang."""
+    global _grpc_process
+    _grpc_process = _grpc_process or os.getpid()
+    if _grpc_process != os.getpid():
+        raise FailedPreconditionError(
+            "this process was forked from one that had used a client; make the first call after forking, or use spawn"
+        )
+
+
+class Cluster:
+    def __init__(
+        self, targets: str | Sequence[str], tls: Tls | None, token: str | None, timeout: float, learn_addresses: bool
+    ) -> None:
+        self.nodes = Nodes(targets, learn_addresses)
+        self.channels = Channels(tls)
+        self.headers = [("varve-features", "frames")]
+        if token is not None:
+            if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
+                raise invalid("token", "must be a str of printable ASCII without spaces")
+            self.headers.append(("authorization", f"Bearer {token}"))
+        self.calls: set[Any] = set()
+        #: For each running consumer and projection, its end and how to stop it.
+        self.workers: dict[asyncio.Future[None], Callable[[], None]] = {}
+        self.closed = False
+        self._timeout = seconds("timeout", timeout)
+        self._loop: asyncio.AbstractEventLoop | None = None
+
+    def timeout(self, given: float | None) -> float:
+        return self._timeout if given is None else seconds("timeout", given)
+
+    def check_usable(self) -> None:
+        if self.closed:
+            raise ClientClosedError("the client is closed")
+        if asyncio.get_running_loop() is not self._loop:
+            check_process()
+            if self._loop:
+                raise FailedPreconditionError("this client was first used on another event loop; create one per loop")
+            self._loop = asyncio.get_running_loop()
+
+    async def call(self, method: Method, timeout: float | None, /, **fields: Any) -> Message:
+        """Calls one node after the other until one responds, the error is permanent, or the timeout passes."""
+        request = method.request(**fields)
+        retries = Retries(self, timeout)
+        while True:
+            address = self.nodes.any()
+            try:
+                return await UnaryCall(self, address, method, request, retries.begin()).response()
+            except RETRIABLE as error:
+                await retries.pause(address, error)
+
+    def blame(self, address: str, error: VarveError) -> None:
+        """Turns away from a node that has failed. One that is only busy keeps its callers."""
+        if not isinstance(error, OverloadedError):
+            self.nodes.failed(address)
+
+    def endless_delay(self, what: str, address: str, backoff: Backoff, error: VarveError) -> float:
+        """Returns the delay before the next attempt of a call that never gives up, and warns while it keeps failing."""
+        self.blame(address, error)
+        delay = backoff.next(min(error.retry_after, 0.5))
+        if backoff.failures % _FAILURES_PER_WARNING == _FAILURES_BEFORE_WARNING:
+            logger.warning("%s has failed %d times in a row, and keeps retrying: %s", what, backoff.failures, error)
+        return delay
+
+    async def close(self) -> None:
+        self.closed = True
+        for call in list(self.calls):
+            call.end(ClientClosedError("the client is closed"))
+        await self.channels.close()
+
+
+class Retries:
+    """The attempts of one call, within its timeout."""
+
+    def __init__(self, cluster: Cluster, timeout: float | None) -> None:
+        self._cluster = cluster
+        self._timeout = cluster.timeout(timeout)
+        self._attempt = FIRST_ATTEMPT
+        self._began = 0.0
+        self.restart()
+
+    def restart(self) -> None:
+        self._deadline = monotonic() + self._timeout
+        self._backoff = Backoff()
+
+    def begin(self) -> float:
+        """Returns how many seconds the next response may take."""
+        self._began = monotonic()
+        return max(0.001, min(self._attempt, self._deadline - self._began))
+
+    async def pause(self, address: str, error: VarveError) -> None:
+        """Waits before the next attempt, or raises the error if no time is left."""
+        self._cluster.blame(address, error)
+        if monotonic() - self._began > self._attempt / 2:
+            self._attempt *= 2
+        delay = self._backoff.next(error.retry_after)
+        if monotonic() + delay >= self._deadline:
+            raise error
+        await asyncio.sleep(delay)

@@ -1,0 +1,76 @@
+"""Validates and converts the values that many messages share. Nodes check their own limits."""
+
+from collections.abc import Iterable
+from datetime import datetime, timedelta, timezone
+
+from ._errors import invalid
+from ._protocol import Message
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+
+
+def integer(field: str, value: object, low: int = 0, high: int = 2**63 - 1) -> int:
+    if not isinstance(value, int) or isinstance(value, bool) or not low <= value <= high:
+        raise invalid(field, f"must be an int from {low} to {high}, but is {value!r}")
+    return value
+
+
+def seconds(field: str, value: object) -> float:
+    if not isinstance(value, int | float) or not 0 < value <= 86_400:
+        raise invalid(field, f"must be a number of seconds, above 0 and up to a day, but is {value!r}")
+    return value
+
+
+def text(field: str, value: object) -> str:
+    """Protobuf would accept None and bytes."""
+    if not isinstance(value, str):
+        raise invalid(field, f"must be a str, but is {type(value).__name__}")
+    if not value.isascii():
+        try:
+            value.encode()
+        except UnicodeEncodeError:
+            raise invalid(field, "must be valid Unicode, but has a lone surrogate") from None
+    return value
+
+
+def non_empty(field: str, value: str) -> str:
+    if not text(field, value):
+        raise invalid(field, "must not be empty")
+    return value
+
+
+def texts(field: str, values: object) -> list[str]:
+    if isinstance(values, str | bytes) or not isinstance(values, Iterable):
+        raise invalid(field, f"must be a list of str, but is {type(values).__name__}")
+    # A set's order differs between processes, and a retried append must be identical.
+    return [text(field, value) for value in (sorted(values) if isinstance(values, set | frozenset) else values)]
+
+
+def at_most_one(**arguments: object) -> None:
+    given = [name for name, value in arguments.items() if value is not None]
+    if len(given) > 1:
+        raise invalid(given[1], f"cannot be combined with {given[0]}")
+
+
+def to_duration(field: str, value: object) -> dict[str, int]:
+    if not isinstance(value, timedelta) or value < timedelta():
+        raise invalid(field, f"must be a timedelta that is not negative, but is {value!r}")
+    return _split(value)
+
+
+def to_timestamp(field: str, value: object) -> dict[str, int]:
+    if not isinstance(value, datetime) or value.utcoffset() is None:
+        raise invalid(field, f"must be a datetime with a time zone, but is {value!r}")
+    return _split(value - _EPOCH)
+
+
+def _split(value: timedelta) -> dict[str, int]:
+    return {"seconds": value.days * 86_400 + value.seconds, "nanos": value.microseconds * 1000}
+
+
+def from_duration(duration: Message) -> float:
+    return float(duration.seconds + duration.nanos / 1e9)
+
+
+def from_timestamp(timestamp: Message) -> datetime:
+    return _EPOCH + timedelta(0, timestamp.seconds, timestamp.nanos // 1000)

@@ -1,0 +1,42 @@
+"""What consumers and projections have in common: they run until they are stopped."""
+
+import asyncio
+
+from ._errors import FailedPreconditionError
+from ._transport.cluster import Cluster, logger
+from ._waiting import Wakeup
+
+
+class Worker:
+    def __init__(self, cluster: Cluster, description: str) -> None:
+        self._cluster = cluster
+        self._description = description
+        self._stopping = False
+        self._wakeup = Wakeup()
+        self._ended: asyncio.Future[None] | None = None
+
+    def stop(self) -> None:
+        """Makes `run` finish its current work and return. Safe in any thread and in signal handlers, and final."""
+        self._stopping = True
+        if self._ended and not self._ended.done():
+            self._ended.get_loop().call_soon_threadsafe(self._wakeup.set)
+
+    async def run(self) -> None:
+        """Runs until `stop` is called or the client closes. Retries through any outage, and raises other errors."""
+        self._cluster.check_usable()
+        if self._ended and not self._ended.done():
+            raise FailedPreconditionError(f"{self._description} is already running")
+        self._ended = asyncio.get_running_loop().create_future()
+        self._cluster.workers[self._ended] = self.stop
+        try:
+            await self._run()
+        except Exception as error:
+            # Nobody may be waiting for a background task or thread.
+            logger.error("%s has ended: %s", self._description, error)
+            raise
+        finally:
+            del self._cluster.workers[self._ended]
+            self._ended.set_result(None)
+
+    async def _run(self) -> None:
+        raise NotImplementedError

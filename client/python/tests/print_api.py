@@ -1,0 +1,29 @@
+"""Prints the package's public API for its baseline. A keyword-only parameter has its own line, so one can be added."""
+
+import dataclasses
+import inspect
+
+import varve_client
+
+
+def members(kind):
+    own = [base for base in kind.__mro__ if base.__module__.startswith("varve_client")]
+    names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base)) if name[0] != "_"}
+    if kind.__name__.endswith("Client") or dataclasses.is_dataclass(kind):
+        names.add("__init__")
+    return {name: getattr(kind, name, None) for name in names}
+
+
+def parameters(member):
+    found = inspect.signature(member).parameters.values() if inspect.isfunction(member) else []
+    return [one.replace(annotation=one.empty) for one in found if one.name != "self"]
+
+
+if __name__ == "__main__":
+    for name in varve_client.__all__:
+        print(name)
+        kind = getattr(varve_client, name)
+        for member_name, member in members(kind).items() if inspect.isclass(kind) else ():
+            print(f"{name}.{member_name}", *(one for one in parameters(member) if one.kind != one.KEYWORD_ONLY))
+            for keyword in (one for one in parameters(member) if one.kind == one.KEYWORD_ONLY):
+                print(f"{name}.{member_name} *, {keyword}")

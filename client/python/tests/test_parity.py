@@ -1,0 +1,25 @@
+import pickle
+
+import pytest
+from print_api import members, parameters
+
+import varve_client
+
+
+@pytest.mark.parametrize("name", [name for name in varve_client.__all__ if name.startswith("Async")])
+def test_blocking_class_has_the_same_members_and_parameters(name):
+    def api(kind, without):
+        return {member: parameters(value) for member, value in members(kind).items() if member not in without}
+
+    blocking = getattr(varve_client, name.removeprefix("Async"))
+
+    assert api(blocking, {"submit", "close"}) == api(getattr(varve_client, name), {"to_list", "aclose", "close"})
+
+
+def test_errors_keep_their_fields_between_processes(client):
+    with pytest.raises(varve_client.ConflictError) as raised:
+        client.append(varve_client.NewEvent("a", "T"), expected_version=3)
+
+    copy = pickle.loads(pickle.dumps(raised.value))
+
+    assert (str(copy), copy.failed) == ("a is at version 0, not 3", raised.value.failed)

@@ -1,0 +1,130 @@
+"""Projections into SQLite. SqlProjectionsUnderFaultsTest has PostgreSQL, under kills and a failover."""
+
+import contextlib
+import sqlite3
+
+import pytest
+from conftest import eventually, running
+
+from varve_client import (
+    CHECKPOINT_DDL,
+    DeadlineExceededError,
+    EventsGoneError,
+    InvalidArgumentError,
+    LogIdentityMismatchError,
+    LogNotFoundError,
+    NewEvent,
+)
+
+
+class Database:
+    def __init__(self, path):
+        self.path = path
+        self.execute(CHECKPOINT_DDL)
+        self.execute("CREATE TABLE line (log, source, version)")
+
+    @contextlib.contextmanager
+    def transaction(self, **options):
+        with contextlib.closing(sqlite3.connect(self.path, 60, **options)) as connection, connection:
+            yield connection
+
+    def execute(self, sql):
+        with self.transaction() as connection:
+            return connection.execute(sql).fetchall()
+
+    def lines(self):
+        return [f"{source}{version}" for source, version in self.execute("SELECT source, version FROM line")]
+
+
+@pytest.fixture
+def database(tmp_path):
+    return Database(tmp_path / "lines.db")
+
+
+def insert(event, connection, log):
+    connection.execute("INSERT INTO line VALUES (?, ?, ?)", (log, event.source, event.version))
+    if event.type == "Poison":
+        raise KeyError("poison")
+
+
+def delete(notice, connection, log):
+    connection.execute("DELETE FROM line WHERE log = ? AND source = ?", (log, notice.source))
+
+
+def test_failing_event_holds_up_only_its_log_until_it_is_erased(client, database):
+    first, second = (client.log(f"{client.name}.{number}") for number in range(2))
+    client.logs.create(first.name)
+    first.append([NewEvent("a", "T"), NewEvent("a", "T"), NewEvent("b", "Poison"), NewEvent("c", "T")])
+    projection = client.projection("p", database.transaction, insert, on_erased=delete, log_prefix=f"{client.name}.")
+
+    with running(projection):
+        projection.wait_for(2, log=first.name)
+        client.logs.create(second.name)
+        projection.wait_for(second.append(NewEvent("d", "T")).last_position, log=second.name)
+        assert database.lines() == ["a1", "a2", "d1"]
+        eventually(lambda: list(projection.failures) == [first.name])
+        with pytest.raises(DeadlineExceededError) as raised:
+            projection.wait_for(3, log=first.name, timeout=0.01)
+        assert isinstance(raised.value.__cause__, KeyError)
+
+        for source in "ab":
+            first.erase(source=source, reason="asked")
+        projection.wait_for(first.head(), log=first.name)
+        assert (database.lines(), projection.failures) == (["d1", "c1"], {})
+
+
+def test_idle_projection_follows_a_database_that_goes_back(client, database):
+    client.append([NewEvent("a", "T")] * 3)
+    with running(client.projection("p", database.transaction, insert)) as projection:
+        projection.wait_for(3)
+        with database.transaction() as connection:
+            connection.execute("DELETE FROM line WHERE version > 1")
+            connection.execute("UPDATE varve_log_checkpoint SET log_position = 1")
+
+        eventually(lambda: database.lines() == ["a1", "a2", "a3"])
+
+
+def test_checkpoint_of_a_replaced_log_is_a_failure_until_it_is_deleted(client, database):
+    client.append(NewEvent("a", "T"))
+    database.execute(f"INSERT INTO varve_log_checkpoint VALUES ('p', '{client.name}', '{'0' * 32}', 1)")
+    with running(client.projection("p", database.transaction, insert)) as projection:
+        assert isinstance(eventually(lambda: projection.failures.get(client.name)), LogIdentityMismatchError)
+        with pytest.raises(DeadlineExceededError):
+            projection.wait_for(1, timeout=0.01)
+
+        database.execute("DELETE FROM varve_log_checkpoint")
+
+        projection.wait_for(1)
+
+
+def test_expired_events_are_a_failure_without_their_handler(client, database, trim):
+    client.append([NewEvent("a", "T")] * 3)
+    trim("a", 2)
+    with running(client.projection("p", database.transaction, insert)) as projection:
+        assert isinstance(eventually(lambda: projection.failures.get(client.name)), EventsGoneError)
+
+    markers = []
+    with running(
+        client.projection("p", database.transaction, insert, on_missing=lambda *a: markers.append(a))
+    ) as second:
+        second.wait_for(3)
+
+    assert (database.lines(), len(markers)) == (["a3"], 1)
+
+
+def test_transaction_that_does_not_roll_back_or_commit_is_refused(client, database):
+    with pytest.raises(InvalidArgumentError, match="autocommit"):
+        client.projection("p", lambda: database.transaction(isolation_level=None), insert).run()
+    with pytest.raises(InvalidArgumentError, match="does not commit"):
+        client.projection("p", lambda: contextlib.closing(sqlite3.connect(database.path)), insert).run()
+
+    assert database.execute("SELECT * FROM varve_log_checkpoint") == []
+
+
+def test_missing_or_dropped_log_ends_its_projection(client, database):
+    with pytest.raises(LogNotFoundError):
+        client.projection("p", database.transaction, insert, log=f"{client.name}.typo").run()
+
+    client.append(NewEvent("a", "T"))
+    with pytest.raises(LogNotFoundError):
+        client.projection("p", database.transaction, lambda *_: client.logs.drop(client.name)).run()

@@ -1,0 +1,55 @@
+package io.varve.client;
+
+import io.varve.testing.Programs;
+import io.varve.testing.PythonPackage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Holds both Python APIs to {@code client/scenarios}, and to their baseline. */
+@Tag("system")
+@Tag("sample")
+class PythonScenariosTest {
+  @TempDir Path directory;
+
+  static Stream<Scenario> withoutIntents() throws IOException {
+    return Scenario.all().stream()
+        .filter(
+            one ->
+                one.steps().stream()
+                    .noneMatch(step -> step.path("call").asText().equals("decide")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("withoutIntents")
+  void blockingApiPasses(Scenario scenario) throws Exception {
+    play(scenario, PythonPackage.DEBIAN.command("tests/scenario_driver.py", "blocking"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("withoutIntents")
+  void asyncioApiPasses(Scenario scenario) throws Exception {
+    play(scenario, PythonPackage.NEWEST.command("tests/scenario_driver.py", "asyncio"));
+  }
+
+  @Test
+  void packageMatchesItsApiBaseline() throws IOException {
+    ApiBaseline.check(
+        PythonPackage.HOME.resolve("api.txt"),
+        Programs.run(PythonPackage.DEBIAN.command("tests/print_api.py")).lines().toList());
+  }
+
+  private void play(Scenario scenario, List<String> command) throws Exception {
+    try (ProcessDriver driver =
+        new ProcessDriver(directory.resolve("errors"), command.toArray(String[]::new))) {
+      ScenarioPlayer.play(scenario, driver);
+      driver.awaitEnd();
+    }
+  }
+}
