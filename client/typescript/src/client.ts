@@ -4,6 +4,8 @@ import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
 import type { ClientOptions } from './client-options.js';
+import { Projection } from './projection/projection.js';
+import type { ProjectionOptions } from './projection/types.js';
 import { type Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { LogState } from './transport/log-state.js';
@@ -51,6 +53,15 @@ export class VarveClient extends Log {
     const handle = this.handles.get(named) ?? new Log(this.router.newRoute(named), new LogState(named));
     this.handles.set(named, handle);
     return handle;
+  }
+
+  /**
+   * Returns a projection to `run`. Its checkpoints commit with the handlers' writes, in the table of `CHECKPOINT_DDL`.
+   *
+   * @param name identifies its checkpoints: 1 to 100 characters of `A-Za-z0-9._-`
+   */
+  projection<T>(name: string, options: ProjectionOptions<T>): Projection<T> {
+    return new Projection(this, this.router.clusters, name, options);
   }
 
   /**

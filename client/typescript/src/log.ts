@@ -1,4 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { Erasures } from './admin/erasures.js';
+import { Rules } from './admin/rules.js';
+import { Schemas } from './admin/schemas.js';
 import { Appender } from './append/appender.js';
 import { isFromNodeWithoutTimers, toAppend, toAppended, toAppendId } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
@@ -33,6 +36,9 @@ export interface SourceState {
 
 /** One log of a cluster. Every method that calls a node rejects, or ends its iteration, with a `VarveError`. */
 export class Log {
+  readonly erasures: Erasures;
+  readonly rules: Rules;
+  readonly schemas: Schemas;
   private readonly appender: Appender;
   /** @internal */
   readonly cluster: Cluster;
@@ -47,6 +53,9 @@ export class Log {
     this.route = route;
     this.state = state;
     this.appender = new Appender(route, state);
+    this.erasures = new Erasures(route, state, this);
+    this.rules = new Rules(route, state.name);
+    this.schemas = new Schemas(route, { log: state.name, logPrefix: '' });
   }
 
   get name(): string {

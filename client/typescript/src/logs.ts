@@ -1,8 +1,10 @@
-import { list, text } from './checks.js';
+import { Schemas } from './admin/schemas.js';
+import { invalid, list, text } from './checks.js';
 import { hasCode } from './errors.js';
 import { ClusterServiceService } from './generated/varve/v1/cluster_service.js';
-import { LogServiceService } from './generated/varve/v1/log_service.js';
+import { type LogInfo, LogServiceService } from './generated/varve/v1/log_service.js';
 import type { CallOptions } from './options.js';
+import { watchLogs } from './read/watch.js';
 import { callVia, fixedRoute, type Route } from './routing/route.js';
 import type { Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
@@ -28,7 +30,13 @@ export interface LogDescription {
   movedTo?: string;
 }
 
-/** Makes, lists and drops logs. */
+/** The logs that were created, appended to or moved, and the names of those that were dropped. */
+export interface LogChanges {
+  changed: LogDescription[];
+  dropped: string[];
+}
+
+/** Creates, lists, watches and drops logs. */
 export class Logs {
   /** @internal */
   constructor(
@@ -62,6 +70,23 @@ export class Logs {
     yield* this.scope.map((cluster) => listIn(cluster, prefix, options)).reduce(merge);
   }
 
+  /**
+   * Reports all logs with the prefix as changed, then their changes, coalesced. It outlasts any outage; end it by `break`
+   * or by its signal. With several clusters, watch each of `client.clusters`.
+   */
+  async *watch(options: { prefix?: string; signal?: AbortSignal } = {}): AsyncGenerator<LogChanges, void> {
+    checkShape('options', options, SHAPES.watchLogs);
+    const cluster = this.onlyCluster('prefix');
+    const changes = watchLogs(cluster, text('prefix', options.prefix ?? ''), cluster.signals(options));
+    for await (const { changed, dropped } of changes) yield { changed: changed.map(toDescription), dropped };
+  }
+
+  /** The schemas of all current and future logs with a prefix that ends in `.`, `-` or `_`, in one cluster. */
+  schemas(logPrefix: string): Schemas {
+    if (!text('logPrefix', logPrefix)) throw invalid('logPrefix', 'must not be empty');
+    return new Schemas(fixedRoute(this.onlyCluster('logPrefix')), { log: '', logPrefix });
+  }
+
   /** Destroys a log with all its events. Its name is never used again. */
   async drop(name: string, options: CallOptions = {}): Promise<void> {
     checkShape('options', options, SHAPES.call);
@@ -77,6 +102,12 @@ export class Logs {
         throw error;
       });
     }
+  }
+
+  /** Using only the first cluster would silently skip the logs of the others. */
+  private onlyCluster(field: string): Cluster {
+    if (this.scope.length > 1) throw invalid(field, 'applies to one cluster; use each of client.clusters');
+    return this.scope[0];
   }
 
   /** A cluster would accept a name that exists in another. */
@@ -116,17 +147,19 @@ async function* listIn(cluster: Cluster, prefix: string, options: CallOptions): 
     );
     afterLog = page.logs.at(-1)?.name ?? afterLog;
     more = page.more;
-    for (const { name, logIdentity, head, bytes, created, movedTo } of page.logs) {
-      yield {
-        name,
-        identity: formatUuid(logIdentity),
-        head,
-        bytes,
-        created: toDate(created),
-        ...(movedTo && { movedTo }),
-      };
-    }
+    yield* page.logs.map(toDescription);
   }
+}
+
+function toDescription({ name, logIdentity, head, bytes, created, movedTo }: LogInfo): LogDescription {
+  return {
+    name,
+    identity: formatUuid(logIdentity),
+    head,
+    bytes,
+    created: toDate(created),
+    ...(movedTo && { movedTo }),
+  };
 }
 
 /** Merges sorted listings. Of two entries with one name it keeps the first, unless that log has moved. */

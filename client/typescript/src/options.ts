@@ -13,3 +13,9 @@ export interface FreshnessOptions extends CallOptions {
   /** Answer only once the node has this position. */
   atLeast?: bigint;
 }
+
+/** What a call takes that destroys data. */
+export interface DryRunOptions extends CallOptions {
+  /** Only count what would be affected. */
+  dryRun?: boolean;
+}

@@ -34,6 +34,7 @@ const STARTS =
 const SELECTION = 'source filter tellMissing tellErasures';
 const SETTINGS = 'timeToAnswerMs attempts backoffMs maxBackoffMs maxBehind retryParkedMs';
 const OF_LOG = { log: 'use client.log(name)' };
+const OF_SCHEMAS = { ...OF_LOG, logPrefix: 'use client.logs.schemas(prefix)' };
 const OF_GROUP = { 'log logPrefix': 'name the group as { name, log } or { name, logPrefix }' };
 const IN_FILTER = { [`source prefix ${LABELS} ${FILTER}`]: 'use filter' };
 const IN_LOOP = { 'limit maxCount to until toPosition toVersion key': 'select or break in the loop' };
@@ -138,10 +139,45 @@ export const SHAPES = {
     'batch batchSize': 'use batchEvents',
     onErasure: 'use onErased',
   }),
+  watchLogs: shape('prefix signal', { logPrefix: 'use prefix' }),
+  erasureSelection: shape('source prefix filter positions', {
+    [`${LABELS} ${FILTER}`]: 'use filter',
+    // Ignoring a restriction would erase more than was meant.
+    [`${STARTS} upToVersion to until before key keyPrefix limit`]: 'select the events by positions',
+    'dryRun preview reason': 'pass it in the second argument',
+    ...OF_LOG,
+  }),
+  erase: call('reason by dryRun', { ...OF_LOG, ...IN_FILTER, preview: 'use dryRun' }),
+  erasureStatus: call('purge', { ...OF_LOG, 'force wait': 'use purge, and poll until gone' }),
+  rule: shape('prefix maxAgeMs maxCount newestPerKey', {
+    'source sourcePrefix': 'use prefix',
+    'ttl maxAgeDays': 'use maxAgeMs',
+    'dryRun preview': 'pass dryRun in the second argument',
+    [`filter ${LABELS}`]: 'a rule selects only by prefix',
+    ...OF_LOG,
+  }),
+  dryRun: call('dryRun', { ...OF_LOG, preview: 'use dryRun' }),
+  schema: shape('type generation definition', {
+    'version eventGeneration': 'use generation',
+    schema: 'use definition',
+  }),
+  schemaCall: call('', OF_SCHEMAS),
+  checkSchemas: call('schema', { ...OF_SCHEMAS, 'type definition': 'use schema' }),
+  projection: shape('transaction handler onErased onMissing filter log logPrefix query', {
+    ...IN_FILTER,
+    prefix: 'use logPrefix, or filter.sourcePrefixes',
+    onErasure: 'use onErased',
+    signal: 'pass it to run()',
+    [STARTS]: 'a projection continues from its checkpoint',
+  }),
+  run: shape('signal', { abortSignal: 'use signal', untilIdle: 'use waitFor(), then abort the signal' }),
+  waitFor: call('log'),
 } as const;
 
 const FLAGS = new Set(
-  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses'.split(' '),
+  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge'.split(
+    ' ',
+  ),
 );
 
 /**

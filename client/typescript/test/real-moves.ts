@@ -6,6 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Handler, VarveClient } from '../src/index.js';
 import { all, until } from './mock-node.js';
+import { createTables, intoLines, lines } from './postgres.js';
 
 const [first = '', second = '', program = '', ...programArguments] = process.argv.slice(2);
 const client = new VarveClient({
@@ -30,12 +31,14 @@ function reactIn(source: string): Handler {
   return (event, context) => context.append({ source, type: 'Reacted', json: event.json() });
 }
 
-test('writers, a subscription and consumers follow a log there and back', async () => {
+test('writers, a subscription, consumers and a projection follow a log there and back', async () => {
   const orders = { filter: { anyOf: [{ source: 'orders' }] } };
   const prefixGroup = { name: 'all', logPrefix: 'tenant-' };
   await client.logs.create('tenant-a');
   await client.groups.create('own', orders);
   for (const { groups } of client.clusters) await groups.create(prefixGroup, orders);
+  await createTables();
+  const projection = client.projection('orders', { ...intoLines, ...orders, logPrefix: '' });
   const seen: Record<string, number[]> = { orders: [], own: [], prefix: [] };
   const written: number[] = [];
   const stop = new AbortController();
@@ -79,6 +82,8 @@ test('writers, a subscription and consumers follow a log there and back', async 
     await allSeen(written.length + 3);
     stopWriting.abort();
     await allSeen(written.length);
+    await projection.waitFor(await client.head());
+    assert.deepEqual(projection.failures, new Map());
     stop.abort();
     await client.append({ source: 'end', type: 'Ended' });
   }
@@ -88,12 +93,17 @@ test('writers, a subscription and consumers follow a log there and back', async 
     write(),
     follow(),
     operate(),
+    projection.run(stop),
     client.groups.consume('own', reactIn('own'), options),
     client.intents.decide('intents', { Wish: () => [] }, options),
     ...client.clusters.map(({ groups }) => groups.consume(prefixGroup, reactIn('prefix'), options)),
   ]);
 
   assert.deepEqual(seen, { orders: written, own: written, prefix: written });
+  assert.deepEqual(
+    await lines('tenant-a'),
+    written.map((n) => `orders${n + 1}`),
+  );
 });
 
 test('a log of the second cluster is created once, and its drop can be repeated', async () => {

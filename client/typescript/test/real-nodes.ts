@@ -1,7 +1,7 @@
 // What the manual's examples leave out, against a fresh cluster: node real-nodes.js TARGETS
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { type Handler, VarveClient } from '../src/index.js';
+import { type ErasureSelection, type Handler, type NewEvent, type Rule, Timer, VarveClient } from '../src/index.js';
 import { all } from './mock-node.js';
 
 const targets = process.argv[2] ?? '';
@@ -177,4 +177,91 @@ test('a consumer that is stopped has all its acknowledgements confirmed, and the
 
   assert.equal(handled, 3000);
   assert.deepEqual([...versions.values()], Array<bigint>(500).fill(6n));
+});
+
+const selections = { source: 'p/1', prefix: 'p/', filter: { anyOf: [{ tags: ['p'] }] }, positions: [1n, 3n] };
+
+for (const [kind, value] of Object.entries(selections)) {
+  test(`an erasure by ${kind} covers timers and the older events of keys`, async () => {
+    const log = await freshLog(`erased-by-${kind}`);
+    const selection = { [kind]: value } as ErasureSelection;
+    const older = { source: 'p/1', type: 'T', key: 'k', data: 'secret' };
+    const tagged = { ...older, tags: ['p'] };
+    await log.append([Timer.after(60_000, 't', tagged), older, tagged, { source: 'other', type: 'T', data: 'kept' }]);
+
+    assert.equal((await log.erasures.erase(selection, { reason: 'asked', dryRun: true })).events, 3n);
+    assert.equal((await all(log.listTimers())).length, 1);
+    assert.equal((await log.erasures.erase(selection, { reason: 'asked' })).events, 3n);
+
+    const left = (await all(log.read())).map(({ data }) => data.toString()).filter((data) => /secret|kept/.test(data));
+    assert.deepEqual([left, await all(log.listTimers())], [['kept'], []]);
+    assert.equal((await log.erasures.status()).gone, false);
+  });
+}
+
+test('an erasure takes several steps, reports expired events, and refuses what it would ignore', async () => {
+  const { erasures, rules } = await freshLog('steps');
+  const events = Array<NewEvent>(3000).fill({ source: 'a', type: 'T', tags: ['p'] });
+  for (let i = 0; i < 3; i++) await client.log('steps').append(events);
+  const reason = { reason: 'asked' };
+
+  assert.deepEqual([await rules.trim('a', 4100n, { dryRun: true }), await rules.trim('a', 4100n)], [4100n, 4100n]);
+  for (const wrong of [{}, { prefix: '' }, { source: 'a', upToVersion: 1n }, { source: 'a', dryRun: true }])
+    await assert.rejects(erasures.erase(wrong as ErasureSelection, reason), { code: 'INVALID_ARGUMENT' });
+
+  const byFilter = await erasures.erase({ filter: selections.filter }, reason);
+  assert.deepEqual([byFilter.events, byFilter.expired], [4900n, 'unidentified']);
+  assert.equal((await erasures.erase({ source: 'a' }, reason)).expired, 'covered');
+});
+
+test('rules are set, listed and removed, but not in a dry run', async () => {
+  const { rules } = await freshLog('rules');
+  const rule = { prefix: 'sensor/', maxAgeMs: 3_600_000, maxCount: 2, newestPerKey: true };
+
+  await rules.set(rule, { dryRun: true });
+  assert.deepEqual(await rules.list(), []);
+  await rules.set(rule);
+  await rules.remove(rule.prefix, { dryRun: true });
+  assert.deepEqual(await rules.list(), [rule]);
+  await assert.rejects(rules.set({ prefix: '', maxAge: 60 } as Rule), { field: 'rule.maxAge' });
+  await rules.remove(rule.prefix);
+  assert.deepEqual(await rules.list(), []);
+});
+
+test('schemas of a prefix apply to its logs', async () => {
+  const log = await freshLog('typed.1');
+  const schema = { type: 'T', definition: { type: 'number' } };
+  const wrong = { source: 's', type: 'T', json: 'text' };
+  await log.append([wrong, { source: 's', type: 'U' }]);
+
+  assert.equal((await log.schemas.check({ schema })).invalid, 1n);
+  assert.equal(await client.logs.schemas('typed.').add(schema), true);
+  await assert.rejects(log.append(wrong), { code: 'INVALID_ARGUMENT' });
+  await log.schemas.setMode('warn');
+  await log.append(wrong);
+
+  const { examples, withoutSchema } = await log.schemas.check();
+  assert.deepEqual([examples.map(({ position }) => position), withoutSchema], [[1n, 3n], 1n]);
+  const registered = { type: 'T', generation: 1, definition: '{"type":"number"}', logPrefix: 'typed.' };
+  assert.deepEqual(await log.schemas.list(), { mode: 'warn', schemas: [registered] });
+  await log.schemas.setMode(null);
+  assert.equal((await log.schemas.list()).mode, 'enforce');
+});
+
+test('a watch reports created, changed and dropped logs', async () => {
+  const log = await freshLog('watched.1');
+  const changes = client.logs.watch({ prefix: 'watched.' });
+  const next = async () => {
+    const { changed = [], dropped = [] } = (await changes.next()).value ?? {};
+    return [...changed.map(({ name, head }) => `${name} ${head}`), ...dropped];
+  };
+
+  assert.deepEqual(await next(), ['watched.1 0']);
+  await freshLog('watched.2');
+  assert.deepEqual(await next(), ['watched.2 0']);
+  await log.append({ source: 's', type: 'T' });
+  assert.deepEqual(await next(), ['watched.1 1']);
+  await client.logs.drop('watched.2');
+  assert.deepEqual(await next(), ['watched.2']);
+  await changes.return();
 });

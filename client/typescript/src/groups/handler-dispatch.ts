@@ -78,7 +78,7 @@ export class HandlerDispatch {
   }
 }
 
-function withCauses(error: unknown, depth = 0): string {
+export function withCauses(error: unknown, depth = 0): string {
   if (!(error instanceof Error)) return format('%s', error);
   const message = format('%s', error.message || error.name);
   // Node.js reports a failed connection to a host with several addresses as an AggregateError without a message.

@@ -8,15 +8,20 @@ import io.varve.testing.Markdown;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.TypeScriptPackage;
+import io.varve.testing.databases.PostgresServer;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Packs the TypeScript client as docs/typescript-client.md says, installs it in an empty folder,
@@ -26,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TypeScriptPageTest {
   private static final Path PAGE = Checkout.file("docs/typescript-client.md");
 
+  @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
   @TempDir static Path clone;
   @TempDir Path directory;
 
@@ -42,6 +48,10 @@ class TypeScriptPageTest {
     String archive = "varve-client-" + System.getProperty("varve.version") + ".tgz";
     assertThat(PAGE).content().contains(archive);
     NodePackages.add(packed.resolve(archive).toString(), directory);
+    for (String library : List.of("pg", "@types/pg")) {
+      Files.createSymbolicLink(
+          directory.resolve("node_modules/" + library), packed.resolve("node_modules/" + library));
+    }
     assertThat(directory.resolve("node_modules/@opentelemetry"))
         .as("the examples compile and run without OpenTelemetry")
         .doesNotExist();
@@ -67,6 +77,7 @@ class TypeScriptPageTest {
               "OTHER_TARGET=" + other.target(),
               "SECURED_TARGET=" + secured.nodes.addresses(),
               "VARVE_TOKEN=" + token,
+              "DATABASE_URL=" + POSTGRES.createDatabase("page"),
               "node",
               "page.mjs");
 
@@ -83,23 +94,29 @@ class TypeScriptPageTest {
               followed version 5
               sender is bank@example.org
               0 waiting
+              owners: \\[\\{"name":"Ada"}]
+              5 erased
+              owners: \\[]
               committed at \\d+
               Opened in tenant-a
               """);
     }
   }
 
-  @Test
-  void whatTheExamplesLeaveOutWorksToo() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"nodes", "projections"})
+  void whatTheExamplesLeaveOutWorksToo(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();
 
       assertThat(
               run(
                   packed,
+                  "env",
+                  "DATABASE_URL=" + POSTGRES.createDatabase(subject),
                   "node",
                   "--test-reporter=tap",
-                  "target/test/real-nodes.js",
+                  "target/test/real-" + subject + ".js",
                   cluster.target()))
           .containsPattern("# pass [1-9]");
     }
@@ -115,6 +132,8 @@ class TypeScriptPageTest {
       assertThat(
               run(
                   packed,
+                  "env",
+                  "DATABASE_URL=" + POSTGRES.createDatabase("moves"),
                   "node",
                   "--test-reporter=tap",
                   "target/test/real-moves.js",

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.varve.client.Erasures;
-import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
-import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.JdbcStatements;
 import io.varve.client.projections.JdbcCheckpointStore;
@@ -22,7 +20,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -52,6 +49,7 @@ class TenantProjectionsUnderFaultsTest {
   private ProcessCluster cluster;
   private VarveClient client;
   private HikariDataSource database;
+  private Lines lines;
   private List<String> logs = List.of();
 
   private void begin(int tenants) throws SQLException {
@@ -59,6 +57,7 @@ class TenantProjectionsUnderFaultsTest {
     cluster.awaitReady();
     client = VarveClient.builder().target(cluster.target()).deadline(LONG).build();
     database = POSTGRES.database();
+    lines = new Lines(client, database);
     JdbcCheckpointStore.of(database).createTables();
     try (Connection connection = database.getConnection()) {
       execute(
@@ -90,7 +89,7 @@ class TenantProjectionsUnderFaultsTest {
     Eventually.holds(
         "parked sources",
         LONG,
-        () -> rows("SELECT source FROM varve_parked").size() == poisoned.size());
+        () -> lines.rows("SELECT source FROM varve_parked").size() == poisoned.size());
 
     instances.get(0).destroyForcibly();
     startInstance(1, Optional.empty());
@@ -106,11 +105,11 @@ class TenantProjectionsUnderFaultsTest {
             client.log(log).erasures().erase(new Erasures.Selection.Source("customer"), "asked"));
     createTenant("lost");
     appendSome(300);
-    awaitReplay();
+    lines.awaitReplay(LONG);
     POSTGRES.failOver();
     database.getHikariPoolMXBean().softEvictConnections();
     // Nothing is appended, so only the stored checkpoints show the loss.
-    awaitReplay();
+    lines.awaitReplay(LONG);
 
     startInstance(2, Optional.empty());
     try (LogsRunner<Connection> rebuilt = ShopInstance.start(client, database, 2)) {
@@ -129,7 +128,7 @@ class TenantProjectionsUnderFaultsTest {
         rebuilt.switchOver(
             LONG,
             connection -> {
-              assertThat(rows("SELECT log FROM (TABLE line_1 EXCEPT TABLE line_2) missing"))
+              assertThat(lines.rows("SELECT log FROM (TABLE line_1 EXCEPT TABLE line_2) missing"))
                   .isEmpty();
               execute(connection, "CREATE OR REPLACE VIEW line AS TABLE line_2");
             });
@@ -139,8 +138,8 @@ class TenantProjectionsUnderFaultsTest {
       writer.join();
     }
     createTenant("later");
-    awaitReplay();
-    assertThat(rows("SELECT source FROM varve_parked WHERE generation = 2")).isEmpty();
+    lines.awaitReplay(LONG);
+    assertThat(lines.rows("SELECT source FROM varve_parked WHERE generation = 2")).isEmpty();
   }
 
   @Test
@@ -148,7 +147,7 @@ class TenantProjectionsUnderFaultsTest {
     Optional<Path> released = Release.of("6967b4a").distribution();
     begin(5);
     startInstance(1, released);
-    awaitReplay();
+    lines.awaitReplay(LONG);
 
     startInstance(1, Optional.empty());
     Eventually.holds(
@@ -156,11 +155,11 @@ class TenantProjectionsUnderFaultsTest {
         LONG,
         () -> {
           appendSome(20);
-          return !rows("SELECT runner FROM varve_lease WHERE renewals > 0").isEmpty();
+          return !lines.rows("SELECT runner FROM varve_lease WHERE renewals > 0").isEmpty();
         });
     appendSome(1_000);
 
-    awaitReplay();
+    lines.awaitReplay(LONG);
   }
 
   private void startInstance(int generation, Optional<Path> release) throws IOException {
@@ -194,28 +193,6 @@ class TenantProjectionsUnderFaultsTest {
 
   private void append(String log, String source, String type) {
     client.log(log).append(NewEvent.builder(source, type).build()).orThrow();
-  }
-
-  private void awaitReplay() throws SQLException {
-    List<String> replay = new ArrayList<>();
-    for (var log : client.logs().list(ShopInstance.PREFIX)) {
-      try (EventStream events = client.log(log.name()).read(ReadOptions.builder().build())) {
-        events.stream()
-            .filter(event -> !event.isErased() && !event.isErasureNotice())
-            .forEach(
-                event -> replay.add(log.name() + " " + event.source() + " " + event.version()));
-      }
-    }
-    String lines = "SELECT concat_ws(' ', log, source, version) FROM line";
-    Eventually.holds(
-        "the replay's rows", LONG, () -> new HashSet<>(rows(lines)).equals(new HashSet<>(replay)));
-    assertThat(rows(lines)).doesNotHaveDuplicates();
-  }
-
-  private List<String> rows(String sql) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return JdbcStatements.query(connection, row -> row.getString(1), sql);
-    }
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {

@@ -1,0 +1,111 @@
+import { atMostOne, invalid, list, position, text } from '../checks.js';
+import { VarveError } from '../errors.js';
+import { toFilter } from '../filter-messages.js';
+import type { Filter } from '../filters.js';
+import { ClusterServiceService as Service } from '../generated/varve/v1/cluster_service.js';
+import type { CallOptions, DryRunOptions } from '../options.js';
+import { callVia, type Route } from '../routing/route.js';
+import { checkShape, SHAPES } from '../shapes.js';
+import type { LogState } from '../transport/log-state.js';
+import { toDate } from '../wire.js';
+import { type ErasureReport, ErasureSteps } from './erasure-steps.js';
+import { type ErasedLog, ErasureTargets } from './erasure-targets.js';
+
+const MAX_PASSES = 10;
+
+/** The events of a source, of all sources with a prefix, of a filter, or at some positions. */
+export type ErasureSelection =
+  { source: string } | { prefix: string } | { filter: Filter } | { positions: readonly bigint[] };
+
+/** Here `timeoutMs` applies to each step. */
+export interface EraseOptions extends DryRunOptions {
+  /** 1 to 1,000 bytes. It stays in the log, so it must not contain personal data. */
+  reason: string;
+  /** On whose behalf the caller acts. It stays in the log too. */
+  by?: string;
+}
+
+/** Where bytes of the cluster's erased events and dropped logs may remain. Does not cover devices or older backups. */
+export interface ErasureStatus {
+  /** Whether all members have purged them. */
+  gone: boolean;
+  /** The time of the latest erasure or drop. */
+  newest: Date | undefined;
+  /** The members that have not, and former clusters that still have a moved log's copy. */
+  pending: { id: string; reachable: boolean; state: string }[];
+  /** Former members, whose disks the cluster cannot purge. */
+  removedMembers: string[];
+  /** Whether a backup has recorded the latest erasure, so that a restore repeats it. */
+  backedUp: boolean;
+  /** Whether any erasure had `unidentified` expired events. */
+  mayMatchExpired: boolean;
+  /** The clusters that had a log before it moved here, and whose backups may have its events. */
+  formerClusters: { log: string; clusterId: string; hasCopy: boolean }[];
+  /** Other copies that no erasure reaches, each with its remedy. */
+  copies: string[];
+}
+
+/** Erases the content of a log's events. Needs the rights `erase` and `read`. */
+export class Erasures {
+  /** @internal */
+  constructor(
+    private readonly route: Route,
+    private readonly state: LogState,
+    private readonly log: ErasedLog,
+  ) {}
+
+  /**
+   * Destroys the content of the selected events, of their keys' older events, and of the timers that hold one. It works
+   * in atomic steps of 4,096 events; after a failure, call it again. It is `FAILED_PRECONDITION` if matching events keep
+   * being appended.
+   */
+  async erase(selection: ErasureSelection, options: EraseOptions): Promise<ErasureReport> {
+    checkShape('options', options, SHAPES.erase, { log: this.state.name });
+    const { scan, positions = [] } = parse(selection);
+    const { reason, by = '', signal, timeoutMs } = options;
+    const dryRun = Boolean(options.dryRun);
+    const steps = new ErasureSteps(
+      { reason: text('reason', reason), by: text('by', by), dryRun, includesTimers: true },
+      (request) => callVia(this.route, Service.erase, { ...request, ...this.state.named }, options),
+    );
+    await steps.check(positions);
+    for (let pass = 0; pass < MAX_PASSES; pass++) {
+      const before = steps.found;
+      await scan(new ErasureTargets(this.log, steps, { signal, timeoutMs }));
+      await steps.flush();
+      if (dryRun || steps.found === before) return steps.report();
+    }
+    throw new VarveError(
+      'FAILED_PRECONDITION',
+      `${steps.report().events} events are erased, but more keep being appended: stop their writer, and erase again`,
+    );
+  }
+
+  /** Members purge erased bytes from their files within a day. `purge` asks them to start now, and does not wait. */
+  async status(options: CallOptions & { purge?: boolean } = {}): Promise<ErasureStatus> {
+    checkShape('options', options, SHAPES.erasureStatus, { log: this.state.name });
+    // The request names no log, so a cluster that the log has left would answer it too.
+    await this.log.head({ signal: options.signal, timeoutMs: options.timeoutMs });
+    const status = await callVia(this.route, Service.getErasureStatus, { force: Boolean(options.purge) }, options);
+    return { ...status, gone: status.pending.length === 0, newest: toDate(status.newest) };
+  }
+}
+
+function parse(selection: ErasureSelection): {
+  scan: (targets: ErasureTargets) => Promise<void>;
+  positions?: bigint[];
+} {
+  checkShape('selection', selection, SHAPES.erasureSelection);
+  const given: { source?: string; prefix?: string; filter?: Filter; positions?: readonly bigint[] } = selection;
+  atMostOne(given, 'source', 'prefix', 'filter', 'positions');
+  const { source, prefix, filter } = given;
+  if (source) return { scan: (targets) => targets.scanSource(text('source', source)) };
+  if (prefix) return { scan: (targets) => targets.scanPrefix(text('prefix', prefix)) };
+  if (filter) {
+    toFilter('filter', filter);
+    return { scan: (targets) => targets.scanFilter(filter) };
+  }
+  if (!given.positions) throw invalid('selection', 'must have a non-empty source or prefix, a filter, or positions');
+  const positions = list('positions', given.positions, position).sort((a, b) => Number(a - b));
+  return { scan: (targets) => targets.scanPositions(positions), positions };
+}

@@ -1,0 +1,283 @@
+import { atMostOne, invalid, position, text } from '../checks.js';
+import type { ClientContext } from '../client-context.js';
+import { hasCode, VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
+import { toSelection } from '../filter-messages.js';
+import type { LogInfo } from '../generated/varve/v1/log_service.js';
+import { withCauses } from '../groups/handler-dispatch.js';
+import type { CallOptions } from '../options.js';
+import { Read } from '../read/read.js';
+import { watchLogs } from '../read/watch.js';
+import { checkShape, SHAPES } from '../shapes.js';
+import type { Cluster } from '../transport/cluster.js';
+import { isRetriable } from '../transport/failure.js';
+import { LogState } from '../transport/log-state.js';
+import { onAbort, throwIfAborted } from '../waiting.js';
+import { asBuffer, formatUuid } from '../wire.js';
+import { type Checkpoint, Checkpoints, positionIn } from './checkpoints.js';
+import type { ProjectionOptions } from './types.js';
+
+const MAX_BATCH = 500;
+/** How soon a database that has lost transactions is noticed. */
+const RELOAD_MS = 5_000;
+const MAX_BACKOFF_MS = 10_000;
+const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
+/** The key of failures that belong to no log. */
+const DATABASE = '';
+
+/** Applies each event exactly once to a SQL database, in one transaction at a time. Any number of instances may run. */
+export class Projection<T> {
+  private readonly description: string;
+  private readonly checkpoints: Checkpoints<T>;
+  private readonly logs = new Map<string, LogInfo>();
+  private stored = new Map<string, Checkpoint>();
+  /** The logs that may have new events, in the order of their turns. */
+  private readonly due = new Set<string>();
+  private readonly batchSizes = new Map<string, number>();
+  private readonly retries = new Map<string, { error: unknown; delayMs: number; at: number }>();
+  private readonly waiters = new Set<() => void>();
+  private running = false;
+  private warned = false;
+
+  /** @internal */
+  constructor(
+    private readonly client: ClientContext,
+    private readonly clusters: readonly Cluster[],
+    name: string,
+    private readonly options: ProjectionOptions<T>,
+  ) {
+    checkShape('options', options, SHAPES.projection);
+    atMostOne(options, 'log', 'logPrefix');
+    toSelection({ filter: options.filter });
+    for (const field of ['transaction', 'handler'] as const)
+      if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');
+    this.description = `the projection ${name}`;
+    this.checkpoints = new Checkpoints(name, options);
+  }
+
+  /** The errors that are being retried, by log; the key `''` is for reading the checkpoints. Empty when healthy. */
+  get failures(): ReadonlyMap<string, unknown> {
+    return new Map([...this.retries].map(([log, { error }]) => [log, error]));
+  }
+
+  /**
+   * Runs until the signal aborts, and then finishes its current transaction. It retries failures, and reports them to
+   * `onWarning`. It rejects if `transaction` is not one, its rights end, its only log is gone, or the client is closed.
+   */
+  async run(options: { signal?: AbortSignal } = {}): Promise<void> {
+    checkShape('options', options, SHAPES.run);
+    if (this.running) throw new VarveError('FAILED_PRECONDITION', `${this.description} is already running`);
+    this.running = true;
+    const over = new AbortController();
+    const signal = AbortSignal.any([over.signal, ...(options.signal ? [options.signal] : [])]);
+    const tasks = [this.work(signal), ...this.clusters.map((cluster) => this.watch(cluster, signal))];
+    try {
+      await Promise.race(tasks);
+    } catch (error) {
+      if (!(options.signal?.aborted && hasCode(error, 'ABORTED'))) throw error;
+    } finally {
+      over.abort();
+      await Promise.allSettled(tasks);
+      this.stored.clear();
+      this.running = false;
+    }
+  }
+
+  /**
+   * Waits until the events up to a position are applied. A projection of a prefix needs the `log`. After the timeout it
+   * is `DEADLINE_EXCEEDED`, with the `cause` if the log is failing.
+   */
+  async waitFor(upTo: bigint, options: CallOptions & { log?: string } = {}): Promise<void> {
+    checkShape('options', options, SHAPES.waitFor);
+    const log = options.log === undefined ? this.logName : text('log', options.log);
+    if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
+    const deadline = performance.now() + this.client.cluster.timeout(options);
+    while (this.applied(log) < position('position', upTo)) {
+      if (performance.now() >= deadline) {
+        const cause = (this.retries.get(log) ?? this.retries.get(DATABASE))?.error;
+        const message = `${this.description} has not reached position ${upTo} of the log ${log}`;
+        throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
+      }
+      await this.changed(deadline - performance.now(), options.signal);
+    }
+  }
+
+  private get logName(): string {
+    return this.options.log || this.client.name;
+  }
+
+  private covers(log: string): boolean {
+    return this.options.logPrefix === undefined ? log === this.logName : log.startsWith(this.options.logPrefix);
+  }
+
+  private applied(log: string): bigint {
+    const [stored, info] = [this.stored.get(log), this.logs.get(log)];
+    return info && stored?.identity === formatUuid(info.logIdentity) ? stored.position : 0n;
+  }
+
+  private async changed(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const signals = this.client.cluster.signals({ signal });
+    throwIfAborted(signals);
+    await new Promise<void>((resolve) => {
+      const wake = () => {
+        clearTimeout(timer);
+        unlisten();
+        this.waiters.delete(wake);
+        resolve();
+      };
+      const timer = setTimeout(wake, timeoutMs);
+      const unlisten = onAbort(signals, wake);
+      this.waiters.add(wake);
+    });
+  }
+
+  private notify(): void {
+    for (const wake of this.waiters) wake();
+  }
+
+  private async watch(cluster: Cluster, signal: AbortSignal): Promise<void> {
+    const { logPrefix } = this.options;
+    // A watch would report nothing for a missing log or right.
+    if (logPrefix === undefined) {
+      await this.client
+        .log(this.logName)
+        .head({ signal })
+        .catch((error: unknown) => {
+          if (!isRetriable(error)) throw error;
+        });
+    }
+    for await (const { changed, dropped } of watchLogs(
+      cluster,
+      logPrefix ?? this.logName,
+      cluster.signals({ signal }),
+    )) {
+      for (const info of changed.filter(({ name }) => this.covers(name))) {
+        if (info.name === 'default' && cluster !== this.client.cluster) continue;
+        // The cluster that a log has left may report later than the one that serves it.
+        if (!info.movedTo || !this.logs.has(info.name)) this.logs.set(info.name, info);
+        this.checkDue(info);
+      }
+      for (const name of dropped) if (this.logs.has(name)) this.due.add(name);
+      this.notify();
+    }
+  }
+
+  private checkDue(info: LogInfo): void {
+    const { identity, position } = this.stored.get(info.name) ?? {
+      identity: formatUuid(info.logIdentity),
+      position: 0n,
+    };
+    if (info.movedTo || position !== info.head || identity !== formatUuid(info.logIdentity)) this.due.add(info.name);
+  }
+
+  private async work(signal: AbortSignal): Promise<void> {
+    const mayTry = (key: string) => (this.retries.get(key)?.at ?? 0) <= performance.now();
+    const nextDue = () => {
+      for (const log of this.due) if (mayTry(log)) return this.logs.get(log);
+      return undefined;
+    };
+    for (let reloadAt = 0; ;) {
+      throwIfAborted(this.client.cluster.signals({ signal }));
+      const log = this.retries.has(DATABASE) ? undefined : nextDue();
+      if (performance.now() >= reloadAt && mayTry(DATABASE)) {
+        if (await this.reload(reloadAt === 0)) reloadAt = performance.now() + RELOAD_MS;
+      } else if (log) {
+        await this.takeTurn(log, signal);
+      } else {
+        await this.changed(this.retries.size > 0 ? 100 : 1_000, signal);
+      }
+      this.notify();
+    }
+  }
+
+  private async reload(first: boolean): Promise<boolean> {
+    try {
+      if (first) await this.checkpoints.checkTransactions();
+      this.stored = await this.checkpoints.load();
+    } catch (error) {
+      if (hasCode(error, 'INVALID_ARGUMENT')) throw error;
+      this.stored.clear();
+      this.failed(DATABASE, 'cannot read its checkpoints', error);
+      return false;
+    }
+    this.retries.delete(DATABASE);
+    for (const info of this.logs.values()) this.checkDue(info);
+    return true;
+  }
+
+  private async takeTurn(info: LogInfo, signal: AbortSignal): Promise<void> {
+    const { name } = info;
+    this.due.delete(name);
+    try {
+      if (await this.applyBatch(info, signal)) this.due.add(name);
+      this.retries.delete(name);
+    } catch (error) {
+      throwIfAborted(this.client.cluster.signals({ signal }));
+      if (this.logs.has(name)) {
+        this.due.add(name);
+        // Single events, so that all before the failing one are applied.
+        this.batchSizes.set(name, 1);
+        this.failed(name, `has failed in the log ${name} after position ${this.applied(name)}`, error);
+      } else if (this.options.logPrefix === undefined) throw error;
+      else if (hasCode(error, 'LOG_MOVED')) this.client.cluster.warn(error as VarveError);
+    }
+  }
+
+  /** Returns whether more events may be waiting. */
+  private async applyBatch(info: LogInfo, signal: AbortSignal): Promise<boolean> {
+    const { name, logIdentity } = info;
+    const { filter, onMissing } = this.options;
+    const identity = formatUuid(logIdentity);
+    const after = positionIn(name, identity, this.stored.get(name));
+    const limit = this.batchSizes.get(name) ?? MAX_BATCH;
+    const options = { filter, fromPosition: after + 1n, limit, tellErasures: true, tellMissing: !!onMissing, signal };
+    const read = new Read(this.client.log(name).route, new LogState(name, asBuffer(logIdentity)), options);
+    const events: RecordedEvent[] = [];
+    try {
+      for await (const event of read.events()) events.push(event);
+    } catch (error) {
+      // Unless another cluster has reported it meanwhile.
+      if ((hasCode(error, 'LOG_NOT_FOUND') || hasCode(error, 'LOG_MOVED')) && this.logs.get(name) === info)
+        for (const state of [this.logs, this.due, this.retries, this.batchSizes]) state.delete(name);
+      throw error;
+    }
+    const head = read.head ?? 0n;
+    const to = events[limit - 1]?.position ?? head;
+    if (to <= after) return false;
+    const position = await this.checkpoints.advance(name, identity, [after, to], async (connection, stored) => {
+      for (const event of events) if (event.position > stored) await this.handle(event, connection, name);
+    });
+    this.stored.set(name, { identity, position });
+    if (2 * limit < MAX_BATCH) this.batchSizes.set(name, 2 * limit);
+    else this.batchSizes.delete(name);
+    return position < head;
+  }
+
+  private handle(event: RecordedEvent, connection: T, log: string): unknown {
+    const { handler, onErased, onMissing } = this.options;
+    if (event.type === OwnType.MISSING) return onMissing?.(event, connection, log);
+    if (event.type === OwnType.ERASED || !this.selects(event.source)) return undefined;
+    if (event.type !== OwnType.ERASURE_NOTICE) return handler(event, connection, log);
+    if (!onErased && !this.warned) {
+      this.warned = true;
+      const message = `${this.description} has no onErased, so its tables may keep erased data`;
+      this.client.cluster.warn(new VarveError('EVENTS_GONE', message));
+    }
+    return onErased?.(toErasureNotice(event), connection, log);
+  }
+
+  /** As in groups, system sources are selected only by name: a device chooses its intents' types. */
+  private selects(source: string): boolean {
+    if (!SYSTEM_SOURCE.test(source)) return true;
+    const { anyOf = [], sourcePrefixes = [] } = this.options.filter ?? {};
+    const named = [...anyOf.map((item) => item.source ?? ''), ...sourcePrefixes];
+    return named.some((name) => SYSTEM_SOURCE.test(name) && source.startsWith(name));
+  }
+
+  private failed(key: string, what: string, error: unknown): void {
+    const delayMs = Math.min(MAX_BACKOFF_MS, 2 * (this.retries.get(key)?.delayMs ?? 50));
+    this.retries.set(key, { error, delayMs, at: performance.now() + delayMs });
+    const message = `${this.description} ${what}, and will retry: ${withCauses(error)}`;
+    this.client.cluster.warn(new VarveError('HANDLER_FAILED', message, { cause: error }));
+  }
+}

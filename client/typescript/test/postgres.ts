@@ -1,0 +1,35 @@
+// A table of lines in the PostgreSQL database at DATABASE_URL.
+import pg from 'pg';
+import { CHECKPOINT_DDL, type ProjectionOptions } from '../src/index.js';
+
+export const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, allowExitOnIdle: true });
+const ignore = () => undefined;
+pool.on('error', ignore).on('connect', (connection) => connection.on('error', ignore));
+
+export const intoLines: ProjectionOptions<pg.PoolClient> = {
+  async transaction(work) {
+    const connection = await pool.connect();
+    try {
+      await connection.query('BEGIN');
+      await work(connection);
+      await connection.query('COMMIT');
+    } catch (error) {
+      connection.release(true);
+      throw error;
+    }
+    connection.release();
+  },
+  handler: ({ source, version }, connection, log) =>
+    connection.query('INSERT INTO line VALUES ($1, $2, $3)', [log, source, version]),
+  onErased: ({ source }, connection, log) =>
+    connection.query('DELETE FROM line WHERE log = $1 AND source = $2', [log, source]),
+};
+
+export async function createTables(): Promise<void> {
+  await pool.query(`${CHECKPOINT_DDL}; CREATE TABLE IF NOT EXISTS line (log text, source text, version bigint)`);
+}
+
+export async function lines(logPrefix: string): Promise<string[]> {
+  const sql = 'SELECT source || version AS line FROM line WHERE starts_with(log, $1) ORDER BY source, version';
+  return (await pool.query<{ line: string }>(sql, [logPrefix])).rows.map(({ line }) => line);
+}

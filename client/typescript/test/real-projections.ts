@@ -1,0 +1,90 @@
+// Projections from a fresh cluster into PostgreSQL: node real-projections.js TARGETS
+import assert from 'node:assert/strict';
+import { after, before, test, type TestContext } from 'node:test';
+import type pg from 'pg';
+import { hasCode, type ProjectionOptions, Timer, VarveClient, type VarveError } from '../src/index.js';
+import { until } from './mock-node.js';
+import { createTables, intoLines, lines, pool } from './postgres.js';
+
+const warnings: string[] = [];
+const onWarning = ({ message }: VarveError) => warnings.push(message);
+const client = new VarveClient({ targets: process.argv[2] ?? '', timeoutMs: 60_000, onWarning });
+before(createTables);
+after(() => client.close());
+
+async function logWith(name: string, ...sources: string[]) {
+  await client.logs.create(name);
+  await client.log(name).append(sources.map((source) => ({ source, type: 'T' })));
+  return client.log(name);
+}
+
+function start(t: TestContext, options: Partial<ProjectionOptions<pg.PoolClient>>) {
+  const projection = client.projection('p', { ...intoLines, ...options });
+  const stop = new AbortController();
+  const running = projection.run(stop);
+  t.after(() => {
+    stop.abort();
+    return running;
+  });
+  return projection;
+}
+
+test('a handler that swallows an error of the database holds up only its log, until the event is erased', async (t) => {
+  const first = await logWith('poison.1', 'a', 'a', 'b', 'c');
+  const projection = start(t, {
+    logPrefix: 'poison.',
+    async handler(event, connection, log) {
+      await intoLines.handler(event, connection, log);
+      if (event.source === 'b') await connection.query('SELECT 1 / 0').catch(() => undefined);
+    },
+  });
+
+  await projection.waitFor(2n, { log: first.name });
+  await (await logWith('poison.2', 'd')).append(Timer.after(60_000, 't', { source: 'd', type: 'T' }));
+  await projection.waitFor(2n, { log: 'poison.2' });
+  assert.deepEqual(await lines('poison.'), ['a1', 'a2', 'd1']);
+  await until(() => warnings.some((warning) => /poison.1 after position 2.*aborted/.test(warning)));
+  await assert.rejects(projection.waitFor(3n, { log: first.name, timeoutMs: 1 }), ({ code, cause }: VarveError) => {
+    return code === 'DEADLINE_EXCEEDED' && cause instanceof Error;
+  });
+
+  for (const source of ['a', 'b']) await first.erasures.erase({ source }, { reason: 'asked' });
+  await projection.waitFor(await first.head(), { log: first.name });
+  assert.deepEqual([await lines('poison.'), projection.failures.size], [['c1', 'd1'], 0]);
+});
+
+test("a replaced log's checkpoint is a failure until it is deleted", async (t) => {
+  await logWith('replaced', 'a');
+  await pool.query("INSERT INTO varve_log_checkpoint VALUES ('p', 'replaced', gen_random_uuid(), 1)");
+  const projection = start(t, { log: 'replaced' });
+
+  await until(() => hasCode(projection.failures.get('replaced'), 'LOG_IDENTITY_MISMATCH'));
+  await assert.rejects(projection.waitFor(1n, { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
+  await pool.query("DELETE FROM varve_log_checkpoint WHERE log = 'replaced'");
+
+  await projection.waitFor(1n);
+});
+
+test('expired events are a failure without their handler', async (t) => {
+  await (await logWith('expired', 'a', 'a', 'a')).rules.trim('a', 2n);
+  const failing = start(t, { log: 'expired' });
+  await until(() => hasCode(failing.failures.get('expired'), 'EVENTS_GONE'));
+
+  const markers: bigint[] = [];
+  await start(t, { log: 'expired', onMissing: ({ position }) => markers.push(position) }).waitFor(3n);
+
+  assert.deepEqual([await lines('expired'), markers], [['a3'], [2n]]);
+});
+
+test('what is no transaction is refused, and a missing or dropped log ends its projection', async () => {
+  const run = <T>(options: ProjectionOptions<T>) => client.projection('refused', options).run();
+  const handler = () => undefined;
+  await logWith('dropped', 'a');
+
+  await assert.rejects(run<pg.Pool>({ handler, transaction: (work) => work(pool) }), /does not roll back/);
+  await assert.rejects(run({ handler, transaction: () => Promise.resolve() }), /must call and await/);
+  await assert.rejects(run({ ...intoLines, log: 'typo' }), { code: 'LOG_NOT_FOUND' });
+  await assert.rejects(run({ ...intoLines, log: 'dropped', handler: () => client.logs.drop('dropped') }), {
+    code: 'LOG_NOT_FOUND',
+  });
+});
