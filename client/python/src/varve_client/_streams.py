@@ -11,6 +11,10 @@ from ._errors import ClientClosedError
 T = TypeVar("T")
 
 
+class LastPage(list[T]):
+    """Ends its stream, which saves a round trip between threads or tasks."""
+
+
 class AsyncStream(Generic[T]):
     """Fetches items as they are iterated. Use it in `async with`, or `aclose` it, if you may not reach its end.
 
@@ -22,7 +26,7 @@ class AsyncStream(Generic[T]):
         self._pages = pages
         self._items: deque[T] = deque()
         self._fetch: asyncio.Task[Sequence[T] | Exception | None] | None = None
-        self._closed = False
+        self._closed = self._exhausted = False
 
     def __aiter__(self) -> "AsyncStream[T]":
         return self
@@ -60,7 +64,7 @@ class AsyncStream(Generic[T]):
                 self._fetch.get_loop().call_soon_threadsafe(self._fetch.cancel)
 
     async def _next_page(self) -> Sequence[T] | None:
-        if self._closed:
+        if self._closed or self._exhausted:
             return None
         # In a task, because a cancellation would finish the generator, and the stream would seem exhausted.
         fetch = self._fetch = self._fetch or asyncio.create_task(_fetch(self._pages))
@@ -70,12 +74,14 @@ class AsyncStream(Generic[T]):
         page = ClientClosedError("the event loop has cancelled this stream") if fetch.cancelled() else fetch.result()
         if isinstance(page, Exception):
             raise page
-        self._fetch = None
+        self._fetch, self._exhausted = None, isinstance(page, LastPage)
         return page
 
 
 async def _fetch(pages: AsyncGenerator[Sequence[T], None]) -> Sequence[T] | Exception | None:
     try:
-        return await anext(pages, None)
+        if isinstance(page := await anext(pages, None), LastPage):
+            await pages.aclose()
+        return page
     except Exception as error:
         return error

@@ -30,7 +30,7 @@ class Stream(Generic[T]):
         return self
 
     def __next__(self) -> T:
-        while not self._items and not self._closed:
+        while not self._items and not self._closed and (self._fetch or not self._core._exhausted):
             self._fetch = self._fetch or submit(self._core._next_page())
             if (page := self._fetch.result()) is None:
                 break
@@ -41,7 +41,8 @@ class Stream(Generic[T]):
 
     def close(self) -> None:
         self._closed = True
-        submit(self._core.aclose())
+        if not self._core._exhausted:
+            submit(self._core.aclose())
 
     def __enter__(self) -> "Stream[T]":
         return self

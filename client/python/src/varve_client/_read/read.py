@@ -5,6 +5,7 @@ from collections.abc import AsyncGenerator
 from .._errors import OutOfRangeError, VarveError
 from .._events import MISSING, Event, from_recorded
 from .._protocol import Message, rpc
+from .._streams import LastPage
 from .._transport.calls import ServerStream
 from .._transport.cluster import Cluster, Retries
 from .._transport.failure import RETRIABLE
@@ -95,7 +96,7 @@ class Read:
         if rest.limit:
             rest.limit -= len(events)
             self._complete |= rest.limit == 0
-        return events
+        return LastPage(events) if self._complete else events
 
     def _pin(self, head: int) -> int:
         """A node that takes over must have as much as the first one had."""
