@@ -233,8 +233,9 @@ class BufferModel {
   }
 }
 
-/** Whether a state that is at that position of the log has a buffered event. */
-const isCovered = (entry, position) => entry.seenAt <= position || (entry.state === 'landed' && entry.position <= position);
+/** Whether a state that is at that position of the log has a buffered event. Never a rejected one, although a later echo sets its `seenAt`. */
+const isCovered = (entry, position) =>
+  entry.state !== 'rejected' && (entry.seenAt <= position || (entry.state === 'landed' && entry.position <= position));
 
 /** What goes into a new buffer: whatever the log does not have. A void only filled a number of the old one. */
 function movable(entries, landedThrough) {

@@ -69,6 +69,25 @@ scenario('a rejected event is shown until there is something newer', async (gate
   assert.equal(varve.rejected().length, 2);
 });
 
+scenario('a rejected event stays visible when a later one is echoed before its push is answered', async (gateway, open) => {
+  const store = memoryStore();
+  const varve = await open({ store });
+  const source = varve.source('s');
+  const all = varve.source('s', { reduce: (data, event) => [...data, event.data], initial: [] });
+  const list = varve.list('s');
+  await Promise.all([source.ready, all.ready, list.ready]);
+  gateway.fault = ({ text }) => (text.includes('"void":true') ? 'hang-after' : null);
+  await Promise.all(['bad', 'good'].map((data) => source.append({ type: 'T', key: data, data })));
+  await eventually('the echo', () => [source, all, list].every(({ position }) => position === 1));
+  const keys = ({ state }) => [...state.keys()];
+  assert.deepEqual([keys(source), all.state, [...list.state.get('s').keys()]], [['bad', 'good'], ['good', 'bad'], ['bad', 'good']]);
+
+  await varve.close();
+  const reopened = (await open({ store })).source('s');
+  await reopened.ready;
+  assert.equal(reopened.state.get('bad').rejected, true);
+});
+
 scenario('tried again, it lands behind what went on', async (gateway, open) => {
   const varve = await open();
   await append(varve, 's', 'bad', 2);
