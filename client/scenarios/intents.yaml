@@ -94,8 +94,8 @@
   steps:
     - { call: decide }
     - { join: [] }
-    - intent: { id: a }
-      appended: ['* IntentRefused a *"reason":"its data cannot be read as Wish"}']
+    - intent: { id: a, type: Ping, data: " " }
+      appended: ['* IntentRefused a *"reason":"its data cannot be read as Ping"}']
     - intent: { id: b, data: "{" }
       appended: ['* IntentRefused b *"reason":"its data cannot be read as Wish"}']
     - intent: { id: c, data: "null" }
@@ -120,6 +120,19 @@
       appended: ['* IntentRefused l *"reason":"its data cannot be read as Wish"}']
     - intent: { id: m, data: { action: accept }, metadata: { eventGeneration: 2147483648 } }
       appended: ['* IntentRefused m *"reason":"its data cannot be read as Wish"}']
+
+- name: an intent without data is decided, unless its type requires data
+  steps:
+    - { call: decide }
+    - { join: [] }
+    - intent: { id: a, type: Ping }
+      appended: ['* IntentAccepted a *']
+    - intent: { id: b, type: Ping, contentType: application/json }
+      appended: ['* IntentAccepted b *']
+    - intent: { id: c, type: Ping, contentType: application/octet-stream }
+      appended: ['* IntentRefused c *"reason":"its data cannot be read as Ping"}']
+    - intent: { id: d }
+      appended: ['* IntentRefused d *"reason":"its data cannot be read as Wish"}']
 
 - name: unusual but valid JSON is decided
   steps:

@@ -28,9 +28,10 @@ export function readMetadata({ metadata }: RecordedEvent): IntentMetadata {
   };
 }
 
-/** Returns undefined unless the payload is unambiguous JSON. */
+/** Returns undefined unless the payload is unambiguous JSON. A missing payload is read as an empty object. */
 export function readData({ contentType, data }: RecordedEvent): unknown {
   if (contentType !== '' && !JSON_MEDIA_TYPE.test(contentType)) return undefined;
+  if (data.length === 0) return {};
   try {
     const json = UTF8.decode(data);
     const value: unknown = JSON.parse(json);

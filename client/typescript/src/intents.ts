@@ -21,7 +21,7 @@ const MARK = Buffer.from('00000000000000000000000000000001', 'hex');
 export interface Intent {
   /** The device's name for it. */
   readonly id: string;
-  /** Its payload, parsed as JSON. Check its shape with `typedDecider`, unless a schema is enforced. */
+  /** Its payload, parsed as JSON; `{}` if it has none. Check its shape with `typedDecider`, unless a schema is enforced. */
   readonly data: unknown;
   /** The id of the client that wrote it. */
   readonly client: string;

@@ -53,6 +53,10 @@ test('an untyped decider gets any JSON value', async () => {
   assert.deepEqual((await decide(() => [], [intent('null'), intent('0')])).payloads, [ACCEPTED, ACCEPTED]);
 });
 
+test('a missing payload is read as an empty object', () => {
+  assert.deepEqual(readData(intent('')), {});
+});
+
 test('a verdict does not count timers as resulting events', async () => {
   assert.deepEqual((await decide(() => Timer.cancel('s', 't'))).payloads, [undefined, ACCEPTED]);
 });

@@ -28,6 +28,13 @@ const Wish = typedDecider(actionOf, async ({ data: action, id, client, user, rig
   return { source: 'seat', type: 'Taken', tags: ['own'], json: { by: client } };
 });
 
+const Ping = typedDecider(
+  (data) => {
+    assert(data instanceof Object);
+  },
+  () => [],
+);
+
 export class ScenarioWorker {
   private readonly reports: string[] = [];
   private readonly waiting = new Map<string, (outcome?: string) => void>();
@@ -39,7 +46,8 @@ export class ScenarioWorker {
     const { signal } = this.stopping;
     if (call.call === 'consume')
       this.watch(client.groups.consume('g', this.handle, { ...this.optionsOf(call), signal }));
-    if (call.call === 'decide') this.watch(client.intents.decide('g', { Wish }, { generations: { Wish: 1 }, signal }));
+    if (call.call === 'decide')
+      this.watch(client.intents.decide('g', { Wish, Ping }, { generations: { Wish: 1 }, signal }));
     if (call.call === 'finish') this.waiting.get(call.handler)?.(call.by);
     if (call.call === 'stop') this.stopping.abort();
     if (call.call === 'reports') results.push(...this.reports.splice(0));

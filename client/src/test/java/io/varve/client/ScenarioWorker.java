@@ -43,8 +43,9 @@ final class ScenarioWorker implements AutoCloseable {
       case "consume" -> consume(client, call);
       case "decide" ->
           start(
-              IntentHandlers.builder(EventTypes.of(Wish.class, Taken.class))
+              IntentHandlers.builder(EventTypes.of(Wish.class, Ping.class, Taken.class))
                   .on(Wish.class, (wish, intent) -> new Decide(SEAT, wish.action(), intent))
+                  .on(Ping.class, (ping, intent) -> new Decide(SEAT, "accept", intent))
                   .build()
                   .consumer(client, "g"));
       case "finish" ->
@@ -136,6 +137,9 @@ final class ScenarioWorker implements AutoCloseable {
 
   @EventType("Wish")
   record Wish(String action) {}
+
+  @EventType("Ping")
+  record Ping(Optional<String> note) {}
 
   @EventType("Taken")
   record Taken(String by) {}

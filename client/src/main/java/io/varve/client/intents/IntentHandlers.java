@@ -2,6 +2,7 @@ package io.varve.client.intents;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.varve.client.AppendResult;
+import io.varve.client.Bytes;
 import io.varve.client.ConflictException;
 import io.varve.client.Event;
 import io.varve.client.Filter;
@@ -19,6 +20,8 @@ import io.varve.client.serialization.EventSerializationException;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.sources.Intents;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -108,7 +111,7 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     }
     Optional<Object> wish;
     try {
-      wish = codec.value(intent.event());
+      wish = decode(intent.event());
     } catch (NewerEventException notYet) {
       throw notYet;
     } catch (EventSerializationException e) {
@@ -128,6 +131,62 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));
     }
+  }
+
+  /** Reads a missing payload as {@code {}}, unless the codec has its own meaning for it. */
+  private Optional<Object> decode(Event event) {
+    try {
+      return codec.value(event);
+    } catch (EventSerializationException unreadable) {
+      if (!event.data().isEmpty()) {
+        throw unreadable;
+      }
+      Optional<Object> value = codec.value(withEmptyObject(event));
+      // The type requires data: a handler would fail on the null, and park the device.
+      if (value.filter(IntentHandlers::hasNullComponent).isPresent()) {
+        throw unreadable;
+      }
+      return value;
+    }
+  }
+
+  private static boolean hasNullComponent(Object value) {
+    if (value instanceof Record) {
+      for (RecordComponent component : value.getClass().getRecordComponents()) {
+        Method accessor = component.getAccessor();
+        try {
+          if (accessor.trySetAccessible() && accessor.invoke(value) == null) {
+            return true;
+          }
+        } catch (ReflectiveOperationException e) {
+          throw new IllegalStateException("cannot read " + accessor, e);
+        }
+      }
+    }
+    return false;
+  }
+
+  private static Event withEmptyObject(Event e) {
+    return new Event(
+        e.position(),
+        e.source(),
+        e.version(),
+        e.type(),
+        e.sourceType(),
+        e.streamType(),
+        e.streamId(),
+        e.tags(),
+        e.key(),
+        e.tombstone(),
+        Bytes.utf8("{}"),
+        e.contentType(),
+        e.metadata(),
+        e.occurred(),
+        e.recorded(),
+        e.id(),
+        e.clientId(),
+        e.bufferId(),
+        e.clientSequence());
   }
 
   /** Builds {@link IntentHandlers}. Not thread-safe. */

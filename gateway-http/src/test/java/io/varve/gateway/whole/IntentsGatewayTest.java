@@ -145,6 +145,23 @@ class IntentsGatewayTest extends WholeGatewayTest {
     assertThat(log.listTimers(hall).stream().map(PendingTimer::name)).containsExactly("hold");
   }
 
+  @EventType("AnySeatWanted")
+  record AnySeatWanted() {}
+
+  @Test
+  void intentWithoutDataIsDecided() {
+    String hall = fresh("hall/");
+    IntentHandlers handlers =
+        IntentHandlers.builder(EventTypes.of(AnySeatWanted.class, SeatTaken.class))
+            .on(AnySeatWanted.class, (wish, intent) -> new TakeSeat(hall, "1A", intent.client()))
+            .build();
+    try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
+        LocalBuffer buffer = open("modest")) {
+      LocalIntent intent = buffer.intend(NewEvent.builder(hall, "AnySeatWanted").build());
+      assertThat(verdict(buffer, intent).state()).isEqualTo(LocalIntent.State.ACCEPTED);
+    }
+  }
+
   @Test
   void oneOfTwoDevicesGetsTheSeatAndTheOtherIsToldWhyAfterARestartToo() {
     String hall = fresh("hall/");
