@@ -25,6 +25,28 @@ const KEYS_AT_ONCE = 250; // of a cached state: the page runs between two such s
 const CONNECTION_ENDED = new Set(['InvalidStateError', 'AbortError', 'UnknownError']);
 
 /**
+ * A frozen page cannot finish a transaction, which then blocks all other tabs until Chromium ends it after a minute. So a
+ * page aborts its transactions when it freezes, and starts none until it resumes: it still receives other tabs' messages.
+ */
+const freezing = {
+  transactions: new Set(), // open in this page
+  count: 0,
+  resumed: null, // a promise while the page is frozen
+};
+
+function onFreeze() {
+  freezing.count++;
+  freezing.resumed = new Promise((resolve) => globalThis.document.addEventListener('resume', resolve, { once: true })).then(() => (freezing.resumed = null));
+  for (const tx of freezing.transactions) {
+    try {
+      tx.abort();
+    } catch {
+      // It is ending already, and needs the page no more.
+    }
+  }
+}
+
+/**
  * The browser's store, shared by its tabs. A number and its event are stored in one transaction, so that tabs that
  * append at the same time never take the same number.
  */
@@ -41,6 +63,7 @@ class IndexedDbStore {
   }
 
   async open() {
+    globalThis.document?.addEventListener('freeze', onFreeze);
     this.#db = await this.#connect((db) => {
       db.createObjectStore('meta');
       // landedSource is set on landed entries only: so the index has only those.
@@ -102,28 +125,36 @@ class IndexedDbStore {
 
   /**
    * Runs `work` in a transaction; resolves with its result only once the transaction is complete. Once more on a new
-   * connection if the old one ended before that: then nothing of it was stored.
+   * connection if the old one ended before that: then nothing of it was stored. Also again after a freeze aborted it.
    */
   async #transact(stores, mode, durability, work) {
-    for (let again = true; ; again = false) {
+    for (let again = true; ; ) {
       if (this.#lost !== null) throw this.#lost;
       if (this.#db === null) await this.#reconnect();
+      if (freezing.resumed !== null) {
+        await freezing.resumed;
+        continue;
+      }
       const db = this.#db;
+      const freezes = freezing.count;
       try {
         return await this.#attempt(db, stores, mode, durability, work);
       } catch (error) {
         if (this.#lost !== null) throw this.#lost;
+        if (freezing.count !== freezes) continue;
         if (!again || !CONNECTION_ENDED.has(error?.name)) throw storeError(error, this.#name);
+        again = false;
         this.#letGo(db);
       }
     }
   }
 
   #attempt(db, stores, mode, durability, work) {
+    const tx = db.transaction(stores, mode, { durability });
+    freezing.transactions.add(tx);
     return new Promise((resolve, reject) => {
       let result;
       let failure = null;
-      const tx = db.transaction(stores, mode, { durability });
       tx.oncomplete = () => resolve(result);
       tx.onabort = () => reject(failure ?? tx.error);
       work(tx).then(
@@ -137,7 +168,7 @@ class IndexedDbStore {
           }
         },
       );
-    });
+    }).finally(() => freezing.transactions.delete(tx));
   }
 
   #read = (stores, work) => this.#transact(stores, 'readonly', 'default', work);

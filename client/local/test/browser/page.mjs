@@ -45,6 +45,35 @@ async function theStoreKeepsItsContract() {
   await report(`ok ${tests.length} tests of the store`);
 }
 
+/** Freezes the page while an append reads, writes and commits. The events are synthetic, so the test itself keeps running. */
+async function anAppendSurvivesAFreezeOnce() {
+  const store = indexedDbStore('freeze');
+  await store.open();
+  const freeze = () => document.dispatchEvent(new Event('freeze'));
+  const moments = [
+    ['get', () => queueMicrotask(freeze)],
+    ['add', () => queueMicrotask(freeze)],
+    ['add', (request) => request.addEventListener('success', () => setTimeout(freeze))],
+  ];
+  for (const [method, schedule] of moments) {
+    const original = IDBObjectStore.prototype[method];
+    IDBObjectStore.prototype[method] = function (...args) {
+      IDBObjectStore.prototype[method] = original;
+      const request = original.apply(this, args);
+      schedule(request);
+      return request;
+    };
+    const frozen = new Promise((resolve) => document.addEventListener('freeze', resolve, { once: true }));
+    const appended = store.append([{ source: 's', body: '{}' }]);
+    await frozen;
+    document.dispatchEvent(new Event('resume'));
+    await appended;
+  }
+  const { entries } = await store.load();
+  await store.close();
+  await report(`ok ${moments.length} freezes, ${entries.length} entries`);
+}
+
 /** Puts the database of the first release in place, as it was in its browser. */
 async function restoreReleasedDatabase() {
   const { jwk, meta, entries, sources, latest } = await (await fetch('/released.json')).json();
@@ -161,6 +190,7 @@ try {
   if (!window.isSecureContext) await anInsecurePageSaysSo();
   else {
     await theStoreKeepsItsContract();
+    await anAppendSurvivesAFreezeOnce();
     await whatTheFirstReleaseStoredGoesOn();
     await tabsShareOneBuffer();
     await anotherTabTakesOver();

@@ -3,6 +3,7 @@ package io.varve.gateway.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -90,6 +91,30 @@ class TabsTest {
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "active"));
 
     awaitAtOnce("meanwhile");
+  }
+
+  @Test
+  void anotherTabSendsWhileTheLeaderIsFrozenDuringAnAppend() {
+    String first = open(false);
+    awaitLeading(true);
+    String second = openAnother(false);
+
+    browser.driver().switchTo().window(first);
+    // Capturing, so that the append's transaction is open before the client handles the event.
+    browser.run(
+        "addEventListener('freeze', () => source.append({ type: 'T', key: 'last' }), true);");
+    browser.cdp("Page.setWebLifecycleState", Map.of("state", "frozen"));
+    browser.driver().switchTo().window(second);
+    long start = System.nanoTime();
+    append("own");
+    awaitAtOnce("own");
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(AT_ONCE));
+    awaitLeading(true);
+
+    browser.driver().switchTo().window(first);
+    browser.cdp("Page.setWebLifecycleState", Map.of("state", "active"));
+    awaitAtOnce("last");
+    assertThat(browser.run("return errors.join()")).isEqualTo("");
   }
 
   @Test
