@@ -43,8 +43,11 @@ def test_reaction_commits_once_and_a_second_is_rejected(client, group):
 
     for _ in range(2):
         group.rewind("first")
-        group.consumer(react, until_idle=True).run()
+        consumer = group.consumer(react, until_idle=True)
+        consumer.run()
 
+    with pytest.raises(FailedPreconditionError, match="only once"):
+        consumer.run()
     assert [result.done_before for result in results] == [False, True]
     assert (client.version("out"), group.describe().parked) == (1, [])
 

@@ -16,16 +16,16 @@ class Worker:
         self._ended: asyncio.Future[None] | None = None
 
     def stop(self) -> None:
-        """Makes `run` finish its current work and return. Safe in any thread and in signal handlers, and final."""
+        """Makes `run` finish its current work and return. Safe in any thread and in signal handlers."""
         self._stopping = True
         if self._ended and not self._ended.done():
             self._ended.get_loop().call_soon_threadsafe(self._wakeup.set)
 
     async def run(self) -> None:
-        """Runs until `stop` is called or the client closes. Retries through any outage, and raises other errors."""
+        """Runs once, until `stop` is called or the client closes. Retries through outages, and raises other errors."""
         self._cluster.check_usable()
-        if self._ended and not self._ended.done():
-            raise FailedPreconditionError(f"{self._description} is already running")
+        if self._ended:
+            raise FailedPreconditionError(f"{self._description} can run only once; create a new one")
         self._ended = asyncio.get_running_loop().create_future()
         self._cluster.workers[self._ended] = self.stop
         try:

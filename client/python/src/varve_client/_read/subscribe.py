@@ -7,7 +7,8 @@ from .._errors import UnavailableError, VarveError
 from .._events import Event, from_recorded
 from .._protocol import Message, rpc
 from .._transport.calls import ServerStream
-from .._transport.cluster import Cluster
+from .._transport.cluster import Cluster, logger
+from .._transport.failure import RETRIABLE
 from .._transport.log_state import LogState
 from .._waiting import Backoff
 from .read import check_order, may_resume
@@ -55,6 +56,10 @@ async def subscribe(cluster: Cluster, log: LogState, request: Message) -> AsyncG
 
 async def _receive_unless_behind(cluster: Cluster, log: LogState, stream: ServerStream, reached: int) -> Message | None:
     while not await stream.wait(_SILENCE):
-        if (await cluster.call(rpc.GetHead, None, **log.fields())).head > reached:
-            break
+        try:
+            if (await cluster.call(rpc.GetHead, None, **log.fields())).head > reached:
+                break
+        except RETRIABLE as error:
+            logger.warning("a subscription to the log %s may be behind; no node reports the head: %s", log.name, error)
+            raise
     return await stream.receive(_PROGRESS_WAIT)
