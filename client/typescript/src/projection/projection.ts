@@ -43,7 +43,7 @@ export class Projection<T> {
   constructor(
     private readonly client: ClientContext,
     private readonly clusters: readonly Cluster[],
-    name: string,
+    private readonly name: string,
     private readonly options: ProjectionOptions<T>,
   ) {
     checkShape('options', options, SHAPES.projection);
@@ -257,7 +257,8 @@ export class Projection<T> {
     const { handler, onErased, onMissing } = this.options;
     if (event.type === OwnType.MISSING) return onMissing?.(event, connection, log);
     if (event.type === OwnType.ERASED || !this.selects(event.source)) return undefined;
-    if (event.type !== OwnType.ERASURE_NOTICE) return handler(event, connection, log);
+    if (event.type !== OwnType.ERASURE_NOTICE)
+      return this.client.cluster.tracing.project(this.name, event, () => handler(event, connection, log));
     if (!onErased && !this.warned) {
       this.warned = true;
       const message = `${this.description} has no onErased, so its tables may keep erased data`;
