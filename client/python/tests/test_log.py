@@ -63,6 +63,8 @@ def test_every_field_round_trips(client):
         (lambda client: client.log(""), "log"),
         (lambda client: client.erase(prefix="", reason="r"), "prefix"),
         (lambda client: client.erase(reason="r"), "source"),
+        (lambda client: client.erase(filter=Filter(types=["T"], source=None), reason="r"), "filter.source"),
+        (lambda _: Client("localhost:4700", tls=Tls(ca=b"-----BEGIN PRIVATE KEY-----")), "tls.ca"),
         (lambda _: Filter(), "filter"),
         (lambda _: Filter(types="T"), "filter.types"),
         (lambda _: Filter(tags=[]), "filter.tags"),
@@ -171,6 +173,7 @@ def test_listings_have_several_pages(client):
 
 def test_watch_reports_created_changed_and_dropped_logs(client):
     other = f"{client.name}.other"
+    assert next(client.logs.watch(other)).changed == []
     with client.logs.watch(client.name) as changes:
         assert [info.name for info in next(changes).changed] == [client.name]
         client.logs.create(other)

@@ -2,9 +2,10 @@
 
 import contextlib
 import sqlite3
+import threading
 
 import pytest
-from conftest import eventually, running
+from conftest import TIMEOUT, eventually, running
 
 from varve_client import (
     CHECKPOINT_DDL,
@@ -119,6 +120,63 @@ def test_transaction_that_does_not_roll_back_or_commit_is_refused(client, databa
         client.projection("p", lambda: contextlib.closing(sqlite3.connect(database.path)), insert).run()
 
     assert database.execute("SELECT * FROM varve_log_checkpoint") == []
+
+
+def test_rollback_in_a_handler_loses_nothing(client, database, caplog):
+    rollbacks = [2]
+
+    def handle(event, connection, log):
+        if event.version in rollbacks:
+            connection.rollback()
+            rollbacks.clear()
+        insert(event, connection, log)
+
+    with running(client.projection("p", database.transaction, handle)) as projection:
+        projection.wait_for(client.append(NewEvent("first", "T")).last_position)
+        projection.wait_for(client.append([NewEvent("a", "T")] * 2).last_position)
+
+    assert database.lines() == ["first1", "a1", "a2"]
+    assert "must not commit or roll back" in caplog.text
+
+
+def test_commit_in_a_handler_applies_nothing_twice(client, database):
+    def handle(event, connection, log):
+        insert(event, connection, log)
+        connection.commit()
+
+    client.append([NewEvent("a", "T"), NewEvent("a", "Poison")])
+    with running(client.projection("p", database.transaction, handle)) as projection:
+        eventually(lambda: "committed part of a batch" in str(projection.failures))
+
+    assert database.lines() == ["a1"]
+
+
+def test_stuck_handler_is_reported_and_another_object_can_wait(client, database, monkeypatch):
+    monkeypatch.setattr("varve_client._projection.projection._SLOW_TURN", 0.01)
+    released = threading.Event()
+    client.append(NewEvent("a", "T"))
+    elsewhere = client.projection("p", database.transaction, insert)
+
+    with running(client.projection("p", database.transaction, lambda *_: released.wait(TIMEOUT))) as projection:
+        eventually(lambda: "hangs" in str(projection.failures))
+        with pytest.raises(DeadlineExceededError):
+            elsewhere.wait_for(1, timeout=0.01)
+        released.set()
+        elsewhere.wait_for(1)
+        eventually(lambda: not projection.failures)
+
+
+def test_prefix_without_logs_is_a_warning(client, database, caplog):
+    with running(client.projection("p", database.transaction, insert, log_prefix=f"{client.name}.")):
+        eventually(lambda: "finds no log" in caplog.text)
+
+
+def test_closing_from_the_projections_thread_ends_it(client, database):
+    client.append(NewEvent("a", "T"))
+
+    client.projection("p", database.transaction, lambda *arguments: (client.close(), insert(*arguments))).run()
+
+    assert database.lines() == ["a1"]
 
 
 def test_missing_or_dropped_log_ends_its_projection(client, database):

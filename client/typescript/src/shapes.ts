@@ -147,7 +147,7 @@ export const SHAPES = {
     'dryRun preview reason': 'pass it in the second argument',
     ...OF_LOG,
   }),
-  erase: call('reason by dryRun', { ...OF_LOG, ...IN_FILTER, preview: 'use dryRun' }),
+  erase: call('reason by dryRun', { ...OF_LOG, ...IN_FILTER, 'dry preview simulate': 'use dryRun' }),
   erasureStatus: call('purge', { ...OF_LOG, 'force wait': 'use purge, and poll until gone' }),
   rule: shape('prefix maxAgeMs maxCount newestPerKey', {
     'source sourcePrefix': 'use prefix',
@@ -156,7 +156,7 @@ export const SHAPES = {
     [`filter ${LABELS}`]: 'a rule selects only by prefix',
     ...OF_LOG,
   }),
-  dryRun: call('dryRun', { ...OF_LOG, preview: 'use dryRun' }),
+  dryRun: call('dryRun', { ...OF_LOG, 'dry preview simulate': 'use dryRun' }),
   schema: shape('type generation definition', {
     'version eventGeneration': 'use generation',
     schema: 'use definition',

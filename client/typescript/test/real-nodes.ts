@@ -209,6 +209,9 @@ test('an erasure takes several steps, reports expired events, and refuses what i
   for (const wrong of [{}, { prefix: '' }, { source: 'a', upToVersion: 1n }, { source: 'a', dryRun: true }])
     await assert.rejects(erasures.erase(wrong as ErasureSelection, reason), { code: 'INVALID_ARGUMENT' });
 
+  for (const empty of [{ source: '' }, { source: undefined }, { tags: [] }])
+    await assert.rejects(erasures.erase({ filter: { anyOf: [{ types: ['T'], ...empty }] } }, reason), /is empty/);
+
   const byFilter = await erasures.erase({ filter: selections.filter }, reason);
   assert.deepEqual([byFilter.events, byFilter.expired], [4900n, 'unidentified']);
   assert.equal((await erasures.erase({ source: 'a' }, reason)).expired, 'covered');
@@ -249,6 +252,10 @@ test('schemas of a prefix apply to its logs', async () => {
 });
 
 test('a watch reports created, changed and dropped logs', async () => {
+  for await (const first of client.logs.watch({ prefix: 'watched.' })) {
+    assert.deepEqual(first, { changed: [], dropped: [] });
+    break;
+  }
   const log = await freshLog('watched.1');
   const changes = client.logs.watch({ prefix: 'watched.' });
   const next = async () => {

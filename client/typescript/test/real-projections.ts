@@ -76,6 +76,40 @@ test('expired events are a failure without their handler', async (t) => {
   assert.deepEqual([await lines('expired'), markers], [['a3'], [2n]]);
 });
 
+test("a handler's rollback loses nothing, and its commit applies nothing twice", async (t) => {
+  const log = await logWith('ended', 'first');
+  const statements = new Map([
+    ['b', 'ROLLBACK; BEGIN'],
+    ['d', 'COMMIT; BEGIN; SELECT 1 / 0'],
+  ]);
+  const projection = start(t, {
+    log: log.name,
+    async handler(event, connection) {
+      const statement = statements.get(event.source);
+      statements.delete(event.source);
+      if (statement) await connection.query(statement);
+      await intoLines.handler(event, connection, log.name);
+    },
+  });
+  await projection.waitFor(1n);
+
+  await logWith(log.name, 'a', 'b');
+  await client.projection('p', { ...intoLines, log: log.name }).waitFor(3n);
+  await logWith(log.name, 'c', 'd');
+
+  await until(() => String(projection.failures.get(log.name)).includes('committed part of a batch'));
+  assert.deepEqual(await lines(log.name), ['a1', 'b1', 'c1', 'first1']);
+});
+
+test('an instance that waits for a locked checkpoint says so', async (t) => {
+  await logWith('locked', 'a');
+  await intoLines.transaction(async (connection) => {
+    await connection.query("INSERT INTO varve_log_checkpoint VALUES ('p', 'locked', '', 0)");
+    const projection = start(t, { log: 'locked' });
+    await until(() => hasCode(projection.failures.get('locked'), 'DEADLINE_EXCEEDED'));
+  });
+});
+
 test('what is no transaction is refused, and a missing or dropped log ends its projection', async () => {
   const run = <T>(options: ProjectionOptions<T>) => client.projection('refused', options).run();
   const handler = () => undefined;

@@ -86,7 +86,8 @@ class AsyncClient(AsyncLog):
         """Returns a projection to `run`, which applies each event exactly once to PostgreSQL or SQLite.
 
         `transaction()` returns a context manager that yields a connection, and then commits, or rolls back after an
-        exception. Handlers get an event, that connection and the log's name. The checkpoint commits with their writes,
+        exception. Handlers get an event, that connection and the log's name, and must not commit or roll back.
+        The checkpoint commits with their writes,
         under the `name`, in the table of `CHECKPOINT_DDL`. A failing event is retried until it succeeds, and holds up
         only its log; so do expired events without `on_missing`. For a connection without DB-API cursors,
         `query(connection, sql)` returns a statement's rows.
@@ -110,7 +111,9 @@ class AsyncClient(AsyncLog):
         if not callable(handlers.event):
             raise invalid("handler", "must be callable")
         checkpoints = Checkpoints(name, transaction, query, run)
-        return AsyncProjection(name, self if log is None else self.log(log), log_prefix, filter, handlers, checkpoints)
+        return AsyncProjection(
+            name, self.log, self if log is None else self.log(log), log_prefix, filter, handlers, checkpoints
+        )
 
     async def close(self) -> None:
         """Stops consumers and projections gracefully, waits for pending appends, and closes the connections.

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from ._errors import FailedPreconditionError, invalid
 from ._events import ERASED, NOTICE, Event, from_new_event
-from ._filters import Filter
+from ._filters import Filter, require_no_none, to_filter
 from ._protocol import Message, pb, rpc
 from ._values import at_most_one, integer, non_empty
 
@@ -56,6 +56,8 @@ async def erase(
     elif prefix is not None:
         scan = partial(erasure.scan_with_timers, erasure.scan_prefix, non_empty("prefix", prefix))
     elif filter is not None:
+        to_filter(filter)
+        require_no_none(filter)
         scan = partial(erasure.scan_filter, filter)
     elif positions is not None:
         scan = partial(erasure.scan_positions, listed)

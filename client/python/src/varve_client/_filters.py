@@ -1,7 +1,7 @@
 """Filters, which select events by their labels."""
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from typing import Any
 
 from ._errors import invalid
@@ -30,16 +30,22 @@ class Filter:
     #: The source starts with one of these, 1 to 16. Not for conditions and decisions.
     source_prefixes: Collection[str] | None = None
 
+    def __new__(cls, **given: object) -> "Filter":
+        filter = super().__new__(cls)
+        object.__setattr__(filter, "_given_none", [name for name, value in given.items() if value is None])
+        return filter
+
     def __post_init__(self) -> None:
         for name in ("types", "tags", "except_types", "source_prefixes"):
             if (values := getattr(self, name)) is not None:
                 object.__setattr__(self, name, tuple(texts(f"filter.{name}", values)))
-        for name, value in vars(self).items():
+        given = {field.name: getattr(self, field.name) for field in fields(self)}
+        for name, value in given.items():
             # On the wire, empty means "any", which is not what a caller's empty value says.
             if value is not None and not (text(f"filter.{name}", value) if name in _LABELS else value):
                 raise invalid(f"filter.{name}", "must not be empty; leave it out to match any")
         if self.any_of is None:
-            if all(value is None for value in vars(self).values()):
+            if all(value is None for value in given.values()):
                 raise invalid("filter", "must set at least one field")
         elif _labels(self):
             raise invalid("filter.any_of", f"cannot be combined with {', '.join(_labels(self))}")
@@ -59,6 +65,13 @@ class Filter:
 
 def _labels(filter: Filter) -> dict[str, Any]:
     return {name: value for name in ("types", "tags", *_LABELS) if (value := getattr(filter, name)) is not None}
+
+
+def require_no_none(filter: Filter) -> None:
+    """For erasures: a variable that happens to be None must not select everyone's events."""
+    for one in (filter, *(filter.any_of or ())):
+        for name in vars(one)["_given_none"]:
+            raise invalid(f"filter.{name}", "is None, which would match any event; leave it out if you mean that")
 
 
 def to_filter(filter: object) -> dict[str, Any]:

@@ -78,6 +78,7 @@ async def _list(cluster: Cluster, prefix: str, timeout: float | None) -> AsyncGe
 async def _watch(cluster: Cluster, prefix: str) -> AsyncGenerator[list[LogChanges], None]:
     known: dict[str, LogInfo] = {}
     unlisted: set[str] = set()
+    reported = False
     backoff = Backoff()
     while True:
         stream = ServerStream(cluster, cluster.nodes.any(), rpc.WatchLogs, pb.WatchLogsRequest(prefix=prefix))
@@ -91,7 +92,8 @@ async def _watch(cluster: Cluster, prefix: str) -> AsyncGenerator[list[LogChange
                 known.update((info.name, info) for info in changed)
                 gone = [*response.dropped, *(unlisted if response.listed else ())]
                 dropped = [name for name in gone if known.pop(name, None)]
-                if changed or dropped:
+                if changed or dropped or (response.listed and not reported):
+                    reported = True
                     yield [LogChanges(changed, dropped)]
             raise UnavailableError(f"{stream.address} ended the stream")
         except RETRIABLE as error:

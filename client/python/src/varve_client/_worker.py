@@ -18,7 +18,7 @@ class Worker:
     def stop(self) -> None:
         """Makes `run` finish its current work and return. Safe in any thread and in signal handlers."""
         self._stopping = True
-        if self._ended and not self._ended.done():
+        if self._ended and self._is_running():
             self._ended.get_loop().call_soon_threadsafe(self._wakeup.set)
 
     async def run(self) -> None:
@@ -37,6 +37,9 @@ class Worker:
         finally:
             del self._cluster.workers[self._ended]
             self._ended.set_result(None)
+
+    def _is_running(self) -> bool:
+        return self._ended is not None and not self._ended.done()
 
     async def _run(self) -> None:
         raise NotImplementedError

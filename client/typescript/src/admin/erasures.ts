@@ -103,9 +103,18 @@ function parse(selection: ErasureSelection): {
   if (prefix) return { scan: (targets) => targets.scanPrefix(text('prefix', prefix)) };
   if (filter) {
     toFilter('filter', filter);
+    for (const part of [filter, ...(filter.anyOf ?? [])]) requireNoEmptyField(part);
     return { scan: (targets) => targets.scanFilter(filter) };
   }
   if (!given.positions) throw invalid('selection', 'must have a non-empty source or prefix, a filter, or positions');
   const positions = list('positions', given.positions, position).sort((a, b) => Number(a - b));
   return { scan: (targets) => targets.scanPositions(positions), positions };
+}
+
+/** A variable that happens to be empty must not select everyone's events. */
+function requireNoEmptyField(part: object): void {
+  for (const [name, value] of Object.entries(part)) {
+    if (!value || (Array.isArray(value) && value.length === 0))
+      throw invalid(`filter.${name}`, 'is empty, which would match any event; leave it out if you mean that');
+  }
 }

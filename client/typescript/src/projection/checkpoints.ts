@@ -20,9 +20,15 @@ export interface Checkpoint {
 
 /** @internal */
 export function positionIn(log: string, identity: string, stored: Checkpoint | undefined): bigint {
-  if (!stored || stored.identity === identity) return stored?.position ?? 0n;
-  const message = `the log ${log} was restored or replaced since its checkpoint; delete its rows and its checkpoint`;
-  throw new VarveError('LOG_IDENTITY_MISMATCH', message);
+  if (stored && stored.identity !== identity) {
+    const message = `the log ${log} was restored or replaced since its checkpoint; delete its rows and its checkpoint`;
+    throw new VarveError('LOG_IDENTITY_MISMATCH', message);
+  }
+  if (stored && stored.position < 0n) {
+    const message = `a handler has committed part of a batch of the log ${log}; delete its rows and its checkpoint`;
+    throw new VarveError('FAILED_PRECONDITION', message);
+  }
+  return stored?.position ?? 0n;
 }
 
 /**
@@ -60,8 +66,9 @@ export class Checkpoints<T> {
     if (!(await wasKept())) throw invalid('transaction', 'does not commit');
   }
 
-  load(): Promise<Map<string, Checkpoint>> {
-    const sql = `SELECT log, log_identity, log_position FROM varve_log_checkpoint WHERE projection = ${this.projection}`;
+  load(only?: string): Promise<Map<string, Checkpoint>> {
+    const where = only ? this.where(only) : `WHERE projection = ${this.projection}`;
+    const sql = `SELECT log, log_identity, log_position FROM varve_log_checkpoint ${where}`;
     return this.transact((connection) => this.select(connection, sql));
   }
 
@@ -74,25 +81,28 @@ export class Checkpoints<T> {
   ): Promise<bigint> {
     return this.transact(async (connection) => {
       const stored = await this.lock(connection, log, identity);
-      // The database has lost transactions, or another instance is ahead.
-      if (stored < after || stored >= to) return stored;
-      await apply(connection, stored);
+      // Otherwise the database has lost transactions, or another instance is ahead.
+      const applies = after <= stored && stored < to;
+      if (applies) await apply(connection, stored);
+      const position = applies ? to : stored;
       // Last, so that it fails if a handler has swallowed an error that aborted the transaction.
-      const sql = `UPDATE varve_log_checkpoint SET log_position = ${to} ${this.where(log)} AND log_position = ${stored}`;
-      if ((await this.returning(connection, sql)).size > 0) return to;
-      throw new VarveError('FAILED_PRECONDITION', 'the checkpoint has changed; a handler must not commit or roll back');
+      const sql = `UPDATE varve_log_checkpoint SET log_position = ${position} ${this.where(log)} AND log_position = ${~stored}`;
+      if ((await this.returning(connection, sql)).size > 0) return position;
+      throw new VarveError('FAILED_PRECONDITION', 'a handler must not commit or roll back; it may use savepoints');
     });
   }
 
+  /** Makes the position negative until the transaction's end, which exposes a handler's commit or rollback. */
   private async lock(connection: T, log: string, identity: string): Promise<bigint> {
     const rows = await this.returning(
       connection,
       `INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)
-       VALUES (${this.projection}, ${literal('log', log, 128)}, '${identity}', 0)
-       ON CONFLICT (projection, log) DO UPDATE SET log_position = varve_log_checkpoint.log_position`,
+       VALUES (${this.projection}, ${literal('log', log, 128)}, '${identity}', -1)
+       ON CONFLICT (projection, log) DO UPDATE SET log_position = -1 - varve_log_checkpoint.log_position`,
     );
-    if (!rows.has(log)) throw invalid('query', "must return a statement's rows");
-    return positionIn(log, identity, rows.get(log));
+    const row = rows.get(log);
+    if (!row) throw invalid('query', "must return a statement's rows");
+    return positionIn(log, identity, { ...row, position: ~row.position });
   }
 
   private where(log: string): string {
@@ -105,6 +115,7 @@ export class Checkpoints<T> {
 
   private async select(connection: T, sql: string): Promise<Map<string, Checkpoint>> {
     const rows = await (this.options.query ?? queryLikePg)(connection, sql);
+    if (!('map' in Object(rows))) throw invalid('query', "must return a statement's rows as an array");
     // By order, because some libraries rename columns.
     const values = rows.map((row) => Object.values(row) as [string, string, string | number | bigint]);
     return new Map(values.map(([log, identity, position]) => [log, { identity, position: BigInt(position) }]));

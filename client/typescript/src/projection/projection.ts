@@ -21,6 +21,9 @@ const MAX_BATCH = 500;
 /** How soon a database that has lost transactions is noticed. */
 const RELOAD_MS = 5_000;
 const MAX_BACKOFF_MS = 10_000;
+/** After so long, a turn is reported as stuck. */
+const SLOW_TURN_MS = 10_000;
+const POLL_MS = 50;
 const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
 /** The key of failures that belong to no log. */
 const DATABASE = '';
@@ -84,22 +87,28 @@ export class Projection<T> {
   }
 
   /**
-   * Waits until the events up to a position are applied. A projection of a prefix needs the `log`. After the timeout it
-   * is `DEADLINE_EXCEEDED`, with the `cause` if the log is failing.
+   * Waits until the events up to a position are applied. A projection of a prefix needs the `log`. If this object is not
+   * running, it polls the checkpoint. After the timeout it is `DEADLINE_EXCEEDED`, with the `cause` if the log is failing here.
    */
   async waitFor(upTo: bigint, options: CallOptions & { log?: string } = {}): Promise<void> {
     checkShape('options', options, SHAPES.waitFor);
     const log = options.log === undefined ? this.logName : text('log', options.log);
     if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
     const deadline = performance.now() + this.client.cluster.timeout(options);
-    while (this.applied(log) < position('position', upTo)) {
+    position('position', upTo);
+    while ((this.running ? this.applied(log) : await this.poll(log)) < upTo) {
       if (performance.now() >= deadline) {
         const cause = (this.retries.get(log) ?? this.retries.get(DATABASE))?.error;
         const message = `${this.description} has not reached position ${upTo} of the log ${log}`;
         throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
       }
-      await this.changed(deadline - performance.now(), options.signal);
+      await this.changed(Math.min(deadline - performance.now(), this.running ? 1_000 : POLL_MS), options.signal);
     }
+  }
+
+  private async poll(log: string): Promise<bigint> {
+    const stored = (await this.checkpoints.load(log)).get(log);
+    return positionIn(log, this.client.log(log).identity ?? stored?.identity ?? '', stored);
   }
 
   private get logName(): string {
@@ -151,6 +160,10 @@ export class Projection<T> {
       logPrefix ?? this.logName,
       cluster.signals({ signal }),
     )) {
+      if (changed.length + dropped.length === 0 && logPrefix !== undefined && this.clusters.length === 1)
+        cluster.warn(
+          new VarveError('LOG_NOT_FOUND', `${this.description} finds no log ${logPrefix}* that its token may read`),
+        );
       for (const info of changed.filter(({ name }) => this.covers(name))) {
         if (info.name === 'default' && cluster !== this.client.cluster) continue;
         // The cluster that a log has left may report later than the one that serves it.
@@ -197,7 +210,7 @@ export class Projection<T> {
     } catch (error) {
       if (hasCode(error, 'INVALID_ARGUMENT')) throw error;
       this.stored.clear();
-      this.failed(DATABASE, 'cannot read its checkpoints', error);
+      this.failed(DATABASE, 'cannot use the table of CHECKPOINT_DDL', error);
       return false;
     }
     this.retries.delete(DATABASE);
@@ -208,6 +221,10 @@ export class Projection<T> {
   private async takeTurn(info: LogInfo, signal: AbortSignal): Promise<void> {
     const { name } = info;
     this.due.delete(name);
+    const watchdog = setTimeout(() => {
+      const why = 'a handler is slow or hangs, here or in an instance that has locked the checkpoint';
+      this.failed(name, `is stuck in the log ${name}`, new VarveError('DEADLINE_EXCEEDED', why));
+    }, SLOW_TURN_MS);
     try {
       if (await this.applyBatch(info, signal)) this.due.add(name);
       this.retries.delete(name);
@@ -220,6 +237,8 @@ export class Projection<T> {
         this.failed(name, `has failed in the log ${name} after position ${this.applied(name)}`, error);
       } else if (this.options.logPrefix === undefined) throw error;
       else if (hasCode(error, 'LOG_MOVED')) this.client.cluster.warn(error as VarveError);
+    } finally {
+      clearTimeout(watchdog);
     }
   }
 
@@ -278,7 +297,7 @@ export class Projection<T> {
   private failed(key: string, what: string, error: unknown): void {
     const delayMs = Math.min(MAX_BACKOFF_MS, 2 * (this.retries.get(key)?.delayMs ?? 50));
     this.retries.set(key, { error, delayMs, at: performance.now() + delayMs });
-    const message = `${this.description} ${what}, and will retry: ${withCauses(error)}`;
+    const message = `${this.description} ${what}, and keeps trying: ${withCauses(error)}${hasCode(error, 'EVENTS_GONE') ? ': set onMissing' : ''}`;
     this.client.cluster.warn(new VarveError('HANDLER_FAILED', message, { cause: error }));
   }
 }

@@ -5,7 +5,7 @@ import type { Filter } from '../filters.js';
 export interface ProjectionOptions<T> {
   /** Runs `work` in a new transaction, and commits; if `work` rejects, it rolls back and rejects too. */
   transaction: (work: (connection: T) => Promise<void>) => Promise<unknown>;
-  /** Applies an event on the connection. If it throws, the event is retried, and holds up its log. */
+  /** Applies an event on the connection, without committing or rolling back. If it throws, the event is retried, and holds up its log. */
   handler: (event: RecordedEvent, connection: T, log: string) => unknown;
   /** Deletes your copies of erased events. Without it, the first notice is a warning. */
   onErased?: (notice: ErasureNotice, connection: T, log: string) => unknown;

@@ -16,6 +16,7 @@ export async function* watchLogs(
 ): AsyncGenerator<{ changed: LogInfo[]; dropped: string[] }, void> {
   const known = new Map<string, LogInfo>();
   let unlisted = new Set<string>();
+  let reported = false;
   const backoff = new Backoff();
   for (;;) {
     const address = cluster.nodes.any();
@@ -36,7 +37,9 @@ export async function* watchLogs(
           unlisted.delete(log.name);
         }
         const dropped = [...answer.dropped, ...(answer.listed ? unlisted : [])].filter((name) => known.delete(name));
-        if (changed.length > 0 || dropped.length > 0) yield { changed, dropped };
+        if (changed.length + dropped.length === 0 && (reported || !answer.listed)) continue;
+        reported = true;
+        yield { changed, dropped };
       }
       throw unavailable(`${address} ended the stream`);
     } catch (error) {

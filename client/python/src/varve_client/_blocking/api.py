@@ -23,7 +23,7 @@ from .._logs import AsyncLogs
 from .._projection.projection import AsyncProjection, Handlers
 from .._transport.channels import Tls
 from .._waiting import run_handler
-from .bridge import HandlerThreads, is_running, on_caller, require_blocking, run, run_inline, submit
+from .bridge import HandlerThreads, is_running, is_serving, on_caller, require_blocking, run, run_inline, submit
 from .wrappers import blocking, streaming, submitting
 
 C = TypeVar("C")
@@ -78,7 +78,6 @@ class Log:
 
     append = blocking(AsyncLog.append)
     submit = submitting(AsyncLog.append)
-    """Starts an `append`, and returns its future. Blocks while 2,048 of the client's submitted appends are pending."""
     new_append_id = blocking(AsyncLog.new_append_id)
     get_append = blocking(AsyncLog.get_append)
     head = blocking(AsyncLog.head)
@@ -246,9 +245,11 @@ class Client(Log):
         atexit.register(self.close)
 
     def log(self, name: str) -> Log:
+        """As `AsyncClient.log`."""
         return Log(self._core.log(name), self._window)
 
     def group(self, name: str, *, log: str | None = None, log_prefix: str | None = None) -> Group:
+        """As `AsyncClient.group`."""
         return Group(self._core.group(name, log=log, log_prefix=log_prefix))
 
     def projection(
@@ -280,12 +281,15 @@ class Client(Log):
         )
 
     def close(self) -> None:
-        """As `AsyncClient.close`."""
-        atexit.unregister(self.close)
-        if is_running():
-            run(self._core.close())
-        else:
+        """As `AsyncClient.close`. In a handler, or a signal handler that interrupts a call, it does not wait."""
+        if not is_running():
             self._core._cluster.closed = True
+        elif is_serving():
+            submit(self._core.close())
+            return
+        else:
+            run(self._core.close())
+        atexit.unregister(self.close)
 
     def __enter__(self) -> "Client":
         return self

@@ -20,6 +20,8 @@ T = TypeVar("T")
 _lock = threading.RLock()
 _loop: asyncio.AbstractEventLoop | None = None
 _thread: threading.Thread | None = None
+# The threads that run callbacks, once per nested call.
+_serving: list[int] = []
 # The work queue of the thread that waits for the current coroutine.
 _caller: ContextVar["queue.SimpleQueue[Callable[[], None] | None]"] = ContextVar("caller")
 
@@ -45,6 +47,11 @@ def is_running() -> bool:
     return _thread is not None and _thread.is_alive()
 
 
+def is_serving() -> bool:
+    """Whether the background loop may be waiting for this thread, as when a signal handler interrupts a callback."""
+    return threading.get_ident() in _serving
+
+
 def run(coroutine: Coroutine[Any, Any, T]) -> T:
     """Waits for a coroutine, and runs what it passes to `on_caller`. An interrupt, such as Ctrl-C, cancels it."""
     if threading.current_thread() is _thread:
@@ -57,12 +64,15 @@ def run(coroutine: Coroutine[Any, Any, T]) -> T:
     finally:
         _caller.reset(token)
     future.add_done_callback(lambda _: work.put(None))
+    _serving.append(threading.get_ident())
     try:
         while callback := work.get():
             callback()
     except BaseException:
         future.cancel()
         raise
+    finally:
+        _serving.remove(threading.get_ident())
     return future.result()
 
 
@@ -133,6 +143,8 @@ class HandlerThreads:
         self._work.put(None)
 
     def _serve(self) -> None:
+        _serving.append(threading.get_ident())
         while callback := self._work.get():
             callback()
+        _serving.remove(threading.get_ident())
         self.close()

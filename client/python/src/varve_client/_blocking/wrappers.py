@@ -1,6 +1,6 @@
 """Derives blocking methods from the asyncio ones, with their signatures and docstrings, so that they cannot differ."""
 
-import functools
+import inspect
 from collections import deque
 from collections.abc import Callable, Coroutine, Sequence
 from concurrent.futures import Future
@@ -55,8 +55,20 @@ class Stream(Generic[T]):
             self._fetch.cancel()
 
 
+def _documented_like(method: Callable[..., object], doc: str | None = None) -> Callable[[T], T]:
+    """Unlike `functools.wraps`, leaves out the asynchronous return type."""
+
+    def document(call: T) -> T:
+        signature = inspect.signature(method).replace(return_annotation=inspect.Signature.empty)
+        for name, value in {"name": method.__name__, "doc": doc or method.__doc__, "signature": signature}.items():
+            setattr(call, f"__{name}__", value)
+        return call
+
+    return document
+
+
 def blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]) -> Callable[Concatenate[Any, P], T]:
-    @functools.wraps(method)
+    @_documented_like(method)
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return run(method(self._core, *args, **kwargs))
 
@@ -64,7 +76,7 @@ def blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]) -> C
 
 
 def streaming(method: Callable[Concatenate[Any, P], AsyncStream[T]]) -> Callable[Concatenate[Any, P], Stream[T]]:
-    @functools.wraps(method)
+    @_documented_like(method)
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]:
         return Stream(method(self._core, *args, **kwargs))
 
@@ -74,6 +86,7 @@ def streaming(method: Callable[Concatenate[Any, P], AsyncStream[T]]) -> Callable
 def submitting(
     method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]],
 ) -> Callable[Concatenate[Any, P], Future[T]]:
+    @_documented_like(method, "Starts an `append`, and returns its future. Blocks while 2,048 of them are pending.")
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
         self._window.acquire()
         try:

@@ -30,6 +30,10 @@ class Checkpoint(NamedTuple):
             raise LogIdentityMismatchError(
                 f"the log {log} was restored or replaced since its checkpoint; delete its rows and its checkpoint"
             )
+        if self.position < 0:
+            raise FailedPreconditionError(
+                f"a handler has committed part of a batch of the log {log}; delete its rows and its checkpoint"
+            )
         return self.position
 
 
@@ -71,8 +75,9 @@ class Checkpoints:
         if not await self._transact(delete):
             raise invalid("transaction", "does not commit")
 
-    async def load(self) -> dict[str, Checkpoint]:
-        sql = f"SELECT log, log_identity, log_position FROM varve_log_checkpoint WHERE projection = {self._projection}"
+    async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
+        where = self._where(only) if only else f"WHERE projection = {self._projection}"
+        sql = f"SELECT log, log_identity, log_position FROM varve_log_checkpoint {where}"
         rows = await self._transact(lambda connection: self._rows(connection, sql))
         return {log: Checkpoint(UUID(identity), position) for log, identity, position in rows}
 
@@ -83,27 +88,28 @@ class Checkpoints:
 
         async def work(connection: Any) -> int:
             stored = await self._lock(connection, log, identity)
-            # The database has lost transactions, or another instance is ahead.
-            if not after <= stored < to:
-                return stored
-            await apply(connection, stored)
+            # Otherwise the database has lost transactions, or another instance is ahead.
+            if applies := after <= stored < to:
+                await apply(connection, stored)
+            position = to if applies else stored
             # Last, so that it fails if a handler has swallowed an error that aborted the transaction.
-            sql = f"UPDATE varve_log_checkpoint SET log_position = {to} {self._where(log)} AND log_position = {stored}"
-            if not await self._rows(connection, f"{sql} RETURNING log"):
-                raise FailedPreconditionError("the checkpoint has changed; a handler must not commit or roll back")
-            return to
+            sql = f"UPDATE varve_log_checkpoint SET log_position = {position} {self._where(log)}"
+            if not await self._rows(connection, f"{sql} AND log_position = {~stored} RETURNING log"):
+                raise FailedPreconditionError("a handler must not commit or roll back; it may use savepoints")
+            return position
 
         return await self._transact(work)
 
     async def _lock(self, connection: Any, log: str, identity: UUID) -> int:
+        """Makes the position negative until the transaction's end, which exposes a handler's commit or rollback."""
         [(stored_identity, position)] = await self._rows(
             connection,
             "INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)"
-            f" VALUES ({self._projection}, {_literal('log', log, 128)}, '{identity}', 0)"
-            " ON CONFLICT (projection, log) DO UPDATE SET log_position = varve_log_checkpoint.log_position"
+            f" VALUES ({self._projection}, {_literal('log', log, 128)}, '{identity}', -1)"
+            " ON CONFLICT (projection, log) DO UPDATE SET log_position = -1 - varve_log_checkpoint.log_position"
             " RETURNING log_identity, log_position",
         )
-        return Checkpoint(UUID(stored_identity), position).require(log, identity)
+        return Checkpoint(UUID(stored_identity), ~position).require(log, identity)
 
     def _where(self, log: str) -> str:
         return f"WHERE projection = {self._projection} AND log = {_literal('log', log, 128)}"
@@ -126,6 +132,8 @@ class Checkpoints:
 
 
 async def _query_cursor(connection: Any, sql: str) -> Any:
+    if not hasattr(connection, "cursor"):
+        raise invalid("query", f"is required, because a {type(connection).__name__} has no cursor()")
     cursor = await resolve(connection.cursor())
     try:
         await resolve(cursor.execute(sql))

@@ -23,6 +23,8 @@ from .checkpoints import Checkpoint, Checkpoints
 _MAX_BATCH = 500
 # How soon a database that has lost transactions is noticed.
 _RELOAD_INTERVAL = 5
+# After so many seconds, a turn is reported as stuck.
+_SLOW_TURN = 10
 _SYSTEM_PREFIXES = ("_varve/", "$projection/")
 
 
@@ -45,6 +47,7 @@ class AsyncProjection(Worker):
     def __init__(
         self,
         name: str,
+        logs: Callable[[str], AsyncLog],
         log: AsyncLog,
         prefix: str | None,
         filter: Filter | None,
@@ -53,6 +56,7 @@ class AsyncProjection(Worker):
     ) -> None:
         super().__init__(log._cluster, f"the projection {name}")
         self._log, self._filter, self._handlers, self._checkpoints = log, filter, handlers, checkpoints
+        self._logs_by_name = logs
         self._prefix = None if prefix is None else text("log_prefix", prefix)
         self._logs: dict[str, LogInfo] = {}
         self._stored: dict[str, Checkpoint] = {}
@@ -66,28 +70,34 @@ class AsyncProjection(Worker):
 
     @property
     def failures(self) -> Mapping[str, Exception]:
-        """The errors that are being retried, by log; the key "" is for reading the checkpoints. Empty when healthy."""
+        """The errors that are being retried, by log; the key "" is for all of them. Empty when healthy."""
         return self._failures.copy()
 
     async def wait_for(self, position: int, *, log: str | None = None, timeout: float | None = None) -> None:
         """Waits until the events up to a position are applied. A projection of a prefix needs the `log`.
 
-        Raises `DeadlineExceededError` after the timeout, with the cause if the log is failing.
+        If this object is not running, it polls the checkpoint. Raises `DeadlineExceededError` after the timeout, with
+        the cause if the log is failing here.
         """
         name = self._log.name if log is None else text("log", log)
         if not self._covers(name):
             raise InvalidArgumentError(f"log: {self._description} does not cover the log {name}")
         integer("position", position)
         deadline = monotonic() + self._cluster.timeout(timeout)
+        polls = Backoff(0.01, 0.2)
         self._waiters.add(changed := Wakeup())
         try:
-            while self._applied(name) < position:
-                if monotonic() >= deadline:
+            while (self._applied(name) if self._is_running() else await self._poll(name)) < position:
+                if (left := deadline - monotonic()) <= 0:
                     message = f"{self._description} has not reached position {position} of the log {name}"
                     raise DeadlineExceededError(message) from self._failures.get(name, self._failures.get(""))
-                await changed.wait(deadline - monotonic())
+                await changed.wait(min(left, 1 if self._is_running() else polls.next()))
         finally:
             self._waiters.remove(changed)
+
+    async def _poll(self, log: str) -> int:
+        stored = (await self._checkpoints.load(log)).get(log)
+        return stored.require(log, self._logs_by_name(log).identity or stored.identity) if stored else 0
 
     def _applied(self, log: str) -> int:
         stored, info = self._stored.get(log), self._logs.get(log)
@@ -114,15 +124,17 @@ class AsyncProjection(Worker):
                         raise
                     except Exception as error:
                         self._stored = {}
-                        self._failed("", "cannot read its checkpoints", error)
+                        self._failed("", "cannot use the table of CHECKPOINT_DDL", error)
                 elif "" not in self._failures and (log := next(filter(self._may_try, self._due), None)):
                     await self._take_turn(log)
                 else:
                     await self._wakeup.wait(0.1 if self._retries else 1)
                 for waiter in self._waiters:
                     waiter.set()
+        except Exception as error:
+            self._failures[""] = error
+            raise
         finally:
-            self._stored = {}
             watch.cancel()
 
     async def _watch(self) -> None:
@@ -132,6 +144,8 @@ class AsyncProjection(Worker):
                 await self._log.head()
         async with AsyncLogs(self._cluster).watch(self._log.name if self._prefix is None else self._prefix) as changes:
             async for change in changes:
+                if not change.changed and not change.dropped and self._prefix is not None:
+                    logger.warning("%s finds no log %s* that its token may read", self._description, self._prefix)
                 for info in change.changed:
                     if self._covers(info.name):
                         self._logs[info.name] = info
@@ -151,6 +165,12 @@ class AsyncProjection(Worker):
 
     async def _take_turn(self, log: str) -> None:
         del self._due[log]
+        slow = DeadlineExceededError(
+            "a handler is slow or hangs, here or in an instance that has locked the checkpoint"
+        )
+        watchdog = asyncio.get_running_loop().call_later(
+            _SLOW_TURN, self._failed, log, f"is stuck in the log {log}", slow
+        )
         try:
             if await self._apply_batch(self._logs[log]):
                 self._due[log] = None
@@ -165,6 +185,8 @@ class AsyncProjection(Worker):
                 raise
             elif isinstance(error, LogMovedError):
                 logger.warning("%s leaves out the log %s: %s", self._description, log, error)
+        finally:
+            watchdog.cancel()
 
     async def _apply_batch(self, info: LogInfo) -> bool:
         """Returns whether more events may be waiting."""
@@ -221,7 +243,7 @@ class AsyncProjection(Worker):
         repeated = repr(self._failures.get(key)) == repr(error)
         self._failures[key] = error
         logger.warning(
-            "%s %s, and will retry: %r", self._description, what, error, exc_info=None if repeated else error
+            "%s %s, and keeps trying: %r", self._description, what, error, exc_info=None if repeated else error
         )
 
     def _succeeded(self, key: str) -> None:

@@ -60,8 +60,9 @@ def _read_pem(tls: Tls, name: str) -> bytes | None:
         pem = given if given is None or isinstance(given, bytes) else Path(given).read_bytes()
     except OSError as error:
         raise invalid(f"tls.{name}", str(error)) from error
-    if pem is not None and b"-----BEGIN" not in pem:
-        raise invalid(f"tls.{name}", "is not in the PEM format")
+    label = "PRIVATE KEY" if name == "key" else "CERTIFICATE"
+    if pem is not None and f"{label}-----".encode() not in pem:
+        raise invalid(f"tls.{name}", f"has no {label} in the PEM format")
     return pem
 
 

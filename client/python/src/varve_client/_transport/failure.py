@@ -28,7 +28,10 @@ _BY_STATUS |= {"INVALID_ARGUMENT": InvalidArgumentError, "RESOURCE_EXHAUSTED": O
 
 def from_detail(detail: Message) -> VarveError:
     names = (ERROR_CODES.get(detail.precise_code), ERROR_CODES.get(detail.code))
-    error = next((_BY_CODE[name] for name in names if name in _BY_CODE), VarveError)(detail.message)
+    kind = next((_BY_CODE[name] for name in names if name in _BY_CODE), VarveError)
+    error = kind(
+        detail.message + (": pass tell_missing, or on_missing to a projection" if kind is EventsGoneError else "")
+    )
     error.field, error.retry_after = detail.field, from_duration(detail.retry_after)
     if isinstance(error, LogMovedError):
         error.moved_to = detail.moved_to
@@ -45,4 +48,6 @@ def from_status(address: str, status: Any, trailers: dict[str, Any]) -> VarveErr
     hint = "; if the node uses TLS, check the argument tls" if "failed to connect" in details else ""
     if "refused" in details:
         hint = ""
+    elif "empty address list" in details or "Failed to create secure" in details:
+        hint = "; check that tls.key belongs to tls.certificate"
     return _BY_STATUS.get(name, UnavailableError)(f"{address}: {name}: {details}{hint}")
