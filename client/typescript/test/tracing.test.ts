@@ -92,6 +92,10 @@ test('spans tell conflicts from errors, and hold no content', async (context) =>
       ['decide', SpanStatusCode.ERROR, 'RangeError'],
     ],
   );
+  assert.deepEqual(
+    spans.map(({ attributes }) => attributes['messaging.operation.name']),
+    ['append', 'project', undefined],
+  );
   assert.doesNotMatch(JSON.stringify(spans), /secret/);
 });
 

@@ -58,17 +58,17 @@ export function openTelemetry(provider: TracerProvider = trace.getTracerProvider
   return {
     traceparent,
     append(log, events, work) {
-      const attributes = { ...messaging('send'), [LOG]: log, 'messaging.batch.message_count': events };
+      const attributes = { ...messaging('append', 'send'), [LOG]: log, 'messaging.batch.message_count': events };
       return traceparent() ? write('append', { kind: SpanKind.PRODUCER, attributes }, work) : work();
     },
     decide: (work) => write('decide', {}, work),
     process(group, event, { log, attempt }, work) {
       const attributes = { [LOG]: log, 'messaging.consumer.group.name': group, 'varve.attempt': attempt };
-      return inSpan(`process ${group}`, handler(event, attributes), contextOf(event) ?? ROOT_CONTEXT, work);
+      return inSpan(`process ${group}`, handler('process', event, attributes), contextOf(event) ?? ROOT_CONTEXT, work);
     },
     async project(name, event, work) {
       const parent = contextOf(event);
-      return parent ? inSpan(`project ${name}`, handler(event), parent, () => work()) : work();
+      return parent ? inSpan(`project ${name}`, handler('project', event), parent, () => work()) : work();
     },
   };
 }
@@ -86,13 +86,13 @@ function contextOf(event: RecordedEvent): Context | undefined {
   return isSpanContextValid(span) ? trace.setSpanContext(ROOT_CONTEXT, span) : undefined;
 }
 
-function messaging(operation: string): Attributes {
-  return { 'messaging.system': 'varve', 'messaging.operation.type': operation };
+function messaging(name: string, type: string): Attributes {
+  return { 'messaging.system': 'varve', 'messaging.operation.name': name, 'messaging.operation.type': type };
 }
 
-function handler({ position, type }: RecordedEvent, attributes: Attributes = {}): SpanOptions {
+function handler(operation: string, { position, type }: RecordedEvent, attributes: Attributes = {}): SpanOptions {
   const ofEvent = { 'messaging.message.id': String(position), 'varve.event.type': type };
-  return { kind: SpanKind.CONSUMER, attributes: { ...messaging('process'), ...ofEvent, ...attributes } };
+  return { kind: SpanKind.CONSUMER, attributes: { ...messaging(operation, 'process'), ...ofEvent, ...attributes } };
 }
 
 /** Only the type is recorded, because messages and causes can quote payloads. */

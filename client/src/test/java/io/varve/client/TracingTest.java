@@ -229,6 +229,8 @@ class TracingTest {
     assertThat(traceId)
         .succeedsWithin(Eventually.TIMEOUT)
         .isEqualTo(spans("request", 1).get(0).getTraceId());
+    assertThat(attribute(spans("append", 1).get(0), "messaging.operation.name"))
+        .isEqualTo("append");
   }
 
   @Test

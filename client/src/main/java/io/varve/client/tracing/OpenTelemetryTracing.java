@@ -98,6 +98,8 @@ public final class OpenTelemetryTracing implements Tracing {
         .spanBuilder(name)
         .setSpanKind(kind)
         .setAttribute("messaging.system", "varve")
+        // A span's name starts with its operation.
+        .setAttribute("messaging.operation.name", name.split(" ", 2)[0])
         .setAttribute("messaging.operation.type", operation);
   }
 }
