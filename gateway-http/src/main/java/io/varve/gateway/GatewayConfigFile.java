@@ -18,9 +18,9 @@ import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.Issuer;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,7 +183,7 @@ public final class GatewayConfigFile {
 
   private static String readToken(Path file) {
     try {
-      return Files.readString(file).strip();
+      return SavedText.read(file).strip();
     } catch (IOException e) {
       throw new IllegalArgumentException("cannot read " + file + ": " + e, e);
     }

@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Decodes text files as UTF-8, or as their byte-order mark (BOM) indicates: UTF-8, UTF-16LE or
@@ -27,6 +28,17 @@ public final class SavedText {
    */
   public static String read(Path file) throws IOException {
     return decode(Files.readAllBytes(file));
+  }
+
+  /**
+   * Reads a whole stream; empty if it has more than {@code maxBytes}.
+   *
+   * @throws NotTextException if it is not valid in its encoding
+   * @throws IOException if it cannot be read
+   */
+  public static Optional<String> read(InputStream in, int maxBytes) throws IOException {
+    byte[] bytes = in.readNBytes(maxBytes + 1);
+    return bytes.length > maxBytes ? Optional.empty() : Optional.of(decode(bytes));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.varve.gateway.identity;
 
 import io.varve.client.files.DurableFiles;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -87,11 +88,10 @@ final class KeyFile {
    */
   static String read(Path file, String remedy) {
     try (var in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw new IdentityFormatException("", file + " has more than " + MAX_BYTES + " bytes");
-      }
-      return new String(bytes, StandardCharsets.UTF_8);
+      return SavedText.read(in, MAX_BYTES)
+          .orElseThrow(
+              () ->
+                  new IdentityFormatException("", file + " has more than " + MAX_BYTES + " bytes"));
     } catch (NoSuchFileException e) {
       throw new IdentityFormatException("", "there is no " + file + ": " + remedy);
     } catch (IOException e) {

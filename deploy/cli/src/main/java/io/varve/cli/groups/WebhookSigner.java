@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import io.varve.cli.command.FileProblems;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,16 +32,18 @@ final class WebhookSigner {
 
   /** Reads one secret per line. Errors never quote the content. */
   static WebhookSigner read(Path file) {
-    byte[] content;
+    String content;
     try (InputStream in = Files.newInputStream(file)) {
-      content = in.readNBytes(MAX_FILE_BYTES + 1);
+      content =
+          SavedText.read(in, MAX_FILE_BYTES)
+              .orElseThrow(
+                  () ->
+                      PROBLEMS.invalid(
+                          "--secret-file is larger than " + MAX_FILE_BYTES + " bytes"));
     } catch (IOException e) {
       throw PROBLEMS.unreadable(e);
     }
-    if (content.length > MAX_FILE_BYTES) {
-      throw PROBLEMS.invalid("--secret-file is larger than " + MAX_FILE_BYTES + " bytes");
-    }
-    String[] secrets = new String(content, UTF_8).strip().split("\\s+", -1);
+    String[] secrets = content.strip().split("\\s+", -1);
     return new WebhookSigner(
         Stream.of(secrets).map(secret -> Hashing.hmacSha256(key(secret))).toList());
   }

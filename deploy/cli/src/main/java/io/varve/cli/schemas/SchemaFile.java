@@ -1,15 +1,12 @@
 package io.varve.cli.schemas;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.varve.cli.command.Console;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.UsageException;
 import io.varve.client.EventSchema;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -51,20 +48,11 @@ final class SchemaFile {
     }
     FileProblems problems = new FileProblems(file, "");
     try (InputStream in = file.equals("-") ? console.in() : Files.newInputStream(Path.of(file))) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw problems.invalid(file + " is larger than a schema may be: 64 KiB");
-      }
-      // Some editors begin a file with a byte-order mark.
       String text =
-          UTF_8
-              .newDecoder()
-              .decode(ByteBuffer.wrap(bytes))
-              .toString()
-              .replaceFirst("^\\x{FEFF}", "");
+          SavedText.read(in, MAX_BYTES)
+              .orElseThrow(
+                  () -> problems.invalid(file + " is larger than a schema may be: 64 KiB"));
       return new EventSchema(type, generation == null ? 1 : generation, text);
-    } catch (CharacterCodingException e) {
-      throw problems.invalid(file + " is not UTF-8");
     } catch (IOException e) {
       throw problems.unreadable(e);
     }

@@ -28,7 +28,7 @@ class TokenFileTest {
 
   @Test
   void anotherClustersTokenIsReadFromAFile() throws IOException {
-    Files.writeString(directory.resolve("token"), "secret\n");
+    Files.writeString(directory.resolve("token"), "\uFEFFsecret\r\n");
 
     assertThat(load("").otherClusters())
         .containsExactly(ClusterOptions.of("b:1").withToken("secret"));
