@@ -1,5 +1,6 @@
 package io.varve.cli.groups;
 
+import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
@@ -14,6 +15,7 @@ import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
 import io.varve.client.text.Printable;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -26,6 +28,11 @@ abstract class ConsumerCommand extends OneGroupCommand {
     /** Ends what cancelled calls have left running. May be called twice. */
     @Override
     default void close() {}
+
+    /** Why the command must stop after the current events. */
+    default Optional<String> failure() {
+      return Optional.empty();
+    }
   }
 
   @Option(
@@ -55,7 +62,7 @@ abstract class ConsumerCommand extends OneGroupCommand {
    */
   abstract Handler handler(Console console, Future<?> stopping);
 
-  /** The exit code of {@code --until-idle} if a stall leaves events undelivered. */
+  /** The exit code of {@code --until-idle} if the group is stalled. */
   abstract ExitCode whenStalled();
 
   @Override
@@ -89,11 +96,14 @@ abstract class ConsumerCommand extends OneGroupCommand {
             ? failure
             : new IllegalStateException(e);
       }
+      if (handler.failure().isPresent()) {
+        throw CommandException.refused(handler.failure().get());
+      }
     }
     if (untilIdle) {
       GroupStatus status = groups.describe(name());
       reportParked(status, output);
-      if (!status.stalledLogs().isEmpty() && (status.waiting() > 0 || status.atLeast())) {
+      if (!status.stalledLogs().isEmpty()) {
         return whenStalled();
       }
     }
@@ -104,7 +114,7 @@ abstract class ConsumerCommand extends OneGroupCommand {
     try {
       handler.handle(delivered);
     } finally {
-      if (stopping.isDone() || output.abandoned()) {
+      if (stopping.isDone() || output.abandoned() || handler.failure().isPresent()) {
         // Closing here keeps this thread from taking another event first.
         started.join().close();
       }

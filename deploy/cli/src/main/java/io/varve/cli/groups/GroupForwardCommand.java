@@ -19,11 +19,12 @@ import picocli.CommandLine.Parameters;
     description = {
       "POST each event of a group to a URL as JSON, signed by the Standard Webhooks scheme.",
       "A 2xx status acknowledges the event. Any other refuses it, after waiting for Retry-After.",
+      "429, 502 and 504 also slow down all requests. HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply.",
       "A request times out after the group's time to answer. Redirects are not followed."
     },
     footer = {
       "",
-      "With --until-idle, exits with 1 if the group is stalled and events are waiting.",
+      "With --until-idle, exits with 1 if the group is stalled.",
       "",
       "Examples:",
       "  varve group forward shipping https://example.com/hook --secret-file webhook.secret"
@@ -41,15 +42,27 @@ public final class GroupForwardCommand extends ConsumerCommand {
       description = "File with the signing secret, whsec_BASE64; during a rotation, one per line.")
   private Path secretFile = Path.of("");
 
+  @Option(
+      names = "--stop-if-gone",
+      description = "Exit with 1 when the endpoint responds with 410.")
+  private boolean stopIfGone;
+
   public GroupForwardCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
 
   @Override
   Handler handler(Console console, Future<?> stopping) {
+    // By default, the JDK withholds a password from a proxy for https URLs.
+    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+    URI endpoint = endpoint();
     WebhookRequests requests =
-        new WebhookRequests(endpoint(), name(), WebhookSigner.read(secretFile));
-    return new WebhookHandler(requests, console, stopping);
+        new WebhookRequests(
+            endpoint,
+            name(),
+            WebhookSigner.read(secretFile),
+            WebhookProxy.of(endpoint, console.environment()));
+    return new WebhookHandler(requests, stopIfGone, console, stopping);
   }
 
   @Override

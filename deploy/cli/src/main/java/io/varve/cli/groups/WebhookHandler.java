@@ -6,13 +6,15 @@ import io.varve.cli.command.DurationFlags;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.Refusal;
 import java.net.ConnectException;
+import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -34,18 +36,30 @@ final class WebhookHandler implements ConsumerCommand.Handler {
   /** Well below the shortest ack timeout, 100 ms. */
   private static final long RENEW_MILLIS = 25;
 
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .followRedirects(HttpClient.Redirect.NEVER)
-          .connectTimeout(CONNECT_TIMEOUT)
-          .build();
+  private static final int GONE = 410;
+  private static final Set<Integer> OVERLOADED = Set.of(429, 502, 504);
+
+  private record Response(int status, String retryAfter) {}
+
+  private final EndpointThrottle throttle = new EndpointThrottle(System::nanoTime);
+  private final HttpClient http;
   private final WebhookRequests requests;
+  private final boolean stopIfGone;
   private final Console console;
   private final Future<?> stopping;
+  private volatile boolean gone;
 
-  WebhookHandler(WebhookRequests requests, Console console, Future<?> stopping) {
+  WebhookHandler(
+      WebhookRequests requests, boolean stopIfGone, Console console, Future<?> stopping) {
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(CONNECT_TIMEOUT);
+    requests.proxy().ifPresent(proxy -> builder.proxy(ProxySelector.of(proxy.address())));
+    this.http = builder.build();
     this.requests = requests;
+    this.stopIfGone = stopIfGone;
     this.console = console;
     this.stopping = stopping;
   }
@@ -53,24 +67,18 @@ final class WebhookHandler implements ConsumerCommand.Handler {
   @Override
   public void handle(Delivered delivered) throws InterruptedException {
     try {
-      ResponseInfo response = send(delivered);
-      int status = response.statusCode();
-      if (status / 100 != 2) {
-        Duration delay =
-            RetryAfter.parse(
-                response.headers().firstValue("Retry-After").orElse(""), Instant.now());
-        Refusal refusal =
-            ConsumerCommand.refusal(
-                console,
-                delivered,
-                "HTTP "
-                    + status
-                    + (status / 100 == 3 ? ", redirects are not followed" : "")
-                    + (delay.isZero() ? "" : ", retry after " + DurationFlags.text(delay)));
-        // An open delivery keeps other consumers from retrying early, too.
-        hold(delivered, stopping, delay);
-        throw refusal;
+      while (!throttle.tryAcquire()) {
+        if (stopping.isDone() || gone) {
+          throw new Refusal("not sent: the forwarder stopped while the endpoint was overloaded");
+        }
+        hold(delivered, stopping, Duration.ofMillis(RENEW_MILLIS));
       }
+      long sentAt = System.nanoTime();
+      Response response = send(delivered);
+      if (response.status / 100 != 2) {
+        throw failed(delivered, response, sentAt);
+      }
+      throttle.succeeded(sentAt);
     } catch (ExecutionException e) {
       throw ConsumerCommand.refusal(console, delivered, describe(e));
     } catch (InterruptedException e) {
@@ -80,24 +88,58 @@ final class WebhookHandler implements ConsumerCommand.Handler {
     }
   }
 
-  /** Returns the status and headers, whatever becomes of the body. */
-  private ResponseInfo send(Delivered delivered) throws InterruptedException, ExecutionException {
-    CompletableFuture<ResponseInfo> head = new CompletableFuture<>();
-    CompletableFuture<?> exchange =
+  @Override
+  public Optional<String> failure() {
+    return gone ? Optional.of("the endpoint responded with 410 Gone") : Optional.empty();
+  }
+
+  private Refusal failed(Delivered delivered, Response response, long sentAt)
+      throws InterruptedException {
+    Duration delay = RetryAfter.parse(response.retryAfter, Instant.now());
+    Refusal refusal =
+        ConsumerCommand.refusal(
+            console,
+            delivered,
+            "HTTP "
+                + response.status
+                + (response.status / 100 == 3 ? ", redirects are not followed" : "")
+                + (delay.isZero() ? "" : ", retry after " + DurationFlags.text(delay)));
+    if (response.status == GONE && stopIfGone) {
+      gone = true;
+    } else {
+      // An open delivery keeps other consumers from retrying early, too.
+      hold(
+          delivered,
+          stopping,
+          OVERLOADED.contains(response.status) ? throttle.overloaded(sentAt, delay) : delay);
+    }
+    return refusal;
+  }
+
+  /** Returns the response, whatever becomes of its body. */
+  private Response send(Delivered delivered) throws InterruptedException, ExecutionException {
+    CompletableFuture<Response> head = new CompletableFuture<>();
+    CompletableFuture<HttpResponse<Void>> exchange =
         http.sendAsync(
             requests.of(delivered.delivery().log(), delivered.event(), Instant.now()),
             response -> {
-              head.complete(response);
+              head.complete(
+                  new Response(
+                      response.statusCode(),
+                      response.headers().firstValue("Retry-After").orElse("")));
               return HttpResponse.BodySubscribers.discarding();
             });
     var unused =
-        exchange.exceptionally(
-            failure -> {
-              head.completeExceptionally(failure);
-              return null;
-            });
+        exchange.handle(
+            (response, failure) ->
+                // The JDK rejects a 204 whose headers announce a body, and says so only in words.
+                failure == null
+                        || String.valueOf(failure.getMessage()).endsWith("with 204 response")
+                    ? head.complete(
+                        new Response(response == null ? 204 : response.statusCode(), ""))
+                    : head.completeExceptionally(failure));
     try {
-      ResponseInfo response = head.get();
+      Response response = head.get();
       hold(delivered, exchange, BODY_TIMEOUT);
       return response;
     } finally {
@@ -126,6 +168,9 @@ final class WebhookHandler implements ConsumerCommand.Handler {
     }
     if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
       return "cannot connect";
+    }
+    if (String.valueOf(cause).contains("Tunnel failed")) {
+      return "the proxy refused the connection";
     }
     if (cause instanceof SSLException) {
       return "TLS failed: " + cause.getMessage();

@@ -11,10 +11,12 @@ import io.varve.client.json.EventJson;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Builds the signed request for an event. Immutable. */
-record WebhookRequests(URI endpoint, String group, WebhookSigner signer) {
+record WebhookRequests(
+    URI endpoint, String group, WebhookSigner signer, Optional<WebhookProxy> proxy) {
   private static final JsonMapper MAPPER = new JsonMapper();
   private static final Pattern TRACEPARENT =
       Pattern.compile("00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
@@ -32,6 +34,9 @@ record WebhookRequests(URI endpoint, String group, WebhookSigner signer) {
             .header("webhook-timestamp", Long.toString(now.getEpochSecond()))
             .header("webhook-signature", signer.sign(id, now.getEpochSecond(), body))
             .POST(HttpRequest.BodyPublishers.ofString(body));
+    proxy
+        .flatMap(WebhookProxy::authorization)
+        .ifPresent(value -> request.header("Proxy-Authorization", value));
     addTraceContext(request, event);
     return request.build();
   }

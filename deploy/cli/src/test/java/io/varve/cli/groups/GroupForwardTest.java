@@ -18,7 +18,9 @@ import io.varve.client.TlsOptions;
 import io.varve.sources.SystemType;
 import io.varve.testing.Eventually;
 import io.varve.testing.SelfSigned;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,6 +36,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 @ExtendWith(SharedCluster.class)
@@ -76,7 +80,8 @@ class GroupForwardTest {
 
   private String forward(String url) throws IOException {
     Path secrets =
-        Files.writeString(directory.resolve("secret"), SECRET + "\r\n" + NEXT_SECRET + "\n");
+        Files.writeString(
+            directory.resolve("secret"), "\uFEFF" + SECRET + "\r\n" + NEXT_SECRET + "\n");
     return "group forward g " + url + " --until-idle --secret-file=" + secrets;
   }
 
@@ -134,18 +139,101 @@ class GroupForwardTest {
   }
 
   @Test
-  void untilIdleFailsIfAStallLeavesEventsWaiting() throws Exception {
+  void untilIdleFailsIfTheGroupIsStalled() throws Exception {
     groupWithOneEvent("--attempts=1 --max-behind=1");
     try (WebhookReceiver receiver = new WebhookReceiver(status(500, Map.of()))) {
-      run(forward(receiver.url()));
-      run("append --source=b --type=T");
-
       Cli.Result stalled = cli.run((forward(receiver.url()) + " --deadline=60").split(" "));
 
       assertThat(stalled.err()).contains("STALLED");
       assertThat(stalled.exit()).isOne();
       assertThat(cli.run("group consume g --until-idle --deadline=60 -- cat".split(" ")).exit())
           .isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "204 No Content\r\nTransfer-Encoding: chunked",
+        "204 No Content\r\nContent-Length: 2",
+        "200 OK\r\nContent-Length: 100",
+        "200 OK\r\nContent-Length: many",
+        "299 \r\nTransfer-Encoding: chunked"
+      })
+  void every2xxAcknowledges(String head) throws Exception {
+    groupWithOneEvent("--attempts=1");
+    try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      Cli.Running running =
+          cli.start(
+              (forward("http://127.0.0.1:" + server.getLocalPort()) + " --deadline=60").split(" "));
+      try (Socket connection = server.accept()) {
+        assertThat(respond(connection, head)).startsWith("POST / ");
+        assertThat(running.result().get().err()).isEmpty();
+      }
+    }
+  }
+
+  /** Returns the request's line and headers. */
+  private static String respond(Socket connection, String head) throws IOException {
+    String request =
+        new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
+            .lines()
+            .takeWhile(line -> !line.isEmpty())
+            .collect(Collectors.joining("\n"));
+    connection.getOutputStream().write(("HTTP/1.1 " + head + "\r\n\r\n").getBytes(UTF_8));
+    return request;
+  }
+
+  @Test
+  void goneStopsTheForwarderOnlyOnRequest() throws Exception {
+    groupWithOneEvent("--backoff=1ms");
+    HttpHandler gone = status(410, Map.of());
+    try (WebhookReceiver receiver = new WebhookReceiver(gone, gone)) {
+      Cli.Result stopped =
+          cli.run((forward(receiver.url()) + " --stop-if-gone --deadline=60").split(" "));
+
+      assertThat(stopped.exit()).isOne();
+      assertThat(stopped.err()).contains("410 Gone");
+      assertThat(receiver.requests).hasSize(1);
+      run(forward(receiver.url()));
+      assertThat(receiver.requests).hasSize(3);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {429, 502, 504})
+  void overloadSlowsDownOtherSources(int status) throws Exception {
+    groupWithOneEvent("--attempts=1");
+    try (WebhookReceiver receiver =
+        new WebhookReceiver(status(status, Map.of("Retry-After", "3")))) {
+      Cli.Running running =
+          cli.start((forward(receiver.url()) + " --concurrency=2 --deadline=60").split(" "));
+      Eventually.holds(() -> running.err().contains("retry after"));
+      run("append --source=b --type=T");
+      running.result().get();
+      // If the append came after the pause, it is still waiting.
+      run(forward(receiver.url()));
+
+      assertThat(
+              Duration.ofNanos(receiver.requests.get(1).nanos() - receiver.requests.get(0).nanos()))
+          .isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+    }
+  }
+
+  @Test
+  void requestsGoThroughTheEnvironmentsProxy() throws Exception {
+    groupWithOneEvent("--attempts=1");
+    try (ServerSocket proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        WebhookReceiver receiver = new WebhookReceiver()) {
+      String endpoint = receiver.url().replace("http:", "https:");
+      Cli.Running running =
+          cli.with("HTTPS_PROXY", "127.0.0.1:" + proxy.getLocalPort())
+              .start((forward(endpoint) + " --deadline=60").split(" "));
+      try (Socket connection = proxy.accept()) {
+        assertThat(respond(connection, "403 Forbidden\r\nContent-Length: 0"))
+            .startsWith("CONNECT " + URI.create(endpoint).getAuthority());
+        assertThat(running.result().get().err()).contains("the proxy refused the connection");
+      }
     }
   }
 

@@ -28,7 +28,8 @@ class WebhookHeadersTest {
 
   private HttpHeaders headers(String group, String log, Event event) throws IOException {
     Path secret = Files.writeString(directory.resolve("secret"), "whsec_" + "a".repeat(32));
-    return new WebhookRequests(URI.create("http://127.0.0.1/"), group, WebhookSigner.read(secret))
+    return new WebhookRequests(
+            URI.create("http://127.0.0.1/"), group, WebhookSigner.read(secret), Optional.empty())
         .of(log, event, NOW)
         .headers();
   }
