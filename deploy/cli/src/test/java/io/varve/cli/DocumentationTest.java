@@ -209,7 +209,9 @@ class DocumentationTest {
             .run(
                 ("import --dry-run " + table + " " + example.group(2).replace("'", "")).split(" "));
 
-    assertThat(result.err()).isEmpty();
+    assertThat(result.err().lines())
+        .containsExactly(
+            "id -> source, data", "customer -> data", "amount -> data", "time -> occurred");
     assertThat(result.lines().get(0)).isEqualTo(example.group(3));
   }
 

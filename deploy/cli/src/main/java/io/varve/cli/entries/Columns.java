@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param tags the tags
  * @param payload the payload and metadata columns
  * @param zone the zone for times without an offset
+ * @param version the column with the event's version in its old store, which is only checked
  */
 public record Columns(
     Optional<String> source,
@@ -25,7 +26,8 @@ public record Columns(
     Optional<String> id,
     List<String> tags,
     Payload payload,
-    Optional<ZoneId> zone) {
+    Optional<ZoneId> zone,
+    Optional<String> version) {
 
   /** No explicit mappings. */
   public static final Columns NONE =
@@ -37,6 +39,7 @@ public record Columns(
           Optional.empty(),
           List.of(),
           Payload.NONE,
+          Optional.empty(),
           Optional.empty());
 
   /**
@@ -73,7 +76,15 @@ public record Columns(
   boolean namesAny() {
     return !equals(
         new Columns(
-            NONE.source, NONE.type, NONE.time, NONE.key, NONE.id, List.of(), Payload.NONE, zone));
+            NONE.source,
+            NONE.type,
+            NONE.time,
+            NONE.key,
+            NONE.id,
+            List.of(),
+            Payload.NONE,
+            zone,
+            NONE.version));
   }
 
   /** Returns a copy with defaults for unset mappings; an empty string means none. */
@@ -86,7 +97,8 @@ public record Columns(
         or(this.id, id),
         tags,
         payload,
-        zone);
+        zone,
+        version);
   }
 
   private static Optional<String> or(Optional<String> said, String otherwise) {

@@ -33,13 +33,22 @@ public record Entry(long number, String place, int characters, Content content) 
       return Optional.empty();
     }
 
+    /**
+     * Returns what the entry says about its stream in another store, if its format has versions.
+     *
+     * @throws EntryException if the entry is invalid
+     */
+    default Optional<ForeignRecord> foreign() {
+      return Optional.empty();
+    }
+
     /** Adjacent entries with the same number here land atomically; 0 = it may land alone. */
     default long append() {
       return 0;
     }
   }
 
-  static Entry nothing(long number, String place) {
+  public static Entry nothing(long number, String place) {
     return new Entry(number, place, 0, Optional::empty);
   }
 }

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -48,15 +49,20 @@ public record EventFile(
    *
    * @param file the content, optionally gzipped; not closed
    * @param name the file name, as a format hint; may be empty
+   * @param onMapping gets a table's mapping, and for JSON rows again when new fields appear
    * @throws FileFormatException if the file cannot be read with these settings
    */
-  public Entries open(InputStream file, String name) throws IOException {
+  public Entries open(InputStream file, String name, Consumer<ColumnMapping> onMapping)
+      throws IOException {
     BufferedInputStream text =
         new BufferedInputStream(SavedText.utf8(unpack(file), encoding), BEGINNING_BYTES);
     String beginning = beginning(text);
     JsonEvents events =
         new JsonEvents(
-            columns, recordedAsOccurred, format.isPresent() && format.get() != Format.TEXT);
+            columns,
+            recordedAsOccurred,
+            format.isPresent() && format.get() != Format.TEXT,
+            onMapping);
     if (beginning.isBlank()) {
       return new JsonLines(text, events, false);
     }
@@ -67,7 +73,9 @@ public record EventFile(
             || (found == Format.TEXT
                 && !(layout.names().isEmpty() && Cell.of(beginning).isBracketed()));
     if (table) {
-      return rows(text, beginning, found);
+      Rows rows = rows(text, beginning, found);
+      onMapping.accept(rows.mapping());
+      return rows;
     }
     if (!layout.equals(Layout.NONE)) {
       throw new FileFormatException(

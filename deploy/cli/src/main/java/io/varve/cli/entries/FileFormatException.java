@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class FileFormatException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  FileFormatException(String message) {
+  public FileFormatException(String message) {
     super(message);
   }
 }

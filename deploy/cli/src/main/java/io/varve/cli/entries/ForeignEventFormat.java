@@ -23,6 +23,20 @@ interface ForeignEventFormat {
    */
   Optional<NewEvent> read(Map<String, Cell> fields, JsonRows rows, Columns said);
 
+  /** Implements {@link Entry.Content#foreign}. */
+  default Optional<ForeignRecord> foreign(Map<String, Cell> fields) {
+    return Optional.empty();
+  }
+
+  /** Parses the number of an event in its stream. */
+  static ForeignRecord version(String stream, String number) {
+    if (!number.matches("\\d{1,18}")) {
+      throw new EntryException(
+          "its version is not a whole number: " + EntryException.quote(number));
+    }
+    return new ForeignRecord.Version(stream, Long.parseLong(number));
+  }
+
   /** The bytes that a JSON string stands for. */
   static Bytes bytes(Cell text, String field) {
     if (Json.halfSurrogate(text.text(), 0) >= 0) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class JsonEvents {
   private final Columns columns;
   private final boolean recordedAsOccurred;
   private final boolean literally;
+  private final Consumer<ColumnMapping> onMapping;
   private final List<ForeignEventFormat> stores =
       List.of(new CloudEvents(), new KafkaRecords(), new KurrentEvents());
   private @Nullable Supplier<String> first;
@@ -39,7 +41,12 @@ final class JsonEvents {
    * @param recordedAsOccurred whether a missing occurred time defaults to the recorded time
    * @param literally whether to accept a string payload even if it contains JSON
    */
-  JsonEvents(Columns columns, boolean recordedAsOccurred, boolean literally) {
+  JsonEvents(
+      Columns columns,
+      boolean recordedAsOccurred,
+      boolean literally,
+      Consumer<ColumnMapping> onMapping) {
+    this.onMapping = onMapping;
     this.columns = columns;
     this.recordedAsOccurred = recordedAsOccurred;
     this.literally = literally;
@@ -64,6 +71,18 @@ final class JsonEvents {
       @Override
       public Optional<Instant> recorded() {
         return JsonEvents.recorded(json.get());
+      }
+
+      @Override
+      public Optional<ForeignRecord> foreign() {
+        Map<String, Cell> fields = JsonFields.of(json.get());
+        if (columns.version().isPresent()) {
+          return rows().foreign(fields, columns);
+        }
+        return stores.stream()
+            .filter(store -> store.recognises(fields))
+            .findFirst()
+            .flatMap(store -> store.foreign(fields));
       }
     };
   }
@@ -111,7 +130,7 @@ final class JsonEvents {
       } catch (EntryException toldOfThatEntry) {
         names = Set.of();
       }
-      rows = new JsonRows(names);
+      rows = new JsonRows(names, onMapping);
     }
     return rows;
   }

@@ -55,6 +55,12 @@ final class KafkaRecords implements ForeignEventFormat {
         event.tombstone(payload.isAbsent() && !event.build().key().isEmpty()).build());
   }
 
+  @Override
+  public Optional<ForeignRecord> foreign(Map<String, Cell> fields) {
+    String partition = fields.get("topic").text() + ", partition " + fields.get("partition").text();
+    return Optional.of(ForeignEventFormat.version(partition, fields.get("offset").text()));
+  }
+
   /** Milliseconds; -1 if the broker has none. */
   private static Cell time(Cell millis) {
     return millis.text().matches("\\d{1,15}")

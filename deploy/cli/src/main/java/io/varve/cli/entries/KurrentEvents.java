@@ -9,12 +9,9 @@ import java.util.stream.Stream;
 
 /**
  * Reads KurrentDB events from its HTTP API or Node.js client. Skips system streams and event types,
- * which begin with {@code $}. Not thread-safe.
+ * which begin with {@code $}.
  */
 final class KurrentEvents implements ForeignEventFormat {
-  private String lastStream = "";
-  private long lastNumber;
-
   @Override
   public String name() {
     return "KurrentDB's events";
@@ -56,14 +53,9 @@ final class KurrentEvents implements ForeignEventFormat {
     fields.put("type", first(fields, "eventType", "type"));
     fields.put("id", fields.containsKey("eventId") ? fields.get("eventId") : first(fields, "id"));
     fields.put("created", first(fields, "created", "updated"));
-    String stream = fields.get("streamId").text();
-    boolean linked =
-        !first(fields, "positionStreamId").isAbsent()
-            && !fields.get("positionStreamId").text().equals(stream);
-    if (linked || stream.startsWith("$") || fields.get("type").text().startsWith("$")) {
+    if (!(record(fields) instanceof ForeignRecord.Version)) {
       return Optional.empty();
     }
-    requireOldestFirst(stream, first(fields, "eventNumber", "revision").text());
     if (first(fields, "isJson").text().equals("false")) {
       throw new EntryException(
           "its payload is not JSON, and this form of the event does not hold its bytes: write it as an event of Varve, with dataBase64");
@@ -78,22 +70,52 @@ final class KurrentEvents implements ForeignEventFormat {
             .build());
   }
 
-  private void requireOldestFirst(String stream, String number) {
-    if (!number.matches("\\d{1,18}")) {
-      throw new EntryException("its number in its stream is " + EntryException.quote(number));
+  @Override
+  public Optional<ForeignRecord> foreign(Map<String, Cell> fields) {
+    if (isResolved(fields) && first(fields, "link").isAbsent()) {
+      return foreign(JsonFields.of(fields.get("event").text()));
     }
-    if (stream.equals(lastStream) && Long.parseLong(number) <= lastNumber) {
+    return Optional.of(isEvent(fields) ? record(fields) : new ForeignRecord.Internal());
+  }
+
+  private static ForeignRecord record(Map<String, Cell> fields) {
+    String stream = first(fields, "eventStreamId", "streamId").text();
+    String type = first(fields, "eventType", "type").text();
+    Cell listedIn = first(fields, "positionStreamId");
+    if (!listedIn.isAbsent() && !listedIn.text().equals(stream)) {
+      return new ForeignRecord.Internal();
+    }
+    if (type.equals("$streamDeleted")) {
+      return new ForeignRecord.Retention(stream, Long.MAX_VALUE, 0, false);
+    }
+    if (type.equals("$metadata") && stream.startsWith("$$") && !stream.startsWith("$$$")) {
+      return retention(stream.substring(2), first(fields, "data").text());
+    }
+    return stream.startsWith("$") || type.startsWith("$")
+        ? new ForeignRecord.Internal()
+        : ForeignEventFormat.version(stream, first(fields, "eventNumber", "revision").text());
+  }
+
+  private static ForeignRecord retention(String stream, String metadata) {
+    try {
+      Map<String, Cell> limits = JsonFields.of(metadata);
+      return new ForeignRecord.Retention(
+          stream,
+          number(limits, "$tb"),
+          number(limits, "$maxCount"),
+          number(limits, "$maxAge") > 0);
+    } catch (EntryException | NumberFormatException e) {
       throw EntryException.ambiguous(
-          "event "
-              + number
-              + " of "
+          "the metadata of "
               + EntryException.quote(stream)
-              + " follows event "
-              + lastNumber
-              + ": write the events once each, oldest first");
+              + " is unreadable, and may delete events: export it as JSON");
     }
-    lastStream = stream;
-    lastNumber = Long.parseLong(number);
+  }
+
+  /** JavaScript rounds the largest long up, which the conversion undoes. */
+  private static long number(Map<String, Cell> fields, String name) {
+    Cell cell = first(fields, name);
+    return cell.isAbsent() ? 0 : (long) Double.parseDouble(cell.text());
   }
 
   /** The HTTP API gives JSON within a string. */

@@ -4,9 +4,11 @@ import io.varve.client.NewEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +25,7 @@ final class RowLabels {
   private final Optional<Template> time;
   private final Optional<Template> key;
   private final Optional<Template> id;
+  private final Optional<Template> version;
   private final List<Template> tags = new ArrayList<>();
   private final Times times;
 
@@ -43,16 +46,62 @@ final class RowLabels {
     for (String tag : columns.tags()) {
       tags.add(Template.of(tag, header, "--tag"));
     }
+    this.version =
+        columns.version().isEmpty()
+            ? Optional.empty()
+            : Optional.of(Template.column(header.get(columns.version().get(), "--source-version")));
     this.times = new Times(columns.zone());
   }
 
   /** Returns the columns mapped directly to an event field. */
   Set<Integer> taken() {
     Set<Integer> parts = new HashSet<>();
-    Stream.of(Optional.of(source), Optional.of(type), time, key, id)
+    Stream.of(Optional.of(source), Optional.of(type), time, key, id, version)
         .flatMap(Optional::stream)
         .forEach(part -> part.whole().ifPresent(parts::add));
     return parts;
+  }
+
+  /** The names of the event fields that a column goes into. */
+  Stream<String> fieldsOf(int column) {
+    return templates().filter(one -> one.getValue().uses(column)).map(Map.Entry::getKey).distinct();
+  }
+
+  /**
+   * A flag that names no column is literal text, but may be misspelled. A capitalized type is not.
+   */
+  List<String> literalWarnings() {
+    return templates()
+        .filter(
+            one -> one.getValue().literal().matches(one.getKey().equals("type") ? "[a-z_]+" : ".+"))
+        .map(
+            one ->
+                "--%s: there is no column %s, so every event gets that text; there %s"
+                    .formatted(
+                        one.getKey(), EntryException.quote(one.getValue().literal()), header))
+        .toList();
+  }
+
+  private Stream<Map.Entry<String, Template>> templates() {
+    return Stream.of(
+            Stream.of(Map.entry("source", source), Map.entry("type", type)),
+            time.stream().map(one -> Map.entry("occurred", one)),
+            key.stream().map(one -> Map.entry("key", one)),
+            id.stream().map(one -> Map.entry("id", one)),
+            version.stream().map(one -> Map.entry("version check", one)),
+            tags.stream().map(one -> Map.entry("tag", one)))
+        .flatMap(some -> some);
+  }
+
+  /**
+   * Implements {@link Entry.Content#foreign}; the row is read only if there is a version column.
+   */
+  Optional<ForeignRecord> foreign(Supplier<List<Cell>> row) {
+    return version.map(
+        column -> {
+          List<Cell> cells = row.get();
+          return ForeignEventFormat.version(source.of(cells), column.of(cells));
+        });
   }
 
   /**
@@ -61,6 +110,8 @@ final class RowLabels {
    * @throws EntryException if the row is invalid
    */
   NewEvent.Builder read(List<Cell> row) {
+    // Rejects a row without a valid version.
+    var unused = foreign(() -> row);
     NewEvent.Builder event =
         NewEvent.builder(filled(source, row, "source"), filled(type, row, "type"));
     time.map(part -> part.of(row))

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Maps a row to an event's payload and metadata. Not thread-safe. */
 final class RowPayloads {
@@ -23,6 +24,9 @@ final class RowPayloads {
 
   /** PostgreSQL's hex format for bytea. */
   private static final Pattern BYTEA = Pattern.compile("\\\\x[0-9a-f]+");
+
+  /** Axon's columns, which Hibernate stores as large objects. */
+  private static final Set<String> LARGE_OBJECT_COLUMNS = Set.of("payload", "meta_data");
 
   private final Header header;
   private final List<Integer> payload;
@@ -60,12 +64,21 @@ final class RowPayloads {
     return columns.payload().data().isEmpty() && header.find(DATA).isPresent();
   }
 
+  /** The names of the event fields that a column goes into. */
+  Stream<String> fieldsOf(int column) {
+    return Stream.concat(
+        payload.stream().filter(one -> one == column).map(one -> "data"),
+        metadata.stream().filter(one -> one == column).mapToObj(one -> "metadata"));
+  }
+
   /**
    * Sets the event's payload and metadata.
    *
    * @throws EntryException if either is invalid
    */
   NewEvent.Builder addTo(NewEvent.Builder event, List<Cell> row) {
+    payload.forEach(column -> refuseBinary(column, row));
+    metadata.ifPresent(column -> refuseBinary(column, row));
     if (metadata.isPresent() && !row.get(metadata.getAsInt()).text().isEmpty()) {
       event.metadata(json(metadata.getAsInt(), row));
     }
@@ -78,6 +91,23 @@ final class RowPayloads {
             : object(row));
   }
 
+  /** PostgreSQL writes a bytea in hex, and for a large object only its id. */
+  private void refuseBinary(int column, List<Cell> row) {
+    String name = header.name(column);
+    String text = row.get(column).text();
+    boolean bytea = text.startsWith("\\x") && BYTEA.matcher(text).matches();
+    boolean largeObject = LARGE_OBJECT_COLUMNS.contains(name) && text.matches("\\d{5,10}");
+    if ((bytea || largeObject)
+        && Stream.of(texts, json, numbers).noneMatch(named -> named.contains(column))) {
+      throw EntryException.ambiguous(
+          "the column '%s' seems to be a %s: export it as convert_from(%s, 'UTF8'), or name it in --text-columns"
+              .formatted(
+                  name,
+                  bytea ? "bytea" : "large object's id",
+                  bytea ? name : "lo_get(" + name + ")"));
+    }
+  }
+
   /** Whether a sole payload column is used unwrapped. By default its first value decides. */
   private boolean isPayloadItself(int column, List<Cell> row) {
     String name = header.name(column);
@@ -88,14 +118,6 @@ final class RowPayloads {
       return true;
     }
     Cell cell = row.get(column);
-    if (BYTEA.matcher(cell.text()).matches()) {
-      throw EntryException.ambiguous(
-          "the column '"
-              + name
-              + "' seems to be a bytea: export it as convert_from("
-              + name
-              + ", 'UTF8'), or name it in --text-columns");
-    }
     // Malformed JSON counts too: it must not be imported as text.
     boolean first = holdsJson.computeIfAbsent(name, any -> cell.isBracketed());
     if (!first && cell.holdsStructure()) {

@@ -19,6 +19,7 @@ final class Rows implements Entries {
   private final TableRow.Reader rows;
   private final Optional<String> nullText;
   private final boolean mayBeEscaped;
+  private final Header header;
   private final int columns;
   private final RowLabels labels;
   private final RowPayloads payloads;
@@ -37,7 +38,7 @@ final class Rows implements Entries {
     this.mayBeEscaped = mayBeEscaped;
     Optional<TableRow> first = layout.names().isEmpty() ? rows.next() : Optional.empty();
     try {
-      Header header = new Header(first.isPresent() ? names(first.get()) : layout.names());
+      this.header = new Header(first.isPresent() ? names(first.get()) : layout.names());
       this.columns = header.size();
       this.labels = new RowLabels(header, columns);
       this.payloads = new RowPayloads(header, columns, labels.taken(), new HashMap<>());
@@ -73,9 +74,26 @@ final class Rows implements Entries {
       next = rows.next();
     }
     return next.map(
-        row ->
-            new Entry(
-                ++number, "line " + row.line(), row.characters(), () -> Optional.of(event(row))));
+        row -> new Entry(++number, "line " + row.line(), row.characters(), content(row)));
+  }
+
+  ColumnMapping mapping() {
+    return ColumnMapping.of(header, labels, payloads);
+  }
+
+  private Entry.Content content(TableRow row) {
+    return new Entry.Content() {
+      @Override
+      public Optional<NewEvent> event() {
+        List<Cell> cells = cells(row);
+        return Optional.of(payloads.addTo(labels.read(cells), cells).build());
+      }
+
+      @Override
+      public Optional<ForeignRecord> foreign() {
+        return labels.foreign(() -> cells(row));
+      }
+    };
   }
 
   @Override
@@ -83,13 +101,13 @@ final class Rows implements Entries {
     return "rows";
   }
 
-  private NewEvent event(TableRow row) {
+  private List<Cell> cells(TableRow row) {
     if (row.isTooLong()) {
       throw new EntryException("it is longer than " + LineReader.MAX_LINE_BYTES + " bytes");
     }
     List<Cell> cells = row.cells().stream().limit(columns).map(this::cell).toList();
     requireWhole(row);
-    return payloads.addTo(labels.read(cells), cells).build();
+    return cells;
   }
 
   private Cell cell(String text) {

@@ -72,6 +72,15 @@ final class Template {
     return chunks.size() == 1 ? chunks.get(0).column() : OptionalInt.empty();
   }
 
+  boolean uses(int column) {
+    return chunks.stream().anyMatch(chunk -> chunk.column().equals(OptionalInt.of(column)));
+  }
+
+  /** Returns the text if it names no column; otherwise an empty string. */
+  String literal() {
+    return chunks.size() == 1 ? chunks.get(0).text() : "";
+  }
+
   /** Fills in the template; returns an empty string if a referenced cell is empty. */
   String of(List<Cell> row) {
     StringBuilder text = new StringBuilder();

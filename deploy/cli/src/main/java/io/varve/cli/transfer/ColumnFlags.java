@@ -97,6 +97,13 @@ final class ColumnFlags {
   private @Nullable String id;
 
   @Option(
+      names = "--source-version",
+      paramLabel = "COLUMN",
+      description =
+          "Column with the event's version in its old store. It must rise within each source.")
+  private @Nullable String version;
+
+  @Option(
       names = "--columns",
       paramLabel = "NAME",
       split = ",",
@@ -127,7 +134,8 @@ final class ColumnFlags {
         Optional.ofNullable(id),
         tags,
         new Columns.Payload(data, numbers, json, texts, Optional.ofNullable(metadata)),
-        zoneId());
+        zoneId(),
+        Optional.ofNullable(version));
   }
 
   private Optional<ZoneId> zoneId() {

@@ -8,6 +8,7 @@ import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.entries.ColumnMapping;
 import io.varve.cli.entries.Entries;
 import io.varve.cli.entries.EventFile;
 import io.varve.cli.entries.Format;
@@ -27,10 +28,13 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,7 +90,8 @@ public final class ImportCommand extends EventsCommand {
 
   @Option(
       names = "--dry-run",
-      description = "Read the whole file, print its first events, and append nothing.")
+      description =
+          "Read the whole file, print its column mapping and first events, and append nothing.")
   private boolean dryRun;
 
   @Option(
@@ -203,9 +208,22 @@ public final class ImportCommand extends EventsCommand {
   }
 
   private ExitCode run(VarveClient client, Output output, InputStream in, DoubleSupplier done) {
+    ForeignStreams streams = new ForeignStreams();
+    Set<String> printed = new HashSet<>();
     Entries entries;
     try {
-      entries = eventFile().open(in, file);
+      if (!file.equals("-") && Files.isRegularFile(Path.of(file))) {
+        try (InputStream ahead = Files.newInputStream(Path.of(file))) {
+          streams.scan(eventFile().open(ahead, file, mapping -> {}));
+        }
+      }
+      entries =
+          streams.filter(
+              eventFile()
+                  .open(
+                      in,
+                      file,
+                      mapping -> lines(mapping).filter(printed::add).forEach(output::remark)));
     } catch (IOException e) {
       throw problems().unreadable(e);
     }
@@ -217,7 +235,14 @@ public final class ImportCommand extends EventsCommand {
       new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
           .append(entries, buffer(), done);
     }
+    streams.remarks().forEach(output::remark);
     return ExitCode.DONE;
+  }
+
+  private Stream<String> lines(ColumnMapping mapping) {
+    return Stream.concat(
+        dryRun ? mapping.uses().stream() : Stream.empty(),
+        mapping.warnings().stream().map(warning -> "Warning: " + warning));
   }
 
   private AppendLimits limits() {

@@ -47,9 +47,10 @@ class EventFileTest {
   void marksAndPackingAreNoPartOfIt(String charset) throws IOException {
     byte[] marked = ("\ufeff" + ONE + "\n" + TWO + "\n").getBytes(Charset.forName(charset));
 
-    assertThat(events(file(NAMED).open(new ByteArrayInputStream(marked), "")))
+    assertThat(events(file(NAMED).open(new ByteArrayInputStream(marked), "", mapping -> {})))
         .containsExactly(ONE, TWO);
-    assertThat(events(file(NAMED).open(new ByteArrayInputStream(packed(marked)), "")))
+    assertThat(
+            events(file(NAMED).open(new ByteArrayInputStream(packed(marked)), "", mapping -> {})))
         .containsExactly(ONE, TWO);
   }
 
@@ -74,7 +75,7 @@ class EventFileTest {
           }
         };
 
-    assertThat(events(file(NAMED).open(pipe, ""))).containsExactly(ONE, TWO);
+    assertThat(events(file(NAMED).open(pipe, "", mapping -> {}))).containsExactly(ONE, TWO);
   }
 
   @Test
@@ -118,7 +119,7 @@ class EventFileTest {
     EventFile keeping =
         new EventFile(Optional.empty(), StandardCharsets.UTF_8, Layout.NONE, NAMED, true);
 
-    assertThat(events(keeping.open(stream(recorded + "\n" + both + "\n" + ONE), "")))
+    assertThat(events(keeping.open(stream(recorded + "\n" + both + "\n" + ONE), "", mapping -> {})))
         .containsExactly(
             ONE.replace("}}", "},\"occurred\":\"2026-11-21T10:15:30.500Z\"}"),
             ONE.replace("}}", "},\"occurred\":\"2020-01-01T00:00:00Z\"}"),
@@ -164,10 +165,11 @@ class EventFileTest {
                 List.of(),
                 List.of(),
                 Optional.empty()),
-            Optional.of(ZoneId.of("Europe/Oslo")));
+            Optional.of(ZoneId.of("Europe/Oslo")),
+            Optional.empty());
     String table = "sep=;\r\nid;who;sku;amount;at\r\n7;Zoë;a-1;12.50;2026-07-01 10:00\r\n";
 
-    assertThat(events(file(columns).open(stream(table), "")))
+    assertThat(events(file(columns).open(stream(table), "", mapping -> {})))
         .containsExactly(
             "{\"source\":\"order/7\",\"type\":\"OrderPlaced\",\"tags\":[\"customer:Zoë\",\"Zoë\"],"
                 + "\"key\":\"a-1\",\"data\":{\"amount\":12.50,\"sku\":\"a-1\"},"
@@ -208,14 +210,17 @@ class EventFileTest {
     String table = "source,type,who\ns,T,Zoe\ns,T,Zoë\ns,T,Zoe\n";
     EventFile named = new EventFile(Optional.empty(), windows, Layout.NONE, NAMED, false);
 
-    List<Entry> rows = all(file(NAMED).open(new ByteArrayInputStream(table.getBytes(windows)), ""));
+    List<Entry> rows =
+        all(file(NAMED).open(new ByteArrayInputStream(table.getBytes(windows)), "", mapping -> {}));
 
     assertThat(rows).hasSize(3);
     assertThatThrownBy(() -> rows.get(1).content().event())
         .hasMessageContaining("it is not UTF-8")
         .hasMessageContaining("--encoding windows-1252");
     assertThat(rows.get(2).content().event()).isPresent();
-    assertThat(events(named.open(new ByteArrayInputStream(table.getBytes(windows)), "")))
+    assertThat(
+            events(
+                named.open(new ByteArrayInputStream(table.getBytes(windows)), "", mapping -> {})))
         .element(1)
         .asString()
         .contains("Zoë");
@@ -246,7 +251,7 @@ class EventFileTest {
   void whatIsPackedOtherwiseIsNamed(String bytes, String what) {
     InputStream file = new ByteArrayInputStream(HexFormat.of().parseHex(bytes));
 
-    assertThatThrownBy(() -> file(NAMED).open(file, "")).hasMessageContaining(what);
+    assertThatThrownBy(() -> file(NAMED).open(file, "", mapping -> {})).hasMessageContaining(what);
   }
 
   @Test
@@ -259,7 +264,8 @@ class EventFileTest {
             NAMED,
             false);
 
-    assertThatThrownBy(() -> named.open(stream(ONE), "")).hasMessageContaining("this is JSON");
+    assertThatThrownBy(() -> named.open(stream(ONE), "", mapping -> {}))
+        .hasMessageContaining("this is JSON");
   }
 
   @Test
@@ -284,6 +290,7 @@ class EventFileTest {
         Optional.empty(),
         List.of(),
         Columns.Payload.NONE,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -292,7 +299,7 @@ class EventFileTest {
   }
 
   private static Entries open(String text) throws IOException {
-    return file(NAMED).open(stream(text), "");
+    return file(NAMED).open(stream(text), "", mapping -> {});
   }
 
   private static List<String> read(String text) throws IOException {

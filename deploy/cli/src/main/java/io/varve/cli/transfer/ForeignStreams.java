@@ -1,0 +1,161 @@
+package io.varve.cli.transfer;
+
+import io.varve.cli.entries.Entries;
+import io.varve.cli.entries.Entry;
+import io.varve.cli.entries.EntryException;
+import io.varve.cli.entries.FileFormatException;
+import io.varve.cli.entries.ForeignRecord;
+import io.varve.cli.text.Counts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks that another store's export has each stream's events once and in order, and leaves out
+ * those that the store had deleted. A deletion follows its events, so that takes a pass of its own.
+ * Not thread-safe.
+ */
+final class ForeignStreams {
+  /** A file without a foreign record among its first entries is not checked further. */
+  private static final int SAMPLED = 100;
+
+  // The first character of a counter's name.
+  private static final String LAST_VERSION = "v";
+  private static final String FIRST_KEPT = "k";
+  private static final String MAX_COUNT = "c";
+
+  private final MappedCounters counters = new MappedCounters();
+  private boolean scanned;
+  private boolean foreign;
+  private boolean hasDeletions;
+  private long deleted;
+  private String withMaxAge = "";
+
+  /**
+   * Reads a file ahead of its import.
+   *
+   * @throws IOException if it is unreadable or out of order
+   */
+  void scan(Entries entries) throws IOException {
+    scanned = true;
+    Optional<Entry> entry = next(entries);
+    while (entry.isPresent() && isChecked(entry.get())) {
+      check(entry.get());
+      entry = next(entries);
+    }
+  }
+
+  /** For other files the import reports this itself, after the earlier entries have committed. */
+  private Optional<Entry> next(Entries entries) throws IOException {
+    try {
+      return entries.next();
+    } catch (IOException e) {
+      if (foreign) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the entries with voids for deleted events. If they were not scanned, checks them too.
+   */
+  Entries filter(Entries entries) {
+    return new Entries() {
+      @Override
+      public Optional<Entry> next() throws IOException {
+        Optional<Entry> entry = entries.next();
+        if (entry.isPresent() && !scanned && isChecked(entry.get())) {
+          check(entry.get());
+        }
+        return entry.isPresent() && isDeleted(entry.get())
+            ? Optional.of(Entry.nothing(entry.get().number(), entry.get().place()))
+            : entry;
+      }
+
+      @Override
+      public String noun() {
+        return entries.noun();
+      }
+    };
+  }
+
+  List<String> remarks() {
+    List<String> remarks = new ArrayList<>();
+    if (deleted > 0) {
+      remarks.add(
+          "Skipped "
+              + Counts.of(deleted, "event")
+              + " that the old store had deleted or truncated.");
+    }
+    if (!withMaxAge.isEmpty()) {
+      remarks.add(
+          "Warning: streams such as '"
+              + withMaxAge
+              + "' have a $maxAge, which is not applied: their expired events are included.");
+    }
+    return remarks;
+  }
+
+  private boolean isChecked(Entry entry) {
+    return foreign || entry.number() <= SAMPLED;
+  }
+
+  private void check(Entry entry) throws IOException {
+    ForeignRecord record = read(entry).orElse(null);
+    foreign |= record != null;
+    if (record instanceof ForeignRecord.Version version) {
+      long last = counters.getOrDefault(LAST_VERSION + version.stream(), -1);
+      if (version.number() <= last) {
+        throw refused(
+            entry,
+            "event %d of '%s' follows event %d: export each event once, oldest first"
+                .formatted(version.number(), version.stream(), last));
+      }
+      counters.put(LAST_VERSION + version.stream(), version.number());
+    } else if (record instanceof ForeignRecord.Retention retention) {
+      boolean deletes = retention.firstKept() > 0 || retention.maxCount() > 0;
+      if (deletes && !scanned) {
+        throw refused(
+            entry,
+            "this deletes events of '%s', which only an import from a regular file honours: save the export, and import it into a new log"
+                .formatted(retention.stream()));
+      }
+      hasDeletions |= deletes;
+      withMaxAge = retention.hasMaxAge() ? retention.stream() : withMaxAge;
+      counters.put(FIRST_KEPT + retention.stream(), retention.firstKept());
+      counters.put(MAX_COUNT + retention.stream(), retention.maxCount());
+    }
+  }
+
+  private boolean isDeleted(Entry entry) throws IOException {
+    if (hasDeletions && read(entry).orElse(null) instanceof ForeignRecord.Version version) {
+      String stream = version.stream();
+      long maxCount = counters.getOrDefault(MAX_COUNT + stream, 0);
+      if (version.number() < counters.getOrDefault(FIRST_KEPT + stream, 0)
+          || (maxCount > 0
+              && version.number() <= counters.getOrDefault(LAST_VERSION + stream, 0) - maxCount)) {
+        deleted++;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Invalid entries are left to the import, which reports or skips them. */
+  private Optional<ForeignRecord> read(Entry entry) throws IOException {
+    try {
+      return entry.content().foreign();
+    } catch (EntryException e) {
+      if (foreign && e.isAmbiguous()) {
+        throw refused(entry, String.valueOf(e.getMessage()));
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static IOException refused(Entry entry, String why) {
+    return new FileFormatException(entry.place() + ": " + why);
+  }
+}

@@ -1,0 +1,104 @@
+package io.varve.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Versions and deletions in other stores' exports. */
+class ForeignStreamsTest {
+  @TempDir Path directory;
+
+  private static String kurrent(String stream, long revision, String type, String data) {
+    return "{\"event\":{\"streamId\":\"%s\",\"id\":\"%1$s%d\",\"revision\":\"%2$d\",\"type\":\"%s\",\"data\":%s}}\n"
+        .formatted(stream, revision, type, data);
+  }
+
+  private Cli.Result fromFile(String text, String flags) throws IOException {
+    Path file = Files.writeString(directory.resolve("export"), text);
+    return new Cli().run(("import --dry-run " + file + " " + flags).strip().split(" "));
+  }
+
+  private static Cli.Result fromPipe(String text, String flags) {
+    Cli cli = new Cli();
+    cli.input(text);
+    return cli.run(("import --dry-run " + flags).strip().split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      {"streamId":"%s","eventType":"T","eventNumber":%d,"data":{}} | --void-invalid
+      {"topic":"%s","partition":0,"offset":%d,"payload":"x"}       | --type T
+      {"source":"%s","type":"T","n":%d}                            | --source-version n
+      %s,T,%d | --columns source,type,n --source-version n
+      """)
+  void versionsMustRiseWithinEachStream(String form, String flags) throws IOException {
+    Map<List<Integer>, Integer> exits =
+        Map.of(List.of(0, 1, 5), 0, List.of(2, 1, 0), 1, List.of(0, 1, 1), 1);
+    for (var versions : exits.entrySet()) {
+      StringBuilder text = new StringBuilder();
+      versions
+          .getKey()
+          .forEach(
+              n ->
+                  List.of("a", "b")
+                      .forEach(stream -> text.append(form.formatted(stream, n)).append('\n')));
+
+      for (Cli.Result result :
+          List.of(fromFile(text.toString(), flags), fromPipe(text.toString(), flags))) {
+        assertThat(result.exit()).as("%s: %s", versions, result).isEqualTo(versions.getValue());
+        assertThat(result.err().contains("oldest first")).isEqualTo(result.exit() != 0);
+      }
+    }
+  }
+
+  @Test
+  void deletedEventsStayDeleted() throws IOException {
+    StringBuilder all = new StringBuilder(kurrent("$$last", 0, "$metadata", "{\"$maxCount\":1}"));
+    for (int revision = 0; revision < 2; revision++) {
+      for (String stream : List.of("hard", "soft", "cut", "last", "undone")) {
+        all.append(kurrent(stream, revision, "T", "{}"));
+      }
+    }
+    all.append(kurrent("hard", Long.MAX_VALUE, "$streamDeleted", "{}"))
+        .append(kurrent("$$soft", 0, "$metadata", "{\"$tb\":9223372036854776000}"))
+        .append(kurrent("$$cut", 0, "$metadata", "{\"$tb\":1}"))
+        .append(kurrent("$$undone", 0, "$metadata", "{\"$tb\":2}"))
+        .append(kurrent("$$undone", 1, "$metadata", "{\"$maxAge\":60}"));
+
+    Cli.Result result = fromFile(all.toString(), "--json");
+
+    assertThat(result.lines())
+        .map(line -> Cli.json(line).path("id").asText())
+        .containsExactly("undone0", "cut1", "last1", "undone1", "");
+    assertThat(result.err()).contains("Skipped 6 events", "'undone' have a $maxAge");
+    assertThat(fromPipe(all.toString(), "").err())
+        .contains("line 1: this deletes events of 'last'");
+  }
+
+  @Test
+  void countersAgreeWithAMap() throws IOException {
+    Random random = new Random(1);
+    MappedCounters counters = new MappedCounters();
+    Map<String, Long> expected = new HashMap<>();
+    for (long step = 0; step < 100_000; step++) {
+      String name = "stream-" + random.nextInt(50_000);
+      assertThat(counters.getOrDefault(name, -1)).isEqualTo(expected.getOrDefault(name, -1L));
+      counters.put(name, step);
+      expected.put(name, step);
+    }
+  }
+}
