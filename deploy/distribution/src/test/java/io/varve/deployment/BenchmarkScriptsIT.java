@@ -85,6 +85,7 @@ class BenchmarkScriptsIT {
           groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
           schemas --rounds 1 --seconds 2                   | enforce ÷ off:
           lists --rounds 1                                 | after a reload, offline: list
+          python --callers 2 --rounds 1 --seconds 0.1      | ratio:
           typescript --rounds 1 --seconds 2 --warmup 1     | ratio:
           """)
   void printsItsLastFigure(String command, String figure) {
