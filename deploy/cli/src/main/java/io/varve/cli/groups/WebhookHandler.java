@@ -119,7 +119,7 @@ final class WebhookHandler implements ConsumerCommand.Handler {
   /** Returns the response, whatever becomes of its body. */
   private Response send(Delivered delivered) throws InterruptedException, ExecutionException {
     CompletableFuture<Response> head = new CompletableFuture<>();
-    CompletableFuture<HttpResponse<Void>> exchange =
+    CompletableFuture<?> exchange =
         http.sendAsync(
             requests.of(delivered.delivery().log(), delivered.event(), Instant.now()),
             response -> {
@@ -130,14 +130,16 @@ final class WebhookHandler implements ConsumerCommand.Handler {
               return HttpResponse.BodySubscribers.discarding();
             });
     var unused =
-        exchange.handle(
-            (response, failure) ->
-                // The JDK rejects a 204 whose headers announce a body, and says so only in words.
-                failure == null
-                        || String.valueOf(failure.getMessage()).endsWith("with 204 response")
-                    ? head.complete(
-                        new Response(response == null ? 204 : response.statusCode(), ""))
-                    : head.completeExceptionally(failure));
+        exchange.exceptionally(
+            failure -> {
+              // The JDK rejects a 204 whose headers announce a body, and says so only in words.
+              if (String.valueOf(failure.getMessage()).endsWith("with 204 response")) {
+                head.complete(new Response(204, ""));
+              } else {
+                head.completeExceptionally(failure);
+              }
+              return null;
+            });
     try {
       Response response = head.get();
       hold(delivered, exchange, BODY_TIMEOUT);
