@@ -252,17 +252,14 @@ test('schemas of a prefix apply to its logs', async () => {
 });
 
 test('a watch reports created, changed and dropped logs', async () => {
-  for await (const first of client.logs.watch({ prefix: 'watched.' })) {
-    assert.deepEqual(first, { changed: [], dropped: [] });
-    break;
-  }
-  const log = await freshLog('watched.1');
   const changes = client.logs.watch({ prefix: 'watched.' });
   const next = async () => {
     const { changed = [], dropped = [] } = (await changes.next()).value ?? {};
     return [...changed.map(({ name, head }) => `${name} ${head}`), ...dropped];
   };
 
+  assert.deepEqual(await next(), []);
+  const log = await freshLog('watched.1');
   assert.deepEqual(await next(), ['watched.1 0']);
   await freshLog('watched.2');
   assert.deepEqual(await next(), ['watched.2 0']);
