@@ -70,17 +70,23 @@ def test_handler_whose_code_does_not_run_acknowledges_nothing(group, handler):
     assert "TypeError" in group.describe().parked[0].error
 
 
-def test_reaction_without_await_fails_its_event(group, settings):
-    async def handle(event, context):
-        context.append(NewEvent("out", "Reacted")).close()
+async def forget_await(event, context):
+    context.append(NewEvent("out", "Reacted")).close()
 
+
+async def cancel_itself(event, context):
+    raise asyncio.CancelledError
+
+
+@pytest.mark.parametrize(("handle", "error"), [(forget_await, "await it"), (cancel_itself, "CancelledError")])
+def test_unfinished_handler_fails_its_event(group, settings, handle, error):
     async def main():
         async with AsyncClient(**settings) as client:
             await client.group("g").consumer(handle, until_idle=True).run()
 
     asyncio.run(main())
 
-    assert "await it" in group.describe().parked[0].error
+    assert error in group.describe().parked[0].error
 
 
 def test_concurrent_consumers_keep_each_source_in_order(client):

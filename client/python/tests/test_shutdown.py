@@ -78,6 +78,18 @@ def test_ctrl_c_ends_an_asyncio_consumer_without_failing_its_event(group, progra
     assert (group.describe().waiting in (1, 2), group.describe().failing) == (True, [])
 
 
+def test_end_of_the_event_loop_fails_no_event(group, program):
+    process = program(
+        ASYNC.replace("async with AsyncClient(**settings) as client", "if client := AsyncClient(**settings)")
+        % "await asyncio.to_thread(input)"
+    )
+    assert process.stdout.readline() == "started\n"
+
+    process.communicate("\n", TIMEOUT)
+
+    assert (group.describe().waiting, group.describe().failing) == (2, [])
+
+
 def test_second_ctrl_c_does_not_wait_for_a_hung_handler(client, program):
     client.append(NewEvent("a", "T"))
     process = program("""

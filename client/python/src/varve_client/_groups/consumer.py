@@ -223,7 +223,15 @@ class AsyncConsumer(Worker):
         began = monotonic()
         while True:
             delivery.timed_from = monotonic()
-            await self._dispatch.handle_next(delivery)
+            try:
+                await self._dispatch.handle_next(delivery)
+            except asyncio.CancelledError:
+                # asyncio.run cancels all tasks at its end, the consumer's perhaps next. That fails no event.
+                await asyncio.sleep(0)
+                if not self._stopping and not delivery.cancelled.is_set():
+                    logger.warning("%s raised CancelledError", self._dispatch.describe(delivery))
+                    delivery.refuse("the handler raised CancelledError")
+                return
             if delivery.handled == len(delivery.message.events) or monotonic() - began > _MAX_BATCH_TIME:
                 return
             # Handlers that never suspend would starve the stream.

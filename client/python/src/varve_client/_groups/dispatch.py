@@ -1,5 +1,6 @@
 """Passes each event to the application's handler for it, and reports failures."""
 
+import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
@@ -34,12 +35,11 @@ class Dispatch:
                 raise RuntimeError("the handler returned before its reaction had finished; await it")
             if not delivery.cancelled.is_set():
                 delivery.handled += 1
-        # A handler that awaits a cancelled task has failed too.
+        except (asyncio.CancelledError, KeyboardInterrupt, GeneratorExit):
+            raise
         except BaseException as error:
             if not delivery.cancelled.is_set() and not isinstance(error, Refusal):
                 logger.warning("%s failed in attempt %d", self.describe(delivery), context.attempt, exc_info=error)
-            if isinstance(error, KeyboardInterrupt | GeneratorExit):
-                raise
             delivery.refuse(str(error) if isinstance(error, Refusal) else _with_causes(error))
         finally:
             context._returned = True
