@@ -96,6 +96,8 @@ final class WebhookHandler implements ConsumerCommand.Handler {
   private Refusal failed(Delivered delivered, Response response, long sentAt)
       throws InterruptedException {
     Duration delay = RetryAfter.parse(response.retryAfter, Instant.now());
+    Duration pause =
+        OVERLOADED.contains(response.status) ? throttle.overloaded(sentAt, delay) : delay;
     Refusal refusal =
         ConsumerCommand.refusal(
             console,
@@ -108,10 +110,7 @@ final class WebhookHandler implements ConsumerCommand.Handler {
       gone = true;
     } else {
       // An open delivery keeps other consumers from retrying early, too.
-      hold(
-          delivered,
-          stopping,
-          OVERLOADED.contains(response.status) ? throttle.overloaded(sentAt, delay) : delay);
+      hold(delivered, stopping, pause);
     }
     return refusal;
   }
