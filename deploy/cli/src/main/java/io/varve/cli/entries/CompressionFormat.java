@@ -13,9 +13,9 @@ enum CompressionFormat {
       "this is a ZIP archive or an Excel workbook: unpack it, or save the sheet as CSV",
       "PK\u0003\u0004"),
   OLD_EXCEL("this is an Excel workbook: save the sheet as CSV", "\u00d0\u00cf\u0011\u00e0"),
-  ZSTD("this is packed with zstd: unpack it with 'zstd -d'", "(\u00b5/\u00fd"),
-  BZIP2("this is packed with bzip2: unpack it with 'bunzip2'", "BZh"),
-  XZ("this is packed with xz: unpack it with 'unxz'", "\u00fd7zXZ");
+  ZSTD("this is compressed with zstd: unpack it with 'zstd -d'", "(\u00b5/\u00fd"),
+  BZIP2("this is compressed with bzip2: unpack it with 'bunzip2'", "BZh"),
+  XZ("this is compressed with xz: unpack it with 'unxz'", "\u00fd7zXZ");
 
   private static final int LONGEST = 5;
 

@@ -78,7 +78,7 @@ final class EscapedRows implements TableRow.Reader {
         character = read();
         if (character < 0) {
           throw new FileFormatException(
-              "line " + line + " ends with a backslash: was the file cut off?");
+              "line " + line + " ends with a backslash: the file may be truncated");
         }
         isNull = character == 'N' && cell.isEmpty();
         character = unescape(character);

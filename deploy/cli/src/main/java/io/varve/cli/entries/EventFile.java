@@ -79,7 +79,8 @@ public record EventFile(
     }
     if (!layout.equals(Layout.NONE)) {
       throw new FileFormatException(
-          "--columns and --null are for tables, and this is JSON: say --format csv if it is a table");
+          "--columns and --null are for tables, and this is JSON: pass --format csv if it is a"
+              + " table");
     }
     return switch (found) {
       case JSONL -> new JsonLines(text, events, format.isEmpty());
@@ -91,7 +92,7 @@ public record EventFile(
   private Rows rows(InputStream text, String beginning, Format found) throws IOException {
     if (recordedAsOccurred) {
       throw new FileFormatException(
-          "this is a table: --time names the column that says when events occurred");
+          "this is a table: use --time to name the column with the occurred time");
     }
     if (found == Format.TEXT) {
       boolean windows = beginning.indexOf("\r\n") + 1 == beginning.indexOf('\n');

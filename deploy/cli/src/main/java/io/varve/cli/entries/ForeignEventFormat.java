@@ -41,7 +41,7 @@ interface ForeignEventFormat {
   static Bytes bytes(Cell text, String field) {
     if (Json.halfSurrogate(text.text(), 0) >= 0) {
       throw new EntryException(
-          "field '" + field + "' holds half of a surrogate pair: it is not Unicode text");
+          "field '" + field + "' contains an unpaired surrogate, which is invalid Unicode");
     }
     return Bytes.utf8(text.text());
   }

@@ -53,11 +53,12 @@ public enum Format {
     String text = beginning.stripLeading();
     if (SQL.matcher(text).lookingAt()) {
       throw new FileFormatException(
-          "this is a dump of a database: restore it, and export the table's rows with psql --csv or mysql --batch");
+          "this is a database dump: restore it, and export the table's rows with psql --csv or"
+              + " mysql --batch");
     }
     if (text.startsWith("+--")) {
       throw new FileFormatException(
-          "this is a table as MySQL shows it to people: write it with mysql --batch");
+          "this is MySQL's boxed table output: export it with mysql --batch");
     }
     if (text.startsWith("[")) {
       return JSON;

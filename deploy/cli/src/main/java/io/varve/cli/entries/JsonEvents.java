@@ -101,7 +101,7 @@ final class JsonEvents {
         if (!columns.payload().equals(Columns.Payload.NONE)) {
           throw EntryException.ambiguous(
               store.name()
-                  + " have their payload and metadata: leave out the flags that name them");
+                  + " already have a payload and metadata: omit the flags that set them");
         }
         return store.read(fields, rows(), columns);
       }
@@ -117,7 +117,8 @@ final class JsonEvents {
       throw new EntryException(
           e.getMessage()
               + (foreign
-                  ? "; if these are rows of a table, --source, --type and --data say which field is what"
+                  ? "; if these are rows of a table, map their fields with --source, --type and"
+                      + " --data"
                   : ""));
     }
   }
@@ -176,7 +177,7 @@ final class JsonEvents {
       throw EntryException.ambiguous(
           "field '"
               + field
-              + "' is a string that holds JSON: say --json-columns "
+              + "' is a string that holds JSON: pass --json-columns "
               + field
               + " to import that JSON, or --format jsonl (or json) to import the string");
     }

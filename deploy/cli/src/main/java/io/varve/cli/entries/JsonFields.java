@@ -30,7 +30,7 @@ final class JsonFields {
         JsonToken.START_OBJECT,
         (name, value) -> {
           if (fields.put(name, value) != null) {
-            throw new EntryException("field '" + name + "' stands twice");
+            throw new EntryException("duplicate field '" + name + "'");
           }
         });
     return fields;
@@ -80,7 +80,7 @@ final class JsonFields {
         each.accept(in.currentName(), value(in, json));
       }
       if (in.nextToken() != null) {
-        throw new EntryException("something follows the event");
+        throw new EntryException("unexpected text after the event");
       }
     } catch (IOException e) {
       throw new EntryException(mistake(json, e));

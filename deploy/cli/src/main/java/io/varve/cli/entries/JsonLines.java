@@ -69,7 +69,8 @@ final class JsonLines implements Entries {
     if (text.contains("\\\\") && JsonFields.isJson(unescaped.toString())) {
       throw new FileFormatException(
           place(line.number())
-              + " has its backslashes doubled: say --format text if PostgreSQL's COPY or MySQL wrote the file, or --format jsonl if it is meant so");
+              + " has doubled backslashes: pass --format text if PostgreSQL's COPY or MySQL wrote"
+              + " the file, or --format jsonl to keep them");
     }
     mayBeEscaped = !valid;
   }
@@ -84,7 +85,8 @@ final class JsonLines implements Entries {
     }
     if (line.text().indexOf('\0') >= 0) {
       throw new EntryException(
-          "it has zero bytes, as UTF-16 has: save the file as UTF-8, or try --encoding UTF-16LE");
+          "it contains NUL bytes and may be UTF-16: save the file as UTF-8, or try --encoding"
+              + " UTF-16LE");
     }
     return line.text();
   }

@@ -90,7 +90,8 @@ final class JsonRows {
               throw EntryException.ambiguous(
                   "the first event has no field '"
                       + name
-                      + "', so that was taken for text, and this one has: give every event the field, null if need be");
+                      + "', so the name was used as literal text, but this event has it: give"
+                      + " every event the field, even if null");
             });
   }
 }

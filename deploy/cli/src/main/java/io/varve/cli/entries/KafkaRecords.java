@@ -17,7 +17,7 @@ final class KafkaRecords implements ForeignEventFormat {
 
   @Override
   public String name() {
-    return "Kafka's records";
+    return "Kafka records";
   }
 
   @Override
@@ -29,7 +29,8 @@ final class KafkaRecords implements ForeignEventFormat {
   public Optional<NewEvent> read(Map<String, Cell> fields, JsonRows rows, Columns said) {
     if (said.type().isEmpty()) {
       throw EntryException.ambiguous(
-          "a record of Kafka has no type: say which, such as --type OrderPlaced, --type '{headers.type}' or --type '{payload.type}'");
+          "Kafka records have no type: pass one, such as --type OrderPlaced, --type"
+              + " '{headers.type}' or --type '{payload.type}'");
     }
     for (String failed : List.of("key_error", "payload_error")) {
       if (fields.containsKey(failed)) {

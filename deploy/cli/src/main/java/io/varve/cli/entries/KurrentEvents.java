@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class KurrentEvents implements ForeignEventFormat {
   @Override
   public String name() {
-    return "KurrentDB's events";
+    return "KurrentDB events";
   }
 
   @Override
@@ -58,7 +58,8 @@ final class KurrentEvents implements ForeignEventFormat {
     }
     if (first(fields, "isJson").text().equals("false")) {
       throw new EntryException(
-          "its payload is not JSON, and this form of the event does not hold its bytes: write it as an event of Varve, with dataBase64");
+          "its payload is not JSON, and this export format omits its bytes: convert it to Varve's"
+              + " format, with dataBase64");
     }
     if (!fields.containsKey("data")) {
       throw EntryException.ambiguous("it has no field 'data': read the feed with ?embed=body");

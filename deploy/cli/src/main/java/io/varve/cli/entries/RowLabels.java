@@ -161,11 +161,11 @@ final class RowLabels {
         .orElseThrow(
             () ->
                 new FileFormatException(
-                    "no column is the event's "
+                    "no column for the event's "
                         + name
                         + ": --"
                         + name
-                        + " says which, or what it is made of, such as --"
+                        + " takes a column or a template, such as --"
                         + name
                         + (name.equals("type") ? " OrderPlaced" : " 'order/{id}'")
                         + "; there "

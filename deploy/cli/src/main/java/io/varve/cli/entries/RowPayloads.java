@@ -103,7 +103,7 @@ final class RowPayloads {
           "the column '%s' seems to be a %s: export it as convert_from(%s, 'UTF8'), or name it in --text-columns"
               .formatted(
                   name,
-                  bytea ? "bytea" : "large object's id",
+                  bytea ? "bytea" : "large object id",
                   bytea ? name : "lo_get(" + name + ")"));
     }
   }
@@ -163,7 +163,7 @@ final class RowPayloads {
     return EntryException.ambiguous(
         "the column '"
             + name
-            + "' holds JSON here: say --data "
+            + "' holds JSON here: pass --data "
             + name
             + " if it is the payload, --json-columns "
             + name
@@ -177,7 +177,7 @@ final class RowPayloads {
       throw new EntryException(
           "'"
               + header.name(column)
-              + "' is no number such as 1234.5: "
+              + "' is not a number such as 1234.5: "
               + EntryException.quote(cell)
               + "; without --numbers it stays text");
     }
@@ -201,12 +201,12 @@ final class RowPayloads {
             .toList();
     if (others.size() > 1 && others.contains(header.find(DATA).orElse(-1))) {
       throw new FileFormatException(
-          "the column 'data' is the payload, and others have no part: "
+          "the column 'data' is the payload, so these columns would be lost: "
               + others.stream()
                   .map(header::name)
                   .filter(name -> !name.equalsIgnoreCase(DATA))
                   .collect(Collectors.joining(", "))
-              + "; --data says which columns make the payload");
+              + "; choose the payload columns with --data");
     }
     return others;
   }

@@ -57,7 +57,7 @@ final class Rows implements Entries {
     if (header.cells().stream()
         .anyMatch(name -> Cell.of(name).holdsStructure() || NULLS.contains(name))) {
       throw new FileFormatException(
-          "it holds values: if the table has no header, --columns names its columns");
+          "it looks like data: if the table has no header, name its columns with --columns");
     }
     for (String name : header.cells()) {
       if (!LenientUtf8.isText(name)) {
@@ -115,13 +115,14 @@ final class Rows implements Entries {
       throw EntryException.ambiguous(
           "a cell is "
               + text
-              + ": say --null '"
+              + ": pass --null '"
               + text
-              + "' if that stands for no value, or --null '' if it is text");
+              + "' if it means null, or --null '' if it is text");
     }
     if (mayBeEscaped && ESCAPE.matcher(text).find()) {
       throw EntryException.ambiguous(
-          "a cell has a backslash: say --format text if PostgreSQL's COPY or MySQL wrote the file, or --format tsv if backslashes stand for themselves");
+          "a cell has a backslash: pass --format text if PostgreSQL's COPY or MySQL wrote the"
+              + " file, or --format tsv if backslashes are literal");
     }
     return nullText.equals(Optional.of(text)) ? Cell.ABSENT : Cell.of(LenientUtf8.require(text));
   }
@@ -130,11 +131,11 @@ final class Rows implements Entries {
   private void requireWhole(TableRow row) {
     if (row.count() == 1 && columns > 1 && DECORATION.matcher(row.cells().get(0)).matches()) {
       throw EntryException.ambiguous(
-          "this is a table as psql shows it to people: write it with psql --csv");
+          "this is psql's aligned output: export it with psql --csv");
     }
-    String has = "it has " + row.count() + " cells, and the header " + columns;
+    String has = "it has " + row.count() + " cells, but the header has " + columns;
     if (row.count() < columns) {
-      throw new EntryException(has + ": was it cut off?");
+      throw new EntryException(has + ": it may be truncated");
     }
     if (row.filled() > columns) {
       throw new EntryException(has + ": put cells that hold the separator in double quotes");

@@ -93,7 +93,7 @@ final class Template {
         if (cell.kind() == Cell.Kind.JSON && cell.isBracketed()) {
           throw new EntryException(
               EntryException.quote(cell.text())
-                  + " is no name: reach into it, as in {column.field}");
+                  + " is a JSON object or array: select a field, as in {column.field}");
         }
         text.append(cell.text());
       } else {

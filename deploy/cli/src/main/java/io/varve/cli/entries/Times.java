@@ -56,8 +56,8 @@ final class Times {
       throw new EntryException(
           "'"
               + text
-              + "' is no time that is understood: write 2026-11-21T10:15:30Z or 2026-11-21 10:15:30;"
-              + " --time names the column, and --time '' none");
+              + "' is not a valid time: use 2026-11-21T10:15:30Z or 2026-11-21 10:15:30;"
+              + " choose another column with --time, or none with --time ''");
     }
     if (time instanceof OffsetDateTime whole) {
       return whole.toInstant();
@@ -69,17 +69,18 @@ final class Times {
                 new EntryException(
                     "the time '"
                         + text
-                        + "' names no zone: say which with --zone, such as --zone UTC or --zone Europe/Oslo"));
+                        + "' has no time zone: pass one, such as --zone UTC or --zone"
+                        + " Europe/Oslo"));
     List<ZoneOffset> offsets = said.getRules().getValidOffsets(local);
     if (offsets.size() != 1 && !(time instanceof LocalDate)) {
       throw EntryException.ambiguous(
           "the time '"
               + text
               + "' "
-              + (offsets.isEmpty() ? "did not exist" : "was there twice")
+              + (offsets.isEmpty() ? "does not exist" : "is ambiguous")
               + " in "
               + said
-              + ", when the clocks were changed: write it with its offset");
+              + " because of a clock change: add its UTC offset");
     }
     return local.atZone(said).toInstant();
   }

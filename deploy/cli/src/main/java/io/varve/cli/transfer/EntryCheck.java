@@ -62,7 +62,7 @@ final class EntryCheck {
         throw new EntryException(
             "it was recorded at "
                 + checked.recorded().get()
-                + ", before the event in front of it: --keep-recorded needs times that do not run backwards");
+                + ", before the previous event: --keep-recorded needs non-decreasing times");
       }
       newest = checked.recorded().get();
     }
@@ -93,7 +93,7 @@ final class EntryCheck {
     }
     Optional<Instant> recorded = keepRecorded ? entry.content().recorded() : Optional.empty();
     if (keepRecorded && recorded.isEmpty()) {
-      throw new EntryException("it does not say when it was recorded, which --keep-recorded keeps");
+      throw new EntryException("it has no recorded time, which --keep-recorded needs");
     }
     return new Checked(event, recorded);
   }
@@ -110,7 +110,7 @@ final class EntryCheck {
             Stream.of(event.source(), event.type(), event.key(), event.id(), event.contentType()),
             event.tags().stream())
         .anyMatch(name -> Json.halfSurrogate(name, 0) >= 0)) {
-      throw new EntryException("a name holds half of a surrogate pair: it is not Unicode text");
+      throw new EntryException("a name contains an unpaired surrogate, which is invalid Unicode");
     }
   }
 }

@@ -89,10 +89,11 @@ public final class ExportCommand extends EventsCommand {
       throw new UsageException("--from: the first position is 1: " + from);
     }
     if (append && from != null) {
-      throw new UsageException("--append and --from exclude each other: the file says from where");
+      throw new UsageException("--append and --from exclude each other: --append resumes at the"
+          + " file's end");
     }
     if (append && file.equals("-")) {
-      throw new UsageException("--append needs a file to go on with");
+      throw new UsageException("--append needs an output file");
     }
   }
 
@@ -105,7 +106,7 @@ public final class ExportCommand extends EventsCommand {
     }
     Path path = Path.of(file);
     if (!append && Files.exists(path)) {
-      throw CommandException.refused(path + " exists; --append goes on with it");
+      throw CommandException.refused(path + " exists; use --append to resume the export");
     }
     try (ExportFile lines = ExportFile.open(path)) {
       // A resumed export ignores --since: an age would leave a gap in the file.
@@ -207,7 +208,7 @@ public final class ExportCommand extends EventsCommand {
                 + events
                 + (events == 1 ? " event was" : " events were")
                 + " written"
-                + (standardOutput ? "" : ", and --append goes on behind them"),
+                + (standardOutput ? "" : "; use --append to resume"),
             e.field());
       } catch (IOException e) {
         throw CommandException.invalid(
@@ -249,7 +250,7 @@ public final class ExportCommand extends EventsCommand {
 
     private static CommandException otherLog(long position, String why) {
       return CommandException.refused(
-          "the file's last event, at position " + position + ", is not this log's: " + why);
+          "the file's last event, at position " + position + ", does not match this log: " + why);
     }
 
     void report(Path path) {
@@ -267,7 +268,7 @@ public final class ExportCommand extends EventsCommand {
             out.writeNumberField("eventsPerSecond", progress.rate(events));
           },
           events == 0
-              ? "exported nothing: there was no event to write"
+              ? "exported nothing: no events matched"
               : String.format(
                   Locale.ROOT,
                   "exported %,d events, positions %d to %d, in %.1f s (%,d a second)",

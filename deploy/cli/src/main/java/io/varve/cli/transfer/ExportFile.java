@@ -53,18 +53,19 @@ final class ExportFile implements Closeable {
       if (end > 0) {
         long begin = newlineBefore(file, end - 1) + 1;
         if (end - begin > MAX_LINE_BYTES) {
-          throw CommandException.refused("the last line of " + path + " is no event: too long");
+          throw CommandException.refused("the last line of " + path + " is too long to be an"
+              + " event");
         }
         line = read(file, begin, (int) (end - 1 - begin));
         try {
           position = EventJson.position(line);
         } catch (JsonSyntaxException e) {
           throw CommandException.refused(
-              "the last line of " + path + " is no exported event: " + e.getMessage());
+              "the last line of " + path + " is not an exported event: " + e.getMessage());
         }
       } else if (!LINE_START.startsWith(
           read(file, 0, (int) Math.min(file.size(), LINE_START.length())))) {
-        throw CommandException.refused("the only line of " + path + " is no exported event");
+        throw CommandException.refused("the only line of " + path + " is not an exported event");
       }
       file.truncate(end);
       file.position(end);

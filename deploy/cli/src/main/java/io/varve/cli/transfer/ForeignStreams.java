@@ -119,7 +119,8 @@ final class ForeignStreams {
       if (deletes && !scanned) {
         throw refused(
             entry,
-            "this deletes events of '%s', which only an import from a regular file honours: save the export, and import it into a new log"
+            ("this deletes events of '%s', which is only supported for a regular file: save"
+                    + " the export, and import it into a new log")
                 .formatted(retention.stream()));
       }
       hasDeletions |= deletes;

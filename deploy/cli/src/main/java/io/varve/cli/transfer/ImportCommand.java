@@ -77,7 +77,7 @@ public final class ImportCommand extends EventsCommand {
       names = "--as",
       paramLabel = "NAME",
       description =
-          "Import name for deduplication: under one name, each line, value or row lands"
+          "Import name for deduplication: under one name, each line, value or row is imported"
               + " once. Default: the SHA-256 of the content. Required for standard input.")
   private @Nullable String name;
 
@@ -142,17 +142,17 @@ public final class ImportCommand extends EventsCommand {
   @Override
   protected void check() {
     if (name != null && name.isEmpty()) {
-      throw new UsageException("--as: a name is not empty");
+      throw new UsageException("--as must not be empty");
     }
     if (name == null && file.equals("-") && !dryRun) {
-      throw new UsageException("standard input needs a name: --as NAME says what is imported");
+      throw new UsageException("standard input needs an import name: pass --as NAME");
     }
     if (keepRecorded && recordedAsOccurred) {
-      throw new UsageException("either --keep-recorded or --recorded-as-occurred");
+      throw new UsageException("--keep-recorded and --recorded-as-occurred exclude each other");
     }
     if (limitsOf != null && !dryRun) {
       throw new UsageException(
-          "--limits-of goes with --dry-run: in an import the nodes check their limits");
+          "--limits-of needs --dry-run: a real import uses the nodes' limits");
     }
     EventFile unused = eventFile();
   }
@@ -162,7 +162,7 @@ public final class ImportCommand extends EventsCommand {
     if (format != null) {
       named = Format.named(format);
       if (named.isEmpty()) {
-        throw new UsageException("--format is jsonl, json, csv, tsv or text: " + format);
+        throw new UsageException("--format must be jsonl, json, csv, tsv or text: " + format);
       }
     }
     try {
@@ -174,7 +174,7 @@ public final class ImportCommand extends EventsCommand {
           recordedAsOccurred);
     } catch (IllegalArgumentException e) {
       throw new UsageException(
-          "--encoding is an encoding such as UTF-8 or windows-1252: " + encoding);
+          "--encoding must be an encoding such as UTF-8 or windows-1252: " + encoding);
     }
   }
 
@@ -188,7 +188,7 @@ public final class ImportCommand extends EventsCommand {
       throw CommandException.invalid("there is no file " + file, "");
     }
     if (name == null && !dryRun && !Files.isRegularFile(path)) {
-      throw new UsageException(file + " is no plain file: --as NAME says what is imported");
+      throw new UsageException(file + " is not a regular file, so it needs --as NAME");
     }
     try (FileChannel channel = FileChannel.open(path)) {
       DoubleSupplier done = Files.isRegularFile(path) ? () -> part(channel) : () -> Double.NaN;

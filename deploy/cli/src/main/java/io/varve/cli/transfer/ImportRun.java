@@ -125,10 +125,10 @@ final class ImportRun {
   private String goingOn(OriginImport importing, CommandException refused, String buffer) {
     String landed =
         importing.landed() == 0
-            ? "nothing has landed"
+            ? "nothing was imported"
             : "everything before "
                 + (importing.stoppedAt().isEmpty() ? "that" : importing.stoppedAt())
-                + " has landed";
+                + " was imported";
     if (isCopy) {
       return landed
           + "; the new log is incomplete until the same command succeeds"
@@ -137,17 +137,17 @@ final class ImportRun {
               : "");
     }
     if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
-      return "another file, or this one read otherwise, has landed as "
+      return "a different file, or this one with other options, was already imported as "
           + buffer
-          + "; under another name, --as NAME, this lands beside it";
+          + "; to import this one too, pass another name with --as";
     }
     if (refused.exit() == ExitCode.UNAVAILABLE || refused.exit() == ExitCode.UNKNOWN) {
-      return landed + "; the same command goes on from there";
+      return landed + "; run the same command again to resume";
     }
     // Fixing the file changes its SHA-256, and so its default name.
     return importing.landed() == 0
         ? landed
-        : landed + "; mend the file and import it with --as " + buffer + " to go on from there";
+        : landed + "; fix the file and import it with --as " + buffer + " to resume";
   }
 
   private void report(
@@ -176,11 +176,11 @@ final class ImportRun {
     String voids =
         importing.voids() == 0
             ? ""
-            : String.format(Locale.ROOT, "; %,d %s are no events", importing.voids(), noun);
+            : String.format(Locale.ROOT, "; %,d %s skipped", importing.voids(), noun);
     if (importing.events() == 0) {
       return (count == 0
-              ? "imported nothing: there was no line"
-              : "imported nothing: no line had an event that had not landed before")
+              ? "imported nothing: the input has no entries"
+              : "imported nothing: no new events")
           + voids;
     }
     return String.format(

@@ -46,12 +46,12 @@ public final class LogCopy {
   public void into(VarveClient copy, Output output, Json.Writing fields, String text) {
     long landed = copy.originProgress(OriginImport.CLIENT, buffer).lastSequence();
     if (landed == 0 && copy.head().position() > 0) {
-      throw CommandException.invalid("that log has events of its own; name a new one", "--as");
+      throw CommandException.invalid("that log already has other events; name a new one", "--as");
     }
     if (countEqual(copy) < landed) {
       throw CommandException.invalid(
           "that log holds an earlier copy that differs from this one: events were erased or have"
-              + " expired since, or it went further. Drop it, and name a new one",
+              + " expired since, or that copy is longer. Drop it, and name a new one",
           "--as");
     }
     try (Events events = new Events()) {

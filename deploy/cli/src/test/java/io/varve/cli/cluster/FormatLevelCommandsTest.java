@@ -63,7 +63,7 @@ class FormatLevelCommandsTest {
 
     refused(EVENT.formatted(4, "2020-06-01T00:00:00Z"), "before the log's last recorded time");
     refused(EVENT.formatted(4, "2999-01-01T00:00:00Z"), "in the future");
-    refused("{\"source\":\"s\",\"type\":\"T\"}", "line 1: it does not say when it was recorded");
+    refused("{\"source\":\"s\",\"type\":\"T\"}", "line 1: it has no recorded time");
     assertThat(cli.run("import", "--as", "x", "--keep-recorded", "--recorded-as-occurred").exit())
         .isEqualTo(2);
   }

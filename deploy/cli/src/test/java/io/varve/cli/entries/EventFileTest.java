@@ -180,19 +180,19 @@ class EventFileTest {
   void aColumnOfDataIsThePayloadItself() throws IOException {
     assertThat(read("source\ttype\tdata\ns\tT\t{\"n\": 1.10}\n")).containsExactly(ONE);
     assertThatThrownBy(() -> open("source,type,data,amount\n"))
-        .hasMessageContaining("have no part: amount; --data says");
+        .hasMessageContaining("would be lost: amount; choose the payload columns with --data");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '!',
       value = {
-        "s,T,1,2            ! it has 4 cells, and the header 3: put cells",
-        "s,T                ! it has 2 cells, and the header 3: was it cut off?",
+        "s,T,1,2            ! it has 4 cells, but the header has 3: put cells",
+        "s,T                ! it has 2 cells, but the header has 3: it may be truncated",
         "s,,1               ! the type is empty",
-        "s,T,noon           ! 'noon' is no time that is understood",
-        "s,T,01/02/2026     ! is no time that is understood",
-        "s,T,2026-11-21     ! names no zone: say which with --zone",
+        "s,T,noon           ! 'noon' is not a valid time",
+        "s,T,01/02/2026     ! is not a valid time",
+        "s,T,2026-11-21     ! has no time zone: pass one, such as --zone",
       })
   void rowsThatCouldBeMisreadAreRefused(String row, String why) throws IOException {
     List<Entry> rows = all(open("source,type,time\n\n" + row + "\ns,T,2026-11-21 10:15 UTC\n"));
@@ -230,8 +230,8 @@ class EventFileTest {
   @CsvSource(
       delimiter = '!',
       value = {
-        "Orders of 2026,,       ! line 1 is the header: no column is the event's source",
-        "source,amount          ! no column is the event's type: --type says which",
+        "Orders of 2026,,       ! line 1 is the header: no column for the event's source",
+        "source,amount          ! no column for the event's type: --type takes a column",
         "source,type,x,X        ! two columns have the name 'X'",
       })
   void filesThatAreSomethingElseAreRefused(String text, String why) {

@@ -85,7 +85,7 @@ class LogsPageTest {
                       "tenant-birch",
                       "--spare")
                   .err())
-          .contains("events of its own");
+          .contains("already has other events");
       assertThat(cli.run("log", "restore", backups, "--from", "tenant-acme", "--as", "other").err())
           .contains("was dropped after that backup; --spare");
       assertThat(cli.run("log", "restore", backups, "--from", "nobody", "--as", "other").err())

@@ -94,9 +94,9 @@ class ExportCommandTest {
     Cli.Result append = cli.run("export", "--append", file.toString());
 
     assertThat(plain.exit()).isEqualTo(1);
-    assertThat(plain.err()).contains("exists; --append goes on with it");
+    assertThat(plain.err()).contains("exists; use --append to resume the export");
     assertThat(append.exit()).isEqualTo(1);
-    assertThat(append.err()).contains("the last line of " + file + " is no exported event");
+    assertThat(append.err()).contains("the last line of " + file + " is not an exported event");
     assertThat(file).hasContent("dear to me\n");
   }
 
@@ -112,7 +112,7 @@ class ExportCommandTest {
 
       assertThat(result.exit()).isEqualTo(1);
       assertThat(result.err())
-          .contains("the file's last event, at position " + position + ", is not this log's");
+          .contains("the file's last event, at position " + position + ", does not match this log");
       assertThat(Files.readAllLines(file)).hasSize(1);
     }
   }

@@ -19,7 +19,7 @@ class ExportFileTest {
   void otherFileWithoutANewlineIsRefusedAndKept() throws IOException {
     Path file = Files.writeString(directory.resolve("a"), "{\"settings\":1}");
 
-    assertThatThrownBy(() -> ExportFile.open(file)).hasMessageContaining("no exported event");
+    assertThatThrownBy(() -> ExportFile.open(file)).hasMessageContaining("not an exported event");
     assertThat(file).hasContent("{\"settings\":1}");
   }
 

@@ -68,7 +68,8 @@ class ImportCommandTest {
     assertThat(again.get("events").asInt()).isZero();
     assertThat(again.get("lines").asInt()).isEqualTo(count);
     assertThat(numbers("-hot")).hasSize(429);
-    assertThat(cli.run("import", file.toString()).out()).startsWith("imported nothing: no line");
+    assertThat(cli.run("import", file.toString()).out()).startsWith("imported nothing: no new"
+        + " events");
   }
 
   @Test
@@ -182,7 +183,7 @@ class ImportCommandTest {
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.err())
         .contains("line 3: an event has no field 'sorce'")
-        .contains("everything before line 3 has landed");
+        .contains("everything before line 3 was imported");
     assertThat(result.onlyJson().get("code").asText()).isEqualTo("INVALID_ARGUMENT");
     assertThat(data()).containsExactly("1", "2");
   }
@@ -251,7 +252,7 @@ class ImportCommandTest {
     Cli.Result result = cli.input(lines).run("import", "--as", source);
 
     assertThat(result.exit()).isEqualTo(1);
-    assertThat(result.err()).contains("line 2: type", "everything before line 2 has landed");
+    assertThat(result.err()).contains("line 2: type", "everything before line 2 was imported");
     assertThat(data()).containsExactly("1");
   }
 
@@ -307,7 +308,7 @@ class ImportCommandTest {
 
     Cli.Result otherwise = cli.run(with(flags, "--tag", "t"));
     assertThat(otherwise.exit()).isEqualTo(1);
-    assertThat(otherwise.err()).contains("under another name, --as NAME");
+    assertThat(otherwise.err()).contains("pass another name with --as");
   }
 
   @Test
@@ -330,7 +331,7 @@ class ImportCommandTest {
             .run("import", "--json", "--as", source);
 
     assertThat(result.exit()).isEqualTo(1);
-    assertThat(result.err()).contains("line 2: data").contains("before line 2 has landed");
+    assertThat(result.err()).contains("line 2: data").contains("before line 2 was imported");
     assertThat(result.onlyJson().get("field").asText()).isEqualTo("data");
     assertThat(data()).containsExactly("1");
   }
@@ -383,7 +384,8 @@ class ImportCommandTest {
   void standardInputNeedsAName() {
     assertThat(cli.input("").run("import").exit()).isEqualTo(2);
     assertThat(cli.input("").run("import", "-", "--as", "").exit()).isEqualTo(2);
-    assertThat(cli.run("import", "/dev/null").err()).contains("--as NAME says what is imported");
+    assertThat(cli.run("import", "/dev/null").err()).contains("is not a regular file, so it needs"
+        + " --as NAME");
   }
 
   private static String[] with(String[] flags, String... more) {

@@ -97,13 +97,13 @@ class OtherProgramsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "postgresql-copy-rows.txt | `` | say --format text",
-            "postgresql-copy-header.txt | `` | say --format text",
-        "mariadb-batch.txt | `` | say --format text", "mariadb-rows.txt | `` | say --format text",
-        "postgresql-copy.txt | --format text | --columns names its columns",
-            "mariadb-batch.txt | --format text | say --null 'NULL'",
-        "postgresql-aligned.txt | `` | write it with psql --csv",
-            "mariadb-table.txt | `` | write it with mysql --batch"
+        "postgresql-copy-rows.txt | `` | pass --format text",
+            "postgresql-copy-header.txt | `` | pass --format text",
+        "mariadb-batch.txt | `` | pass --format text", "mariadb-rows.txt | `` | pass --format text",
+        "postgresql-copy.txt | --format text | name its columns with --columns",
+            "mariadb-batch.txt | --format text | pass --null 'NULL'",
+        "postgresql-aligned.txt | `` | export it with psql --csv",
+            "mariadb-table.txt | `` | export it with mysql --batch"
       })
   void withoutItsFlagItIsRefusedAndNotPassedOver(String sample, String flags, String fix) {
     Cli.Result result = dryRun(SAMPLES.resolve(sample), TABLE + flags + " --void-invalid");
@@ -202,23 +202,23 @@ class OtherProgramsTest {
       {"source":"a","type":"T","tombstone":true} | `` | a tombstone needs a key
       {"source":"a\\u0000","type":"T"} | `` | must not contain NUL
       {"source":"\\ud800","type":"T"} | `` | half of a surrogate pair
-      {"source":"a","type":"T"} | --keep-recorded | does not say when it was recorded
+      {"source":"a","type":"T"} | --keep-recorded | has no recorded time
       {"source":"a","type":"T","recorded":"2026-01-02T00:00:00Z"}⏎{"source":"a","type":"T","recorded":"2026-01-01T00:00:00Z"} | --keep-recorded | line 2: it was recorded at
       {"source":"a","type":"T","id":1.0} | `` | field 'id' must be a string
       {"source":"a","type":"T","data":"{\\"n\\":1}"} | `` | --json-columns data
-      {"source":"a","type":"T","data":"a\\\\nb"} | `` | backslashes doubled
-      {"stream":"a","type":"T"} | `` | --source, --type and --data say
+      {"source":"a","type":"T","data":"a\\\\nb"} | `` | doubled backslashes
+      {"stream":"a","type":"T"} | `` | map their fields with --source, --type and --data
       {"source":"a","type":"T"}⏎{"source":"a","type":"T","sku":"1"} | --key sku | the first event has no field 'sku'
       source,type,n,j⏎a,T,1,[1] | `` | the column 'j' holds JSON
       source,type,j⏎a,T,text⏎a,T,[1] | `` | line 3: the column 'j' holds JSON
       source,type,j⏎a,T,[1 | `` | the column 'j' must be JSON
       source,type,j⏎a,T,\\x7b7d | `` | convert_from(j, 'UTF8')
-      source,type,time⏎a,T,2026-10-25 02:30:00 | --zone Europe/Oslo | was there twice
-      source,type,time⏎a,T,2026-03-29 02:30:00 | --zone Europe/Oslo | did not exist
-      source,type,time⏎a,T,0000-00-00 00:00:00 | --zone UTC | is no time
-      --⏎-- PostgreSQL database dump | `` | this is a dump of a database
-      {"topic":"t","partition":0,"offset":0,"payload":"x"} | `` | a record of Kafka has no type
-      {"specversion":"0.3","source":"a","type":"T"} | `` | CloudEvents 1.0 are read
+      source,type,time⏎a,T,2026-10-25 02:30:00 | --zone Europe/Oslo | is ambiguous
+      source,type,time⏎a,T,2026-03-29 02:30:00 | --zone Europe/Oslo | does not exist
+      source,type,time⏎a,T,0000-00-00 00:00:00 | --zone UTC | is not a valid time
+      --⏎-- PostgreSQL database dump | `` | this is a database dump
+      {"topic":"t","partition":0,"offset":0,"payload":"x"} | `` | Kafka records have no type
+      {"specversion":"0.3","source":"a","type":"T"} | `` | only CloudEvents 1.0 is supported
       {"entries":[],"links":[]} | `` | newest event first
       {"streamId":"a","eventType":"T","eventNumber":1,"data":{}}⏎{"streamId":"a","eventType":"T","eventNumber":0,"data":{}} | `` | oldest first
       {"streamId":"a","eventType":"T","eventNumber":0} | `` | embed=body
