@@ -29,13 +29,13 @@ public record AppendId(
   public AppendId {
     Objects.requireNonNull(id, "id");
     if (knownPosition < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + knownPosition);
+      throw new IllegalArgumentException("position must not be negative: " + knownPosition);
     }
     // Null in an id that was serialized before this component existed.
     traceparent = Objects.requireNonNullElse(traceparent, "");
     if (!traceparent.isEmpty() && !TRACEPARENT.matcher(traceparent).matches()) {
       throw new IllegalArgumentException(
-          "a traceparent is 00-TRACE-SPAN-FLAGS in lowercase hex: " + traceparent);
+          "traceparent must be 00-TRACE-SPAN-FLAGS in lowercase hex: " + traceparent);
     }
   }
 

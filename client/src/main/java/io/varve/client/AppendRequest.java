@@ -54,7 +54,7 @@ public record AppendRequest(
       }
     }
     if (identity instanceof Origin && !conditions.isEmpty()) {
-      throw new IllegalArgumentException("a run of an origin has no conditions");
+      throw new IllegalArgumentException("an append with an origin cannot have conditions");
     }
   }
 

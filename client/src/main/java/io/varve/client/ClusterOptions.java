@@ -17,7 +17,7 @@ public record ClusterOptions(
   public ClusterOptions {
     targets = targets.stream().map(String::strip).toList();
     if (targets.isEmpty()) {
-      throw new IllegalArgumentException("name at least one target");
+      throw new IllegalArgumentException("at least one target is required");
     }
     Objects.requireNonNull(tls, "tls");
     token.ifPresent(ClusterOptions::checkToken);
@@ -41,7 +41,7 @@ public record ClusterOptions(
 
   static void checkToken(String token) {
     if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-      throw new IllegalArgumentException("a token is printable ASCII without blanks");
+      throw new IllegalArgumentException("the token must be printable ASCII without spaces");
     }
   }
 

@@ -16,16 +16,17 @@ public record ConcurrencyScope(Filter filter, long after) implements Condition {
   public ConcurrencyScope {
     Objects.requireNonNull(filter, "filter");
     if (after < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + after);
+      throw new IllegalArgumentException("position must not be negative: " + after);
     }
     if (!filter.sourcePrefixes().isEmpty()) {
       throw new IllegalArgumentException(
-          "the filter of a scope cannot name prefixes of sources: only those of reads and subscriptions can");
+          "the filter of a scope cannot have source prefixes: only reads and subscriptions support"
+              + " them");
     }
     if (filter.exceptTypes().isPresent()) {
       throw new IllegalArgumentException(
-          "the filter of a scope cannot match any event or leave out types (exceptTypes): only"
-              + " those of reads and subscriptions can");
+          "the filter of a scope cannot match all events or exclude types (exceptTypes): only reads"
+              + " and subscriptions support that");
     }
   }
 

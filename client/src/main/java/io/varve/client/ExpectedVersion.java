@@ -45,7 +45,7 @@ public record ExpectedVersion(String source, Expected expected) implements Condi
   public record Exactly(long version) implements Expected {
     public Exactly {
       if (version < 0) {
-        throw new IllegalArgumentException("a version is never negative: " + version);
+        throw new IllegalArgumentException("version must not be negative: " + version);
       }
     }
   }

@@ -48,7 +48,7 @@ public record GroupSettings(
     Objects.requireNonNull(retryParked, "retryParked");
     if (attempts < 1 || maxBehind < 1) {
       throw new IllegalArgumentException(
-          "attempts and maxBehind are at least 1, not " + attempts + " and " + maxBehind);
+          "attempts and maxBehind must be at least 1, not " + attempts + " and " + maxBehind);
     }
   }
 

@@ -23,7 +23,7 @@ public record GroupUpdate(
     Objects.requireNonNull(retryParked, "retryParked");
     if (attempts.orElse(1) < 1 || maxBehind.orElse(1) < 1) {
       throw new IllegalArgumentException(
-          "attempts and maxBehind are at least 1, not "
+          "attempts and maxBehind must be at least 1, not "
               + Math.min(attempts.orElse(1), maxBehind.orElse(1)));
     }
   }

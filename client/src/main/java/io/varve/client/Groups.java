@@ -54,7 +54,7 @@ public interface Groups {
    * @throws UnimplementedException if the nodes are too old; use {@link #createOrUpdate} with them
    */
   default GroupUpdate.Result update(String name, GroupUpdate changes) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no update");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support update");
   }
 
   /**

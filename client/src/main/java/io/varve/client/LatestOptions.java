@@ -43,7 +43,7 @@ public record LatestOptions(
     Objects.requireNonNull(afterSource, "afterSource");
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     if (asOf < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + asOf);
+      throw new IllegalArgumentException("position must not be negative: " + asOf);
     }
     PageSizes.require(pageSize, MAX_PAGE_SIZE);
   }

@@ -25,7 +25,7 @@ public record Origin(String clientId, String bufferId, long firstSequence, List<
     Objects.requireNonNull(bufferId, "bufferId");
     voids = List.copyOf(voids);
     if (clientId.isEmpty() || bufferId.isEmpty()) {
-      throw new IllegalArgumentException("an origin has a client id and a buffer id");
+      throw new IllegalArgumentException("an origin needs a client id and a buffer id");
     }
     if (firstSequence < 1) {
       throw new IllegalArgumentException("sequence numbers begin at 1: " + firstSequence);
@@ -34,7 +34,7 @@ public record Origin(String clientId, String bufferId, long firstSequence, List<
     for (long number : voids) {
       if (number <= before) {
         throw new IllegalArgumentException(
-            "voids must rise, from " + firstSequence + " on: " + voids);
+            "voids must be ascending and at least " + firstSequence + ": " + voids);
       }
       before = number;
     }

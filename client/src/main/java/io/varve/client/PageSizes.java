@@ -7,7 +7,7 @@ final class PageSizes {
 
   static void require(int pageSize, int max) {
     if (pageSize < 1 || pageSize > max) {
-      throw new IllegalArgumentException("a page has 1 to " + max + " entries: " + pageSize);
+      throw new IllegalArgumentException("page size must be 1 to " + max + ": " + pageSize);
     }
   }
 }

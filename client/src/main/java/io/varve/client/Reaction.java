@@ -40,7 +40,7 @@ public record Reaction(UUID group, String log, String source, long version) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "a reaction is GROUP-ID:LOG:VERSION:SOURCE, as a delivery has it");
+          "a reaction must be GROUP-ID:LOG:VERSION:SOURCE, as given in the delivery");
     }
     return new Reaction(
         UUID.fromString(parts.group(1)),

@@ -14,7 +14,7 @@ public record ReadConsistency(boolean answersLocally, long atLeast) {
 
   public ReadConsistency {
     if (atLeast < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + atLeast);
+      throw new IllegalArgumentException("position must not be negative: " + atLeast);
     }
   }
 

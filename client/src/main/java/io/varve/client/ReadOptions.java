@@ -42,7 +42,7 @@ public record ReadOptions(
     Objects.requireNonNull(consistency, "consistency");
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     if (source.isPresent() && filter.isPresent()) {
-      throw new IllegalArgumentException("name a source or a filter, not both");
+      throw new IllegalArgumentException("specify a source or a filter, not both");
     }
     if (fromPosition.isPresent() && fromVersion.isPresent()) {
       throw new IllegalArgumentException("start from a position or a version, not both");
@@ -51,7 +51,7 @@ public record ReadOptions(
       throw new IllegalArgumentException("a version to start from needs a source");
     }
     if (fromPosition.orElse(0) < 0 || fromVersion.orElse(0) < 0 || limit < 0) {
-      throw new IllegalArgumentException("positions, versions and limits are never negative");
+      throw new IllegalArgumentException("positions, versions and limits must not be negative");
     }
   }
 

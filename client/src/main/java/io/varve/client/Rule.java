@@ -18,7 +18,7 @@ public record Rule(String prefix, Optional<Duration> maxAge, long maxCount, bool
     Objects.requireNonNull(prefix, "prefix");
     Objects.requireNonNull(maxAge, "maxAge");
     if (maxCount < 0) {
-      throw new IllegalArgumentException("maxCount is never negative: " + maxCount);
+      throw new IllegalArgumentException("maxCount must not be negative: " + maxCount);
     }
   }
 

@@ -27,7 +27,7 @@ public record SubscribeOptions(
     Objects.requireNonNull(filter, "filter");
     Objects.requireNonNull(start, "start");
     if (source.isPresent() && filter.isPresent()) {
-      throw new IllegalArgumentException("name a source or a filter, not both");
+      throw new IllegalArgumentException("specify a source or a filter, not both");
     }
     if (start instanceof AfterVersion && source.isEmpty()) {
       throw new IllegalArgumentException("a version to start after needs a source");
@@ -71,7 +71,7 @@ public record SubscribeOptions(
   public record AfterPosition(long position) implements Start {
     public AfterPosition {
       if (position < 0) {
-        throw new IllegalArgumentException("a position is never negative: " + position);
+        throw new IllegalArgumentException("position must not be negative: " + position);
       }
     }
   }
@@ -84,7 +84,7 @@ public record SubscribeOptions(
   public record AfterVersion(long version) implements Start {
     public AfterVersion {
       if (version < 0) {
-        throw new IllegalArgumentException("a version is never negative: " + version);
+        throw new IllegalArgumentException("version must not be negative: " + version);
       }
     }
   }

@@ -32,7 +32,8 @@ public record Timer(
     Objects.requireNonNull(name, "name");
     if (at.stream().count() + delay.stream().count() != event.stream().count()) {
       throw new IllegalArgumentException(
-          "a timer has an event and either a time or a delay; a cancellation has none of them");
+          "a timer needs an event and either a time or a delay; a cancellation must have none of"
+              + " them");
     }
     if (event.orElse(null) instanceof NewEvent encoded) {
       source = encoded.source();

@@ -23,7 +23,7 @@ public record TlsOptions(
     Objects.requireNonNull(certificateChain, "certificateChain");
     Objects.requireNonNull(privateKey, "privateKey");
     if (certificateChain.isPresent() != privateKey.isPresent()) {
-      throw new IllegalArgumentException("a certificate and its private key go together");
+      throw new IllegalArgumentException("a certificate and its private key must be set together");
     }
   }
 

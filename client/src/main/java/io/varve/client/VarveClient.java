@@ -61,7 +61,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default VarveClient log(String name) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support multiple logs");
   }
 
   /** Returns the name of this client's log. The default implementation returns "default". */
@@ -75,7 +75,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Logs logs() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support multiple logs");
   }
 
   /**
@@ -98,7 +98,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Erasures erasures() {
-    throw new UnsupportedOperationException(getClass().getName() + " erases nothing");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support erasure");
   }
 
   /**
@@ -107,7 +107,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Rules rules() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no rules");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support rules");
   }
 
   // ---- schemas ----
@@ -118,7 +118,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Schemas schemas() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no schemas");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support schemas");
   }
 
   // ---- consumer groups ----
@@ -129,7 +129,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Groups groups() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no groups");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support groups");
   }
 
   // ---- connecting ----
@@ -250,7 +250,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default CompletableFuture<EventsPage> readPageAsync(ReadOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no readPageAsync");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support readPageAsync");
   }
 
   /**
@@ -296,7 +296,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Paged<PendingTimer> listTimers(String source) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no timers");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support timers");
   }
 
   /**
@@ -305,7 +305,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default CompletableFuture<TimersPage> listTimersPageAsync(ListTimersOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no timers");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support timers");
   }
 
   /** Finds the newest position recorded at or before a time; 0 if there is none. */
@@ -376,7 +376,7 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default ClusterAdmin admin() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no admin");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support admin");
   }
 
   /**
@@ -386,12 +386,12 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default CompletableFuture<NodeReport> nodeReportAsync() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no nodeReport");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support nodeReport");
   }
 
   /** Blocking form of {@link #nodeReportAsync}. */
   default NodeReport nodeReport() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no nodeReport");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support nodeReport");
   }
 
   /**

@@ -262,7 +262,7 @@ class TracingTest {
             json.readValue(json.writeValueAsString(id.withTraceparent(TRACEPARENT)), AppendId.class)
                 .traceparent())
         .isEqualTo(TRACEPARENT);
-    assertThatThrownBy(() -> id.withTraceparent("\"")).hasMessageContaining("a traceparent is");
+    assertThatThrownBy(() -> id.withTraceparent("\"")).hasMessageContaining("traceparent must be");
   }
 
   @Test

@@ -251,7 +251,7 @@ public final class ConfigSection implements AutoCloseable {
                 + NameSuggestions.to(entry.getKey(), known)
                     .map(near -> "did you mean '" + near + "'? ")
                     .orElse("")
-                + "Known here: "
+                + "Valid keys: "
                 + String.join(", ", known));
       }
     }
@@ -272,7 +272,7 @@ public final class ConfigSection implements AutoCloseable {
               + at(meant.get())
               + "'; did you mean '"
               + key
-              + "'? That is required");
+              + "'? That key is required");
     }
     String variable = new ConfigKey(at(key), "", "", "").variable();
     String elsewhere =

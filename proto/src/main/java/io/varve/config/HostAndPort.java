@@ -19,7 +19,7 @@ public record HostAndPort(String host, int port) {
     HostAndPort address = parse(text, 1);
     if (address.host.indexOf(':') >= 0 && !text.startsWith("[")) {
       throw new IllegalArgumentException(
-          "an IPv6 address stands in brackets: '" + address.text() + "', not '" + text + "'");
+          "an IPv6 address must be in brackets: '" + address.text() + "', not '" + text + "'");
     }
     return address;
   }
@@ -51,7 +51,7 @@ public record HostAndPort(String host, int port) {
       int port = Integer.parseInt(text.substring(colon + 1));
       if (port < minPort || port > 65_535) {
         throw new IllegalArgumentException(
-            "the port is not " + minPort + " to 65535: '" + text + "'");
+            "the port must be " + minPort + " to 65535: '" + text + "'");
       }
       return new HostAndPort(host, port);
     } catch (NumberFormatException e) {

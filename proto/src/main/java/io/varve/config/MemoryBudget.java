@@ -114,12 +114,12 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   @Override
   public String toString() {
     String jvm =
-        "at most %d of %d MiB: heap %d, the JVM beside it %d, direct buffers %d"
+        "at most %d of %d MiB: heap %d, JVM overhead %d, direct buffers %d"
             .formatted(most() / MIB, limit / MIB, heap / MIB, JVM / MIB, direct / MIB);
     return blockCache == 0
         ? jvm
         : jvm
-            + ", block cache %d, write buffers twice %d"
+            + ", block cache %d, write buffers 2 x %d"
                 .formatted(blockCache / MIB, writeBuffers / MIB);
   }
 }

@@ -77,10 +77,10 @@ public final class Overrides {
                   && !SERVICE_LINK.matcher(variable).matches()) {
                 throw new ConfigException(
                     variable
-                        + ": no key has this environment variable"
+                        + ": unknown environment variable"
                         + NameSuggestions.to(variable, paths.keySet())
                             .map(near -> "; did you mean " + near + "?")
-                            .orElse("; docs/configuration.md lists those there are"));
+                            .orElse("; docs/configuration.md lists the valid ones"));
               }
             });
     return this;
@@ -103,7 +103,7 @@ public final class Overrides {
               + "'"
               + NameSuggestions.to(path, paths)
                   .map(near -> "; did you mean '" + near + "'?")
-                  .orElse("; docs/configuration.md lists those there are"));
+                  .orElse("; docs/configuration.md lists the valid ones"));
     }
     overrides.add(new Given(path, text, flag));
     return this;

@@ -44,12 +44,13 @@ final class YamlReader {
         String cause =
             yaml.indexOf(NO_BREAK_SPACE) < 0
                 ? ""
-                : "; to YAML, the no-break space in the file is a letter: put a plain one";
+                : "; the file has a no-break space, which is not whitespace in YAML: use a plain"
+                    + " space";
         throw new ConfigException(
             value.origin() + ": expected keys, found " + value.kind() + cause);
       }
       if (parser.nextToken() != null) {
-        throw new ConfigException(line.get() + ": a second document begins; one is read");
+        throw new ConfigException(line.get() + ": found a second YAML document; only one is allowed");
       }
       return section;
     } catch (JsonProcessingException e) {
@@ -81,7 +82,7 @@ final class YamlReader {
   private static ConfigException notYaml(String where, JsonProcessingException e) {
     // The message has the error's line; the parser's location is that of the last valid token.
     String message = e.getOriginalMessage().strip().replaceAll("\\s+", " ");
-    return new ConfigException(where + "not YAML: " + message, e);
+    return new ConfigException(where + "invalid YAML: " + message, e);
   }
 
   private ConfigValue value() throws IOException {

@@ -80,6 +80,6 @@ public final class LogNames {
   public static String sealed(String name) {
     return "the log \""
         + name
-        + "\" is being moved to another cluster, and takes no changes until it has arrived";
+        + "\" is being moved to another cluster and is read-only until the move completes";
   }
 }

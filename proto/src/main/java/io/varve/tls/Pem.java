@@ -51,9 +51,9 @@ final class Pem {
       return all;
     } catch (CertificateException e) {
       throw new IOException(
-          "cannot encrypt with "
+          "cannot use "
               + file
-              + ", which must be PEM with certificates: "
+              + " for TLS: it must be a PEM file with certificates: "
               + e.getMessage(),
           e);
     }
@@ -75,7 +75,7 @@ final class Pem {
     Matcher block = KEY.matcher(read(file));
     if (!block.find()) {
       throw new IOException(
-          "cannot encrypt with " + file + ", which must be PEM with a key without a password");
+          "cannot use " + file + " for TLS: it must be a PEM file with an unencrypted private key");
     }
     try {
       byte[] der = Base64.getMimeDecoder().decode(block.group(2));
@@ -109,7 +109,7 @@ final class Pem {
     signature.initVerify(partner);
     signature.update(partner.getEncoded());
     if (!signature.verify(signed)) {
-      throw new InvalidKeyException("what it signs, the certificate does not verify");
+      throw new InvalidKeyException("the key does not match the certificate's public key");
     }
   }
 
@@ -142,7 +142,7 @@ final class Pem {
   private static String read(Path file) throws IOException {
     if (!Files.isReadable(file)) {
       throw new IOException(
-          file + (Files.exists(file) ? " may not be read by this user" : " does not exist"));
+          file + (Files.exists(file) ? " is not readable by this user" : " does not exist"));
     }
     String all = Files.readString(file, StandardCharsets.ISO_8859_1);
     String ascii = all.replaceAll("[^\\x01-\\x7f]", "");

@@ -126,7 +126,7 @@ public final class ReloadingTrustManager extends X509ExtendedTrustManager {
       factory.init(store);
       return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     } catch (GeneralSecurityException e) {
-      throw new IOException("the authorities cannot be used: " + e.getMessage(), e);
+      throw new IOException("the CA certificates cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -166,7 +166,7 @@ public final class ReloadingTrustManager extends X509ExtendedTrustManager {
           + chain[chain.length - 1].getIssuerX500Principal()
           + "'";
     }
-    return "is for " + names(chain[0]) + " and does not fit: " + failure.getMessage();
+    return "is for " + names(chain[0]) + " and was rejected: " + failure.getMessage();
   }
 
   @Override

@@ -117,7 +117,7 @@ final class GroupPropertyNames {
     if (readings.isEmpty()) {
       throw new IllegalStateException(
           name
-              + " is set, and no method has a @GroupHandler for that group; there are "
+              + " is set, but no method has a @GroupHandler for that group; known groups: "
               + new TreeSet<>(groups));
     }
     List<Reading> known = readings.stream().filter(reading -> reading.setting.isPresent()).toList();
@@ -126,13 +126,13 @@ final class GroupPropertyNames {
     if (best.size() > 1) {
       throw new IllegalStateException(
           name
-              + " fits the groups "
+              + " matches the groups "
               + best.stream().map(Reading::group).toList()
               + ": spell the name exactly, in a file or in SPRING_APPLICATION_JSON");
     }
     if (best.isEmpty() && readings.get(0).rest.startsWith("filter")) {
       // It would create a group that cannot be corrected.
-      throw new IllegalStateException(name + " is no part of a filter");
+      throw new IllegalStateException(name + " is not a filter property");
     }
     if (best.isEmpty()) {
       LOG.warn("Ignoring the unknown property {}", name);

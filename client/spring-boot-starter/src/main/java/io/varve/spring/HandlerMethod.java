@@ -61,7 +61,7 @@ record HandlerMethod(String group, Object bean, Method method) {
     check(method);
     if (!group.matches("[A-Za-z0-9._-]{1,128}")) {
       throw refused(
-          method, "a group's name is 1 to 128 characters of A-Za-z0-9._-, not '" + group + "'");
+          method, "a group name must be 1 to 128 characters of A-Za-z0-9._-, not '" + group + "'");
     }
     if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers())) {
       throw refused(
@@ -115,7 +115,7 @@ record HandlerMethod(String group, Object bean, Method method) {
             || (takes.length == 2 && takes[0] != Delivered.class && takes[1] == Delivered.class);
     if (!fits || method.getReturnType() != void.class) {
       throw refused(
-          method, "one returns void, and takes an event, an event and Delivered, or Delivered");
+          method, "it must return void and take an event, an event and Delivered, or Delivered");
     }
   }
 

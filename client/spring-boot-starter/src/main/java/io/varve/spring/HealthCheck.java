@@ -74,7 +74,7 @@ final class HealthCheck {
     try {
       return answer.get(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException late) {
-      throw new TimeoutException("no answer within varve.health.timeout, " + options.timeout());
+      throw new TimeoutException("no response within varve.health.timeout, " + options.timeout());
     } catch (ExecutionException failed) {
       throw failed.getCause() instanceof Exception cause ? cause : failed;
     }

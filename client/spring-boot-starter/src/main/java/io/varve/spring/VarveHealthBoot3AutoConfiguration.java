@@ -31,7 +31,7 @@ public class VarveHealthBoot3AutoConfiguration {
     private final HealthCheck check;
 
     Indicator(HealthCheck check) {
-      super("the Varve cluster does not answer");
+      super("the Varve cluster is not responding");
       this.check = check;
     }
 

@@ -39,7 +39,7 @@ final class VarveWarmUp implements SmartLifecycle {
     try {
       connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException late) {
-      unavailable("it has not answered within varve.warm-up.timeout, " + timeout, late);
+      unavailable("no response within varve.warm-up.timeout, " + timeout, late);
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
       // A token for other logs has connected all the same.

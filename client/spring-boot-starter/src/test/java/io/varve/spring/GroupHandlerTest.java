@@ -121,7 +121,7 @@ class GroupHandlerTest {
                 assertThat(context)
                     .getFailure()
                     .hasStackTraceContaining(
-                        "varve.groups.reciepts.concurrency is set, and no method"));
+                        "varve.groups.reciepts.concurrency is set, but no method"));
   }
 
   private static ApplicationContextRunner receipts(
@@ -218,7 +218,7 @@ class GroupHandlerTest {
     "start=0, start must be first",
     "start=head create=false, create is false",
     "start=2 log-prefix=t, cannot be a position",
-    "filter.type=A, filter.type is no part of a filter",
+    "filter.type=A, filter.type is not a filter property",
     "filter.types=, filter is empty"
   })
   void invalidPropertiesFailStartup(String properties, String error, EmbeddedVarve varve) {

@@ -353,6 +353,6 @@ class HandlerBeansTest {
   void variableThatFitsTwoGroupsIsRefused() {
     assertThatThrownBy(
             () -> bind(Map.of("VARVE_GROUPS_AB_ENABLED", "false"), Map.of(), "a-b", "a.b"))
-        .hasMessageContaining("fits the groups");
+        .hasMessageContaining("matches the groups");
   }
 }

@@ -87,14 +87,14 @@ class VarveStarterTest {
         .run(context -> assertThat(health(context)).startsWith("DOWN").contains("LogIdentity"));
     application
         .withPropertyValues("varve.token=with blanks")
-        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("a token is"));
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("token must be"));
     application
         .withPropertyValues("varve.tls.private-key=key.pem")
         .run(
             context ->
                 assertThat(context)
                     .getFailure()
-                    .hasStackTraceContaining("a certificate and its private key go together"));
+                    .hasStackTraceContaining("a certificate and its private key must be set together"));
     application
         .withBean(VarveClientCustomizer.class, () -> builder -> builder.target("nowhere"))
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining("nowhere"));

@@ -45,7 +45,7 @@ public interface Aggregate<S> {
    */
   default S applyGone(S state, Event gone) {
     throw new EventsGoneException(
-        gone, "the aggregate says what that means by overriding applyGone");
+        gone, "override the aggregate's applyGone to handle erased or expired events");
   }
 
   /** The source type that new events are labelled with; empty = none. */

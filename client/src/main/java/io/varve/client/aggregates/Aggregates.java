@@ -225,7 +225,7 @@ public final class Aggregates<S> {
         }
         // A first conflict usually means a stale cache.
         if (attempt++ > 1) {
-          retries.pause("the update was decided again");
+          retries.pause("the update was retried");
         }
       }
       entry = caughtUp(source);
@@ -265,7 +265,7 @@ public final class Aggregates<S> {
           throw new IllegalArgumentException(
               "an update of source '"
                   + before.source()
-                  + "' gave more than "
+                  + "' produced more than "
                   + MAX_EVENTS
                   + " events: split it");
         }

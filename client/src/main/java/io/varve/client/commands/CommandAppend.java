@@ -44,7 +44,7 @@ final class CommandAppend {
       throw model.failed(
           "it makes "
               + conditions.size()
-              + " checks; the log takes at most "
+              + " checks; the log allows at most "
               + ConditionSet.MAX
               + ": read by fewer filters, or split the command",
           null);

@@ -61,7 +61,7 @@ final class CommandExecution {
       } catch (AppendIdReusedException reused) {
         return appendId.flatMap(this::landed).orElseThrow(() -> reused);
       }
-      retries.pause("the decision was made again");
+      retries.pause("the command was retried");
     }
   }
 

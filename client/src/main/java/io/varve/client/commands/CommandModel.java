@@ -171,20 +171,20 @@ final class CommandModel {
       throw mistake(
           "it has "
               + found.size()
-              + " methods handle: keep one, handle() or handle(Decision), and rename the others");
+              + " handle methods: keep one, handle() or handle(Decision), and rename the others");
     }
     Method method = found.get(0);
     if (Modifier.isStatic(method.getModifiers())) {
-      throw mistake("its method handle is static: make it an instance method");
+      throw mistake("its handle method is static: make it an instance method");
     }
     Class<?>[] parameters = method.getParameterTypes();
     if (parameters.length > 1 || (parameters.length == 1 && parameters[0] != Decision.class)) {
       throw mistake(
-          "its method handle takes "
+          "its handle method takes "
               + Arrays.stream(parameters).map(Class::getName).toList()
-              + ": it takes nothing, or a "
+              + ": it must take no parameters or a "
               + Decision.class.getName()
-              + "; what else it needs is a component of the record");
+              + "; pass other inputs as record components");
     }
     return method;
   }
@@ -229,7 +229,7 @@ final class CommandModel {
                 + key.getName()
                 + " is a "
                 + key.getType().getName()
-                + ": a key is a String, a UUID, a whole number, an enum or an EventSourceId");
+                + ": a key must be a String, a UUID, a whole number, an enum or an EventSourceId");
       }
     }
     if (ids.size() == 1) {
@@ -296,7 +296,8 @@ final class CommandModel {
     if (id == null || id.isEmpty()) {
       if (streamIdFlagged) {
         throw failed(
-            "its stream id is flagged for the concurrency scope, and eventStreamId() gave none",
+            "its stream id is flagged for the concurrency scope, but eventStreamId() returned null"
+                + " or an empty string",
             null);
       }
       return "";
@@ -313,7 +314,7 @@ final class CommandModel {
     if (providesSource) {
       EventSourceId id = ((CanProvideEventSourceId) command).eventSourceId();
       if (id == null) {
-        throw failed("eventSourceId() gave null", null);
+        throw failed("eventSourceId() returned null", null);
       }
       return Optional.of(id);
     }

@@ -49,7 +49,7 @@ final class CommandThreads {
     } catch (RejectedExecutionException full) {
       return CompletableFuture.failedFuture(
           new OverloadedException(
-              "the commands' executor takes no more: " + full.getMessage(), Duration.ZERO));
+              "the command executor rejected the command: " + full.getMessage(), Duration.ZERO));
     }
   }
 

@@ -39,7 +39,7 @@ public interface EventSourceId {
     public PlainEventSourceId {
       Objects.requireNonNull(value, "value");
       if (value.isEmpty()) {
-        throw new IllegalArgumentException("an event source id is not empty");
+        throw new IllegalArgumentException("an event source id must not be empty");
       }
     }
 

@@ -74,7 +74,7 @@ final class LogDecision implements Decision {
           event,
           "command "
               + command.getName()
-              + " would decide without that, unless it reads by includingGone()"
+              + " would decide on an incomplete history; to allow that, read with includingGone()"
               + (event.source().isEmpty() ? NARROW : ""));
     }
     return codec.decodeOrThrow(event);
@@ -187,13 +187,13 @@ final class LogDecision implements Decision {
       throw new IllegalStateException(
           "command "
               + command.getName()
-              + ": its Decision was used after handle() had returned; read before");
+              + ": its Decision was used after handle() had returned");
     }
     if (Thread.currentThread() != thread) {
       throw new IllegalStateException(
           "command "
               + command.getName()
-              + ": its Decision was used by another thread than the one that runs handle()");
+              + ": its Decision was used by a thread other than the one that runs handle()");
     }
   }
 }

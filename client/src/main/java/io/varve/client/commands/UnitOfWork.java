@@ -45,7 +45,7 @@ final class UnitOfWork {
   @Nullable UnitOfWork enter(CommandModel model) {
     if (depth == MAX_DEPTH) {
       throw model.failed(
-          "commands execute each other more than " + MAX_DEPTH + " deep: is there a cycle?", null);
+          "commands are nested more than " + MAX_DEPTH + " deep: is there a cycle?", null);
     }
     depth++;
     UnitOfWork before = CURRENT.get();

@@ -146,13 +146,15 @@ public final class Delivered {
   private Reaction firstReactionIn(VarveClient log) {
     if (reactedIn.contains(log.logIdentity())) {
       throw new IllegalStateException(
-          "an event has one reaction in each log, and a second would be taken for a repetition: append all its events at once");
+          "an event can have only one reaction in each log, and a second would be dropped as a"
+              + " duplicate: append all its events at once");
     }
     return delivery
         .reactionTo(event)
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "word of expired events has no source, so a reaction to it cannot be made to land once"));
+                    "cannot react to a gap marker: it has no source, so the reaction cannot be"
+                        + " deduplicated"));
   }
 }

@@ -269,7 +269,7 @@ public final class GroupConsumer implements AutoCloseable {
   private void receive(Answer.Receipt receipt) {
     if (!receipt.late().isEmpty()) {
       LOG.warn(
-          "group {}: {} answers arrived too late, so their events will be redelivered",
+          "group {}: {} acks or nacks arrived too late, so their events will be redelivered",
           group,
           receipt.late().size());
     }

@@ -46,7 +46,8 @@ final class DefaultErasures implements Erasures {
     }
     throw new FailedPreconditionException(
         steps.report().events()
-            + " events are erased, and more go on being appended: stop their writer, and erase again");
+            + " events were erased, but more are still being appended: stop the writer and erase"
+            + " again");
   }
 
   private ErasureSteps begin(Selection selection, EraseRequest.Builder template) {

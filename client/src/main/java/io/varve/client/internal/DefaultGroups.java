@@ -61,7 +61,7 @@ final class DefaultGroups implements Groups {
   @Override
   public Groups ofPrefix(String logPrefix) {
     if (logPrefix.isEmpty()) {
-      throw new IllegalArgumentException("a prefix of logs is not empty");
+      throw new IllegalArgumentException("the log prefix must not be empty");
     }
     return new DefaultGroups(
         calls.ofPrefix(), GroupName.newBuilder().setLogPrefix(logPrefix).build());
@@ -71,7 +71,7 @@ final class DefaultGroups implements Groups {
   public Groups inLog(String log) {
     if (logs.getLogPrefix().isEmpty()) {
       throw new IllegalStateException(
-          "these are the groups of one log: use client.log(name).groups()");
+          "inLog requires a log prefix: use client.log(name).groups()");
     }
     return new DefaultGroups(calls.ofLog(log), logs.toBuilder().setLog(log).build());
   }

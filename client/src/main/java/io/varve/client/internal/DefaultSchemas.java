@@ -37,7 +37,7 @@ final class DefaultSchemas implements Schemas {
   @Override
   public Schemas ofPrefix(String logPrefix) {
     if (logPrefix.isEmpty()) {
-      throw new IllegalArgumentException("a prefix of logs is not empty");
+      throw new IllegalArgumentException("the log prefix must not be empty");
     }
     return new DefaultSchemas(
         calls.ofPrefix(), SchemaScope.newBuilder().setLogPrefix(logPrefix).build());
@@ -77,7 +77,7 @@ final class DefaultSchemas implements Schemas {
       case SCHEMA_MODE_ENFORCE -> SchemaMode.ENFORCE;
       case SCHEMA_MODE_CLOSED -> SchemaMode.CLOSED;
       case SCHEMA_MODE_UNSPECIFIED, UNRECOGNIZED ->
-          throw new UnimplementedException("the log has a mode that this client does not know");
+          throw new UnimplementedException("the log's schema mode is unknown to this client");
     };
   }
 
@@ -140,7 +140,7 @@ final class DefaultSchemas implements Schemas {
   private CheckSchemasResponse call(Optional<EventSchema> schema, long afterPosition) {
     if (!scope.getLogPrefix().isEmpty()) {
       throw new IllegalStateException(
-          "events are checked log by log: use client.log(name).schemas()");
+          "events can be checked in only one log at a time: use client.log(name).schemas()");
     }
     CheckSchemasRequest.Builder request =
         CheckSchemasRequest.newBuilder().setLog(scope.getLog()).setAfterPosition(afterPosition);

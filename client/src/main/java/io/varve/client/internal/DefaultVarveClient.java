@@ -160,7 +160,7 @@ public final class DefaultVarveClient implements VarveClient {
   public VarveClient log(String name) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException(
-          "a log's name is not empty; the default log's is \"default\"");
+          "the log name must not be empty; the default log is named \"default\"");
     }
     return shared.clientOf(name);
   }
@@ -221,7 +221,7 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public CompletableFuture<Void> connectAsync() {
     CompletableFuture<Void> connected = new CompletableFuture<>();
-    deadlines.failAfter(connected, settings.deadline(), "the cluster did not answer");
+    deadlines.failAfter(connected, settings.deadline(), "the cluster did not respond");
     CompletableFuture<Head> unused =
         headAsync(ReadConsistency.linearizable())
             .whenComplete(
@@ -283,7 +283,7 @@ public final class DefaultVarveClient implements VarveClient {
       Thread.currentThread().interrupt();
       AppendOp sent =
           answer instanceof CheckedAppend checked ? checked.lastSent() : (AppendOp) answer;
-      throw sent.outcomeUnknown("interrupted while waiting for the answer", interrupted);
+      throw sent.outcomeUnknown("interrupted while waiting for the response", interrupted);
     }
   }
 
@@ -509,7 +509,7 @@ public final class DefaultVarveClient implements VarveClient {
     } catch (InterruptedException interrupted) {
       future.cancel(false);
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while waiting for the answer", interrupted);
+      throw new UnavailableException("interrupted while waiting for the response", interrupted);
     }
   }
 

@@ -94,7 +94,7 @@ final class ErasureTargets {
   private void scanSource(String source) {
     if (SystemSource.hasRecords(source)) {
       throw new InvalidArgumentException(
-          "source is one of Varve's own, which cannot be erased", "source");
+          "source is a system source, which cannot be erased", "source");
     }
     AtomicBoolean hasExpired = new AtomicBoolean();
     read(

@@ -130,12 +130,12 @@ public final class EventJson {
   private static Reader read(String json, boolean recorded) {
     try (JsonParser in = Json.FACTORY.createParser(json)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
-        throw new JsonSyntaxException("an event is a JSON object");
+        throw new JsonSyntaxException("an event must be a JSON object");
       }
       Reader reader = new Reader(in, recorded);
       reader.read();
       if (in.nextToken() != null) {
-        throw new JsonSyntaxException("something follows the event");
+        throw new JsonSyntaxException("unexpected content after the event");
       }
       return reader;
     } catch (JsonProcessingException e) {
@@ -235,7 +235,7 @@ public final class EventJson {
       while (in.nextToken() != JsonToken.END_OBJECT) {
         String field = in.currentName();
         if (!seen.add(field)) {
-          throw new JsonSyntaxException("field '" + field + "' stands twice");
+          throw new JsonSyntaxException("field '" + field + "' appears twice");
         }
         in.nextToken();
         boolean mayBeNull = field.equals("data") || (ofTheLog && field.equals("metadata"));
@@ -298,7 +298,7 @@ public final class EventJson {
 
     private long number(String field) throws IOException {
       if (in.currentToken() != JsonToken.VALUE_NUMBER_INT || in.getLongValue() < 1) {
-        throw new JsonSyntaxException("field '" + field + "' must be a number from 1");
+        throw new JsonSyntaxException("field '" + field + "' must be a positive integer");
       }
       return in.getLongValue();
     }
@@ -312,7 +312,7 @@ public final class EventJson {
     private void exclude(String field) {
       if (seen.contains(field) && seen.contains(field + "Base64")) {
         throw new JsonSyntaxException(
-            "'" + field + "' and '" + field + "Base64' exclude each other");
+            "'" + field + "' and '" + field + "Base64' are mutually exclusive");
       }
     }
 
@@ -327,7 +327,7 @@ public final class EventJson {
       String text = in.getText();
       if (Json.halfSurrogate(text, 0) >= 0) {
         throw new JsonSyntaxException(
-            "field '" + field + "' holds half of a surrogate pair: it is not Unicode text");
+            "field '" + field + "' is not valid Unicode: it contains an unpaired surrogate");
       }
       return text;
     }

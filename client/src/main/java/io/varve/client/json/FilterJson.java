@@ -102,8 +102,7 @@ public final class FilterJson {
       String field = fields.next();
       if (scope && field.equals(EXCEPT_TYPES)) {
         throw new JsonSyntaxException(
-            "a scope cannot have \"exceptTypes\": only filters of reads and subscriptions leave out"
-                + " types");
+            "a scope cannot have \"exceptTypes\": only reads and subscriptions can exclude types");
       }
       if (!(scope ? Set.of("anyOf", "after") : Set.of("anyOf", EXCEPT_TYPES, SOURCE_PREFIXES))
           .contains(field)) {
@@ -161,7 +160,7 @@ public final class FilterJson {
 
   private static void requireObject(JsonNode node, String what) {
     if (!node.isObject()) {
-      throw new JsonSyntaxException(what + " is a JSON object");
+      throw new JsonSyntaxException(what + " must be a JSON object");
     }
   }
 
@@ -173,7 +172,7 @@ public final class FilterJson {
     if (Json.halfSurrogate(text, 0) >= 0) {
       // Encoding would replace the unpaired surrogate with a question mark.
       throw new JsonSyntaxException(
-          "\"" + name + "\" holds half of a surrogate pair: it is not Unicode text");
+          "\"" + name + "\" is not valid Unicode: it contains an unpaired surrogate");
     }
     return text;
   }

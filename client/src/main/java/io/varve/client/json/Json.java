@@ -91,7 +91,7 @@ public final class Json {
       copyValue(in, out);
       if (in.nextToken() != null) {
         throw new JsonSyntaxException(
-            "something follows the JSON value" + place(in.currentTokenLocation()));
+            "unexpected content after the JSON value" + place(in.currentTokenLocation()));
       }
     } catch (JsonProcessingException e) {
       throw new JsonSyntaxException(mistake(e));

@@ -117,11 +117,11 @@ final class BufferStore implements AutoCloseable {
       OwnerOnlyFiles.make(file);
       real = file.toRealPath();
     } catch (IOException e) {
-      throw new LocalBufferException("cannot make the buffer's file " + file + ": " + e, e);
+      throw new LocalBufferException("cannot create the buffer's file " + file + ": " + e, e);
     }
     if (!OPEN.add(real)) {
       throw new LocalBufferException(
-          file + " is open in this process already: one LocalBuffer serves all of it", null);
+          file + " is already open in this process: share one LocalBuffer", null);
     }
     boolean opened = false;
     try {
@@ -155,13 +155,14 @@ final class BufferStore implements AutoCloseable {
     } catch (MVStoreException e) {
       if (e.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
         throw new LocalBufferException(
-            file + " is open in another process. Close that, or use another name or directory", e);
+            file + " is open in another process. Close it there, or use another name or directory",
+            e);
       }
       throw new LocalBufferException(
           file
               + " cannot be opened: "
               + e.getMessage()
-              + ". If it is damaged, move it away: a new one starts, under a new buffer id",
+              + ". If it is damaged, move it away: a new one will be created, with a new buffer id",
           e);
     }
   }
@@ -177,7 +178,7 @@ final class BufferStore implements AutoCloseable {
       try {
         DurableFiles.syncName(file);
       } catch (IOException e) {
-        throw new LocalBufferException("cannot make " + file + " durable: " + e, e);
+        throw new LocalBufferException("cannot fsync " + file + ": " + e, e);
       }
       return;
     }
@@ -192,7 +193,7 @@ final class BufferStore implements AutoCloseable {
               + meta.get("client")
               + ", not to "
               + clientId
-              + ": use the key it was made with, or another name or directory",
+              + ": use the key it was created with, or another name or directory",
           null);
     }
   }

@@ -72,7 +72,7 @@ final class ByteQueue implements BodySubscriber<ByteQueue>, AutoCloseable {
           continue;
         }
         if (left <= 0) {
-          throw new IOException("nothing came for " + atMost.toSeconds() + " s");
+          throw new IOException("no data received for " + atMost.toSeconds() + " s");
         }
         left = changed.awaitNanos(left);
       }

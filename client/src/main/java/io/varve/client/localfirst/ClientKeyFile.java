@@ -46,7 +46,7 @@ final class ClientKeyFile {
     } catch (IOException e) {
       throw new LocalBufferException("cannot read or write the key file " + file + ": " + e, e);
     } catch (GeneralSecurityException e) {
-      throw new LocalBufferException("cannot make a P-256 key pair: " + e, e);
+      throw new LocalBufferException("cannot generate a P-256 key pair: " + e, e);
     }
   }
 

@@ -103,7 +103,7 @@ final class DeviceKey {
     check.initVerify(publicKey);
     check.update(text);
     if (!check.verify(sign(text))) {
-      throw new IllegalArgumentException("keyPair: the private key is not the public key's");
+      throw new IllegalArgumentException("keyPair: the private key does not match the public key");
     }
   }
 

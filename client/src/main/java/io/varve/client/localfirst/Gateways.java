@@ -207,7 +207,7 @@ final class Gateways implements AutoCloseable {
                     })));
     if (!answer.text("clientId").equals(key.clientId())) {
       throw GatewayException.invalidAnswer(
-          "the token is another client's: " + answer.text("clientId"));
+          "the token belongs to another client: " + answer.text("clientId"));
     }
     return answer.text("token");
   }
@@ -251,7 +251,7 @@ final class Gateways implements AutoCloseable {
     } catch (IOException e) {
       URI uri = request.uri();
       throw GatewayException.unreachable(
-          uri.getScheme() + "://" + uri.getAuthority() + " does not answer: " + e);
+          uri.getScheme() + "://" + uri.getAuthority() + " is not responding: " + e);
     }
   }
 
@@ -266,11 +266,11 @@ final class Gateways implements AutoCloseable {
         bytes.writeBytes(chunk);
         if (bytes.size() > MAX_ANSWER_BYTES) {
           throw GatewayException.invalidAnswer(
-              "the answer has more than " + MAX_ANSWER_BYTES + " bytes");
+              "the response has more than " + MAX_ANSWER_BYTES + " bytes");
         }
       }
     } catch (IOException e) {
-      throw GatewayException.unreachable("the answer was cut: " + e.getMessage());
+      throw GatewayException.unreachable("the response was truncated: " + e.getMessage());
     }
     return bytes.toString(StandardCharsets.UTF_8);
   }

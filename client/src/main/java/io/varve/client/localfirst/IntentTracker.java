@@ -106,7 +106,7 @@ final class IntentTracker implements Fold<Boolean> {
             ? JSON.createObjectNode()
             : parse(wish.metadata().toUtf8(), JsonNode.class);
     if (!(metadata instanceof ObjectNode object)) {
-      throw new IllegalArgumentException("wish.metadata: an intent's is a JSON object");
+      throw new IllegalArgumentException("wish.metadata: must be a JSON object");
     }
     if (!intent.buildsOn.isEmpty()) {
       object.put(Intents.BUILDS_ON, intent.buildsOn);
@@ -321,7 +321,7 @@ final class IntentTracker implements Fold<Boolean> {
       return JSON.readValue(json, type);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
-          "not the JSON of an intent or a verdict: " + e.getOriginalMessage(), e);
+          "invalid JSON for an intent or a verdict: " + e.getOriginalMessage(), e);
     }
   }
 

@@ -77,7 +77,7 @@ public final class LocalBuffer implements AutoCloseable {
     try {
       OwnerOnlyFiles.makeDirectory(directory);
     } catch (IOException e) {
-      throw new LocalBufferException("cannot make the directory " + directory + ": " + e, e);
+      throw new LocalBufferException("cannot create the directory " + directory + ": " + e, e);
     }
     this.key =
         builder
@@ -510,7 +510,7 @@ public final class LocalBuffer implements AutoCloseable {
             || address.getQuery() != null
             || address.getFragment() != null) {
           throw new IllegalArgumentException(
-              "gateway: must be http:// or https://, a host and perhaps a port: " + address);
+              "gateway: must be http:// or https://, a host and an optional port: " + address);
         }
         gateways.add(address);
       }
@@ -533,7 +533,7 @@ public final class LocalBuffer implements AutoCloseable {
      */
     public Builder name(String name) {
       if (name.isEmpty() || Json.halfSurrogate(name, 0) >= 0) {
-        throw new IllegalArgumentException("name: it is empty, or not Unicode text");
+        throw new IllegalArgumentException("name: must be non-empty, valid Unicode");
       }
       this.name =
           name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")
@@ -627,10 +627,10 @@ public final class LocalBuffer implements AutoCloseable {
      */
     public LocalBuffer open() {
       if (gateways.isEmpty()) {
-        throw new IllegalStateException("gateway: name at least one");
+        throw new IllegalStateException("gateway: at least one is required");
       }
       if (directory == null) {
-        throw new IllegalStateException("directory: name one");
+        throw new IllegalStateException("directory: is required");
       }
       return new LocalBuffer(this);
     }

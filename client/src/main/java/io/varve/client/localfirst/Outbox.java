@@ -49,7 +49,7 @@ final class Outbox {
           new OverloadedException(
               "maxPending: "
                   + maxPending
-                  + " events of this buffer have not landed yet, and that is its limit",
+                  + " events of this buffer are not committed yet, which is the limit",
               Duration.ZERO));
     }
     return enqueue(event, json);

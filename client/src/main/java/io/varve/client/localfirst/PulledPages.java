@@ -60,7 +60,7 @@ final class PulledPages {
       long next = page.fields().number("next");
       more = page.fields().truth("more");
       if (next < after || (more && next == after)) {
-        throw GatewayException.invalidAnswer("a page after " + after + " leads to " + next);
+        throw GatewayException.invalidAnswer("the page after " + after + " has an invalid 'next': " + next);
       }
       List<Pulled> items = new ArrayList<>(page.events());
       items.add(new Pulled.UpTo(next, false));
@@ -102,7 +102,7 @@ final class PulledPages {
       asOf = Optional.of(at);
       String lastKey = page.fields().text("lastKey");
       if (afterKey.equals(Optional.of(lastKey))) {
-        throw GatewayException.invalidAnswer("a page after key " + lastKey + " leads to itself");
+        throw GatewayException.invalidAnswer("the page after key " + lastKey + " does not advance");
       }
       afterKey = Optional.of(lastKey);
       begun = Optional.of(new Begun(source, page.fields().logIdentity(), at, lastKey, events));

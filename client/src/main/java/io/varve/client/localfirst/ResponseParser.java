@@ -34,7 +34,7 @@ final class ResponseParser {
     String text(String name) throws GatewayException {
       JsonNode value = byName.get(name);
       if (value == null || !value.isTextual()) {
-        throw GatewayException.invalidAnswer("the answer has no text '" + name + "'");
+        throw GatewayException.invalidAnswer("the response has no string field '" + name + "'");
       }
       return value.textValue();
     }
@@ -42,7 +42,7 @@ final class ResponseParser {
     long number(String name) throws GatewayException {
       JsonNode value = byName.get(name);
       if (value == null || !value.canConvertToExactIntegral() || !value.canConvertToLong()) {
-        throw GatewayException.invalidAnswer("the answer has no number '" + name + "'");
+        throw GatewayException.invalidAnswer("the response has no integer field '" + name + "'");
       }
       return value.longValue();
     }
@@ -50,7 +50,7 @@ final class ResponseParser {
     boolean truth(String name) throws GatewayException {
       JsonNode value = byName.get(name);
       if (value == null || !value.isBoolean()) {
-        throw GatewayException.invalidAnswer("the answer does not say whether '" + name + "'");
+        throw GatewayException.invalidAnswer("the response has no boolean field '" + name + "'");
       }
       return value.booleanValue();
     }
@@ -77,7 +77,7 @@ final class ResponseParser {
     List<Pulled.Recorded> events = new ArrayList<>();
     try (JsonParser in = FACTORY.createParser(json)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
-        throw GatewayException.invalidAnswer("the answer is not a JSON object");
+        throw GatewayException.invalidAnswer("the response is not a JSON object");
       }
       while (in.nextToken() == JsonToken.FIELD_NAME) {
         String name = in.currentName();
@@ -93,7 +93,7 @@ final class ResponseParser {
       }
       return new Page(new Fields(fields), events);
     } catch (JsonProcessingException e) {
-      throw GatewayException.invalidAnswer("the answer is not JSON: " + e.getOriginalMessage());
+      throw GatewayException.invalidAnswer("the response is not JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       // Cannot happen when reading from a String.
       throw new UncheckedIOException(e);
@@ -111,7 +111,7 @@ final class ResponseParser {
     try {
       return new Pulled.Recorded(EventJson.readRecorded(json), json);
     } catch (JsonSyntaxException e) {
-      throw GatewayException.invalidAnswer("the answer has no event: " + e.getMessage());
+      throw GatewayException.invalidAnswer("the response has an invalid event: " + e.getMessage());
     }
   }
 
@@ -120,7 +120,7 @@ final class ResponseParser {
     Map<Long, Long> positions = new HashMap<>();
     JsonNode all = fields.byName().get("positions");
     if (all == null || !all.isArray()) {
-      throw GatewayException.invalidAnswer("the answer has no 'positions'");
+      throw GatewayException.invalidAnswer("the response has no 'positions'");
     }
     for (JsonNode one : all) {
       positions.put(one.path("clientSeq").asLong(), one.path("position").asLong());
@@ -150,7 +150,7 @@ final class ResponseParser {
         status,
         new LocalProblem(
             json.path("code").asText("HTTP_" + status),
-            json.path("detail").asText("the gateway answers " + status),
+            json.path("detail").asText("the gateway returned HTTP " + status),
             Optional.ofNullable(json.path("pointer").textValue()),
             Optional.ofNullable(json.path("rule").textValue())),
         json.path("field").asText(""),

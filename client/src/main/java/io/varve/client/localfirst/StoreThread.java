@@ -121,7 +121,7 @@ final class StoreThread {
         perform(batch);
       }
     } catch (InterruptedException e) {
-      throw new AssertionError("nobody interrupts this thread", e);
+      throw new AssertionError("unexpected interrupt", e);
     } finally {
       store.close();
     }
@@ -160,7 +160,7 @@ final class StoreThread {
     }
     LocalBufferException refusal =
         new LocalBufferException(
-            broken.getMessage() + ". Close the buffer, mend that, and open it again", broken);
+            broken.getMessage() + ". Close the buffer, fix the problem, and open it again", broken);
     batch.forEach(task -> task.future.completeExceptionally(refusal));
     if (failure == null) {
       failure = broken;

@@ -151,7 +151,7 @@ final class SyncContext {
       ResponseParser.Fields origin = origin(bufferId);
       UUID identity = origin.logIdentity();
       if (now.isPresent() && !now.get().equals(identity)) {
-        throw GatewayException.invalidAnswer("the gateways lead to different logs");
+        throw GatewayException.invalidAnswer("the gateways serve different logs");
       }
       now = Optional.of(identity);
       through.put(bufferId, origin.number("landedThrough"));

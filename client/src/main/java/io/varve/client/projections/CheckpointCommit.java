@@ -25,7 +25,7 @@ public record CheckpointCommit(
     changes = List.copyOf(changes);
     if (fromPosition < 0 || toPosition < fromPosition) {
       throw new IllegalArgumentException(
-          "a checkpoint goes forward: " + fromPosition + " to " + toPosition);
+          "a checkpoint cannot be negative or move backwards: " + fromPosition + " to " + toPosition);
     }
   }
 

@@ -72,7 +72,8 @@ final class CheckpointFormat {
           || in.readLong() != MAGIC
           || ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES) != checksum.getValue()) {
         throw new CheckpointStoreException(
-            file + " is damaged or no checkpoint; delete it to start from position 0", null);
+            file + " is corrupt or not a checkpoint file; delete it to start from position 0",
+            null);
       }
       LocalProjection projection = new LocalProjection();
       projection.live = in.readInt();
@@ -90,7 +91,7 @@ final class CheckpointFormat {
       }
       return projection;
     } catch (IOException | IllegalArgumentException e) {
-      throw new CheckpointStoreException(file + " cannot be understood", e);
+      throw new CheckpointStoreException(file + " cannot be parsed", e);
     }
   }
 

@@ -66,7 +66,7 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
     try {
       lockFile.close();
     } catch (IOException e) {
-      throw new CheckpointStoreException("cannot give back " + directory, e);
+      throw new CheckpointStoreException("cannot unlock " + directory, e);
     }
   }
 
@@ -81,7 +81,7 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
     try {
       if (Files.exists(file) && Files.size(file) > MAX_BYTES) {
         throw new CheckpointStoreException(
-            file + " has more than " + MAX_BYTES + " bytes: it is no checkpoint", null);
+            file + " has more than " + MAX_BYTES + " bytes: it is not a checkpoint file", null);
       }
       return Optional.of(CheckpointFormat.decode(file, Files.readAllBytes(file)));
     } catch (NoSuchFileException e) {

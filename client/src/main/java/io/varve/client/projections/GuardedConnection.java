@@ -90,11 +90,11 @@ final class GuardedConnection implements InvocationHandler {
       throw new SQLException(
           "a projection's handler must not call Connection."
               + method.getName()
-              + "(): the transaction is the checkpoint's");
+              + "(): the checkpoint store manages the transaction");
     }
     if (over && method.getDeclaringClass() != Object.class) {
       throw new SQLException(
-          "this connection was lent to a projection's handler, which has returned");
+          "this connection cannot be used after the projection's handler has returned");
     }
     used = true;
     try {

@@ -99,7 +99,8 @@ final class JdbcTransactions {
   static void requireWhole(boolean stillThere) throws SQLException {
     if (!stillThere) {
       throw new SQLException(
-          "the transaction was rolled back while the application's code had it: by a ROLLBACK, or by an error that it did not pass on",
+          "the transaction was rolled back in application code: by a ROLLBACK, or by an error that"
+              + " the code did not rethrow",
           "25000");
     }
   }

@@ -14,7 +14,7 @@ record Layout(int partitions, boolean shared, UUID logIdentity) {
     }
     if (!equals(declared)) {
       throw new ProjectionException(
-          "%s was made %s, and now declares %s: this is fixed for a generation; rebuild as a new one"
+          "%s was created as %s, and now declares %s: this is fixed for a generation; rebuild as a new one"
               .formatted(
                   which,
                   shared ? "shared by " + partitions + " partitions" : "unshared",

@@ -181,7 +181,7 @@ final class Leases {
   }
 
   private void drop(int partition, String why) {
-    LOG.warn("the lease {} is lost: {}", log.source(partition), why);
+    LOG.warn("lost the lease {}: {}", log.source(partition), why);
     lost(partition);
     holder.end(partition);
   }

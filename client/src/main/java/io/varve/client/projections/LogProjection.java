@@ -17,7 +17,8 @@ record LogProjection<T>(
       throw new ProjectionException(
           "projection "
               + projection
-              + " has partitions; under a prefix, runners share whole logs without them");
+              + " has partitions, which a log prefix does not support: runners are assigned whole"
+              + " logs");
     }
     return new LogProjection<>(
         projection,

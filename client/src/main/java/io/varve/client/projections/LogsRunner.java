@@ -257,7 +257,8 @@ public final class LogsRunner<T> implements AutoCloseable {
     LogProjection<T> first = LogProjection.of(projections.apply(any), prefix, any);
     if (first.database().isEmpty() || first.pattern().isEmpty()) {
       throw new ProjectionException(
-          "a prefix switches over only with a JdbcCheckpointStore that has all tables of ddl(), and names such as \"invoices.\" + log");
+          "switching over a prefix requires a JdbcCheckpointStore that has all tables of ddl(), and"
+              + " names such as \"invoices.\" + log");
     }
     Projection<T> model = first.projection();
     List<String> names = new ArrayList<>();
@@ -266,7 +267,7 @@ public final class LogsRunner<T> implements AutoCloseable {
       if (!first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log))
           || !LogProjection.Location.of(projection).equals(LogProjection.Location.of(model))) {
         throw new ProjectionException(
-            "projection %s of the log %s cannot switch over with the others: all need one store, generation and form of name"
+            "projection %s of the log %s cannot switch over with the others: all need the same store, generation and name pattern"
                 .formatted(projection, log));
       }
       names.add(projection.name());

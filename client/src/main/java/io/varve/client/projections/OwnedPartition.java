@@ -183,7 +183,7 @@ final class OwnedPartition<T> {
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new CheckpointStoreException("a commit without work failed: " + e, e);
+      throw new CheckpointStoreException("a checkpoint-only commit failed: " + e, e);
     }
   }
 

@@ -34,7 +34,7 @@ public record ParkedSource(
     Objects.requireNonNull(action, "action");
     if (firstPosition < 1 || lastPosition < firstPosition || events < 1) {
       throw new IllegalArgumentException(
-          "a parked source has events from %d to %d, %d in number"
+          "invalid parked source: positions %d to %d, %d events"
               .formatted(firstPosition, lastPosition, events));
     }
     if (error.length() > MAX_ERROR_LENGTH) {

@@ -137,7 +137,7 @@ final class PartitionWorker<T> {
     boolean away = e instanceof VarveException || (!claimed && Causes.isPassing(e));
     if (!away && ++fruitless >= projection.storeAttempts()) {
       throw new ProjectionException(
-          "%s has started again from its checkpoint %d times without getting further (storeAttempts): %s"
+          "%s has restarted from its checkpoint %d times without progress (storeAttempts): %s"
               .formatted(partition, fruitless, e.getMessage()),
           e);
     }

@@ -106,7 +106,7 @@ public final class Projection<T> {
             () ->
                 new EventsGoneException(
                     missing,
-                    "projection " + this + " would be wrong without them, unless it has onMissing"))
+                    "projection " + this + " would be incomplete without them; set onMissing to handle gaps"))
         .accept(missing);
   }
 

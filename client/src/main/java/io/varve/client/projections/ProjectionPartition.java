@@ -22,14 +22,14 @@ public record ProjectionPartition(String projection, int generation, int number)
     requireGeneration(generation);
     if (number < 0 || number >= Projection.MAX_PARTITIONS) {
       throw new IllegalArgumentException(
-          "a partition's number is 0 to " + (Projection.MAX_PARTITIONS - 1) + ": " + number);
+          "a partition number must be 0 to " + (Projection.MAX_PARTITIONS - 1) + ": " + number);
     }
   }
 
   static String requireName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "a projection's name is 1 to %d letters, digits, '.', '_' and '-': '%s'"
+          "a projection name must be 1 to %d letters, digits, '.', '_' and '-': '%s'"
               .formatted(MAX_NAME_LENGTH, name));
     }
     return name;
@@ -37,7 +37,7 @@ public record ProjectionPartition(String projection, int generation, int number)
 
   static int requireGeneration(int generation) {
     if (generation < 1) {
-      throw new IllegalArgumentException("generations count from 1: " + generation);
+      throw new IllegalArgumentException("generation must be at least 1: " + generation);
     }
     return generation;
   }

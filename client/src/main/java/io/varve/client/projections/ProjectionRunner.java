@@ -333,7 +333,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     RuntimeException told =
         why instanceof RuntimeException unchecked
             ? unchecked
-            : new ProjectionException("projection " + projection + " cannot go on: " + why, why);
+            : new ProjectionException("projection " + projection + " cannot continue: " + why, why);
     int live = projection.liveGeneration();
     if (live > projection.generation()) {
       LOG.info("projection {} ends: a newer generation is live", projection);

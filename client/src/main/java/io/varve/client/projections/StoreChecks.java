@@ -27,12 +27,12 @@ final class StoreChecks {
     }
     if (to <= from) {
       throw new ProjectionException(
-          "a projection is switched over to a newer generation: " + from + " to " + to);
+          "a projection can be switched over only to a newer generation: " + from + " to " + to);
     }
   }
 
   static String tooSlow(String projection, int to, long at, long goal, Duration deadline) {
-    return "generation %d of projection '%s' has come to position %d of %d within %s; nothing was changed"
+    return "generation %d of projection '%s' reached only position %d of %d within %s; nothing was changed"
         .formatted(to, projection, at, goal, deadline);
   }
 
@@ -61,14 +61,14 @@ final class StoreChecks {
     return token != commit.token()
         ? fenced(commit.partition(), commit.token(), token)
         : new FencedException(
-            "%s stands at position %d, not at %d"
+            "%s is at position %d, not at %d"
                 .formatted(commit.partition(), position, commit.fromPosition()));
   }
 
   static void noneParked(String projection, List<ParkedSource> parked) {
     if (!parked.isEmpty()) {
       throw new ProjectionException(
-          "projection %s is not made live: it has parked sources (%d), such as '%s' for %s. Resume or skip them, or call switchOverDespiteParked"
+          "projection %s cannot be made live: it has parked sources (%d), such as '%s' for %s. Resume or skip them, or call switchOverDespiteParked"
               .formatted(projection, parked.size(), parked.get(0).source(), parked.get(0).error()));
     }
   }

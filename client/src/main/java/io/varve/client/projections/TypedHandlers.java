@@ -102,7 +102,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     }
     if (items.isEmpty() || items.size() > 16) {
       throw new IllegalStateException(
-          "a filter names 1 to 1,024 event types, and " + names.size() + " have a handler");
+          "a filter must have 1 to 1,024 event types, but " + names.size() + " have a handler");
     }
     return new Filter(items);
   }

@@ -37,7 +37,7 @@ final class Waiters {
 
   CompletableFuture<Applied> add(long position) {
     if (position < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + position);
+      throw new IllegalArgumentException("position must not be negative: " + position);
     }
     CompletableFuture<Applied> future = new CompletableFuture<>();
     Throwable failure;
@@ -86,7 +86,7 @@ final class Waiters {
       return future.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw new DeadlineExceededException(
-          what + " has not come to position " + position + " in " + deadline, e);
+          what + " did not reach position " + position + " within " + deadline, e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         cause.addSuppressed(e);

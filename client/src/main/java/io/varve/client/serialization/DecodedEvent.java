@@ -28,7 +28,7 @@ public sealed interface DecodedEvent {
               + event().type()
               + " at position "
               + event().position()
-              + " is asked for as "
+              + " was requested as "
               + type.getName()
               + ", which is not registered: add it to the EventTypes",
           null);

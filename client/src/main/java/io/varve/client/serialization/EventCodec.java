@@ -130,7 +130,7 @@ public final class EventCodec {
     try {
       if (types.knows(id.name()) && types.classOf(id).isEmpty()) {
         throw new IllegalArgumentException(
-            id + " is not registered, as other generations are: add it to the EventTypes");
+            id + " is not registered, although other generations are: add it to the EventTypes");
       }
       Object read =
           Objects.requireNonNull(writer.deserialize(data, value.getClass()), "it is read as null");

@@ -129,7 +129,7 @@ final class EventSourceIdJson {
       throw new IllegalArgumentException(
           type.getName()
               + " cannot be read from an event: an EventSourceId needs a constructor, or a static"
-              + " method of, that takes one String");
+              + " of() method, that takes one String");
     }
 
     private static boolean takesOneString(Executable maker) {
@@ -145,7 +145,7 @@ final class EventSourceIdJson {
         return by instanceof Method method ? method.invoke(null, value) : EventSourceId.of(value);
       } catch (InvocationTargetException refused) {
         throw new IllegalArgumentException(
-            type.getName() + " refuses '" + value + "': " + refused.getCause(), refused.getCause());
+            type.getName() + " rejected '" + value + "': " + refused.getCause(), refused.getCause());
       } catch (ReflectiveOperationException e) {
         throw new IllegalArgumentException(type.getName() + ": " + e.getMessage(), e);
       }

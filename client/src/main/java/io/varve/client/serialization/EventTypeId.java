@@ -12,11 +12,11 @@ public record EventTypeId(String name, int generation) {
   public EventTypeId {
     Objects.requireNonNull(name, "name");
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("an event type is not empty");
+      throw new IllegalArgumentException("an event type must not be empty");
     }
     if (generation < 1) {
       throw new IllegalArgumentException(
-          "event type '" + name + "': a generation is at least 1: " + generation);
+          "event type '" + name + "': generation must be at least 1: " + generation);
     }
   }
 

@@ -166,9 +166,9 @@ public final class EventTypes {
         throw new EventSerializationException(
             "the upcaster of "
                 + at
-                + " must give a "
+                + " must return a "
                 + step.to().getName()
-                + ", but gave "
+                + ", but returned "
                 + (next == null ? "null" : "a " + next.getClass().getName()),
             null);
       }
@@ -183,14 +183,14 @@ public final class EventTypes {
     if (annotation == null) {
       throw new IllegalArgumentException(
           type.getName()
-              + " is no event type: annotate it with @EventType(\"…\"), or register it in"
+              + " is not an event type: annotate it with @EventType(\"…\"), or register it in"
               + " EventTypes with a name");
     }
     String name = annotation.value().isEmpty() ? type.getSimpleName() : annotation.value();
     if (annotation.generation() < 1) {
       throw new IllegalArgumentException(
           type.getName()
-              + ": @EventType's generation is at least 1, but is "
+              + ": @EventType's generation must be at least 1, but is "
               + annotation.generation());
     }
     return new EventTypeId(name, annotation.generation());
@@ -280,7 +280,7 @@ public final class EventTypes {
       EventTypeId next = idOf(to);
       if (!old.name().equals(next.name()) || next.generation() != old.generation() + 1) {
         throw new IllegalArgumentException(
-            "an upcaster leads from one generation of an event type to the next, not from "
+            "an upcaster must convert from one generation of an event type to the next, not from "
                 + old
                 + " ("
                 + from.getName()
@@ -328,7 +328,7 @@ public final class EventTypes {
       NewerReader<Object> checked =
           event ->
               Objects.requireNonNull(
-                      reader.read(event), () -> "the reader of " + which + " events gave null")
+                      reader.read(event), () -> "the reader of " + which + " events returned null")
                   .map(type::cast);
       if (readers.putIfAbsent(id.name(), new OwnReader(id, checked)) != null) {
         throw new IllegalArgumentException(
@@ -386,7 +386,7 @@ public final class EventTypes {
               which
                   + " events cannot be read as "
                   + as
-                  + ", for generation "
+                  + ", because generation "
                   + types.newest(as.name())
                   + " is registered: read them as that");
         }

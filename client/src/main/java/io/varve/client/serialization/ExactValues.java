@@ -105,7 +105,7 @@ final class ExactValues extends BeanDeserializerModifier {
       }
       Object value = super.deserialize(json, context);
       if (value == null) {
-        throw refuse(json, text, "it is no such value; write null if there is none");
+        throw refuse(json, text, "it is not a valid value; write null for a missing value");
       }
       if ((type == Double.class || type == Float.class || type == Byte.class)
           && !hasEveryDigit((Number) value, text)) {

@@ -22,7 +22,7 @@ final class GenerationMetadata {
   /** Omits generation 1, so that most events need no metadata. */
   static Bytes write(int generation, Map<String, String> metadata) {
     if (metadata.containsKey(FIELD)) {
-      throw new IllegalArgumentException("the metadata '" + FIELD + "' is the event type's own");
+      throw new IllegalArgumentException("the metadata key '" + FIELD + "' is reserved");
     }
     if (generation == 1 && metadata.isEmpty()) {
       return Bytes.empty();
@@ -60,7 +60,7 @@ final class GenerationMetadata {
               || json.getNumberType() != JsonParser.NumberType.INT
               || json.getIntValue() < 1) {
             throw new IllegalArgumentException(
-                "metadata '" + FIELD + "' is no generation: " + json.getText());
+                "metadata '" + FIELD + "' is not a valid generation: " + json.getText());
           }
           return json.getIntValue();
         }

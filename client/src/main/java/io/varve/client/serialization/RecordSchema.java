@@ -101,7 +101,7 @@ final class RecordSchema {
     requirePlain(description.getClassInfo(), where);
     if (enclosing.size() >= MAX_DEPTH || !(raw.isRecord() || raw.isSealed())) {
       throw unknown(
-          where, "is a " + raw.getName() + ", which is no record or is nested too deeply");
+          where, "is a " + raw.getName() + ", which is not a record or is nested too deeply");
     }
     ObjectNode schema = mapper.createObjectNode();
     enclosing.put(type, schema);

@@ -139,7 +139,7 @@ final class RoundTripCheck {
     for (Map.Entry<?, ?> entry : written.entrySet()) {
       Object key = plain(entry.getKey());
       if (!byKey.containsKey(key)) {
-        return Optional.of(" has as a key " + describe(key) + ", and would be read without it");
+        return Optional.of(" has " + describe(key) + " as a key, and would be read without it");
       }
       Optional<String> found = difference(entry.getValue(), byKey.get(key));
       if (found.isPresent()) {

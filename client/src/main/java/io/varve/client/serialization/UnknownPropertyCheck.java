@@ -56,7 +56,7 @@ final class UnknownPropertyCheck extends DeserializationProblemHandler {
               + type.getName()
               + " has a value, but the unknown property '"
               + property
-              + "' has: is the payload of another shape?");
+              + "' does: the payload may have a different structure");
     }
     return false;
   }

@@ -96,7 +96,7 @@ class CommandDeclarationTest {
 
   @Test
   void withTwoHandles() {
-    fails(new TwoHandles(), "2 methods handle", "keep one");
+    fails(new TwoHandles(), "2 handle methods", "keep one");
   }
 
   @Command
@@ -124,7 +124,7 @@ class CommandDeclarationTest {
         new HandleWithDependencies(),
         VarveClient.class.getName(),
         Decision.class.getName(),
-        "component of the record");
+        "as record components");
   }
 
   // ---- what handle() returns ----

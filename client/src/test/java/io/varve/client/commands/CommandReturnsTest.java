@@ -406,7 +406,7 @@ class CommandReturnsTest extends CommandTest {
         .hasMessageContaining("component board, is null");
     assertThatThrownBy(() -> commands.execute(new Provided(id("a"), null)))
         .isInstanceOf(CommandFailedException.class)
-        .hasMessageContaining("eventSourceId() gave null");
+        .hasMessageContaining("eventSourceId() returned null");
   }
 
   @Command

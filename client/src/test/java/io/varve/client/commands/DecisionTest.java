@@ -226,7 +226,7 @@ class DecisionTest extends CommandTest {
     commands.execute(new Decide(id("t"), d -> failure.add(command.read().apply(d)), () -> {}));
     assertThat((Throwable) failure.get(0))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("another thread");
+        .hasMessageContaining("a thread other than");
   }
 
   @Test

@@ -145,19 +145,19 @@ class EventJsonTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "[]                                             | an event is a JSON object",
+        "[]                                             | an event must be a JSON object",
         "{\"type\":\"T\"}                               | needs a 'source'",
         "{\"source\":\"s\"}                             | needs a 'type'",
         "{\"source\":\"s\",\"type\":\"T\",\"tag\":\"x\"} | no field 'tag'",
         "{\"source\":1,\"type\":\"T\"}                  | 'source' must be a string",
         "{\"source\":\"s\",\"type\":\"T\",\"tags\":\"x\"} | must be an array of strings",
         "{\"source\":\"s\",\"type\":\"T\",\"key\":null} | is null",
-        "{\"source\":\"s\",\"source\":\"t\",\"type\":\"T\"} | stands twice",
-        "{\"source\":\"s\",\"type\":\"T\",\"data\":1,\"dataBase64\":\"\"} | exclude each other",
+        "{\"source\":\"s\",\"source\":\"t\",\"type\":\"T\"} | appears twice",
+        "{\"source\":\"s\",\"type\":\"T\",\"data\":1,\"dataBase64\":\"\"} | mutually exclusive",
         "{\"source\":\"s\",\"type\":\"T\",\"dataBase64\":\"*\"} | is not base64",
         "{\"source\":\"s\",\"type\":\"T\",\"occurred\":\"noon\"} | must be a time",
         "{\"source\":\"s\",\"type\":\"T\",\"tombstone\":\"yes\"} | must be true or false",
-        "{\"source\":\"s\",\"type\":\"T\"} {}           | something follows",
+        "{\"source\":\"s\",\"type\":\"T\"} {}           | unexpected content after",
         "{\"source\":\"s\",\"type\":\"T\"               | end-of-input",
         "{\"source\":\"s\",\"type\":\"T\",\"data\":{\"a\":NaN}} | Non-standard token 'NaN' at"
             + " column 41",

@@ -72,10 +72,10 @@ class FilterJsonTest {
       value = {
         "''                                         | there is no JSON value",
         "nonsense                                   | Unrecognized token",
-        "[]                                         | is a JSON object",
+        "[]                                         | must be a JSON object",
         "{}                                         | must be an array",
         "{\"anyOf\":{}}                             | must be an array",
-        "{\"anyOf\":[\"x\"]}                        | is a JSON object",
+        "{\"anyOf\":[\"x\"]}                        | must be a JSON object",
         "{\"anyOf\":[{\"sourcetype\":\"x\"}]}       | no field 'sourcetype'",
         "{\"anyof\":[{\"source\":\"x\"}]}           | no field 'anyof'",
         "{\"anyOf\":[{\"types\":\"x\"}]}            | must be an array of strings",

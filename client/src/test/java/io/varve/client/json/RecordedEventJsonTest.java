@@ -54,7 +54,7 @@ class RecordedEventJsonTest {
         .hasMessageContaining("'recorded'");
     assertThatThrownBy(() -> EventJson.readRecorded(start + "\"position\":0}"))
         .isInstanceOf(JsonSyntaxException.class)
-        .hasMessageContaining("'position' must be a number from 1");
+        .hasMessageContaining("'position' must be a positive integer");
   }
 
   private static final class LocalCopy {

@@ -663,7 +663,7 @@ class LocalBufferTest {
     LocalBuffer buffer = buffer("a");
     assertThatThrownBy(() -> buffer("a"))
         .isInstanceOf(LocalBufferException.class)
-        .hasMessageContaining("a.mv.db is open in this process already");
+        .hasMessageContaining("a.mv.db is already open in this process");
     buffer.close();
     buffer("a").close();
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -712,8 +712,8 @@ class LocalBufferTest {
     assertThatThrownBy(() -> LocalBuffer.builder().gateway(URI.create("ftp://x/")))
         .hasMessageContaining("gateway: must be http://");
     assertThatThrownBy(() -> LocalBuffer.builder().name(""))
-        .hasMessageContaining("name: it is empty");
-    assertThatThrownBy(() -> LocalBuffer.builder().open()).hasMessageContaining("gateway: name");
+        .hasMessageContaining("name: must be non-empty");
+    assertThatThrownBy(() -> LocalBuffer.builder().open()).hasMessageContaining("gateway: at least one");
     KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
     rsa.initialize(1024);
     assertThatThrownBy(() -> open(builder("b").gateway(NOWHERE).keyPair(rsa.generateKeyPair())))

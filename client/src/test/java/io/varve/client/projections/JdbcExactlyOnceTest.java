@@ -194,8 +194,8 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
     Eventually.holds("both to be parked", () -> runner.parked().size() == 2);
     assertThat(refused)
         .contains(
-            "a projection's handler must not call Connection.commit(): the transaction is the"
-                + " checkpoint's")
+            "a projection's handler must not call Connection.commit(): the checkpoint store"
+                + " manages the transaction")
         .anyMatch(message -> message.contains("rollback()"));
     assertThat(runner.parked().get(0).error()).contains("Connection.close()");
   }

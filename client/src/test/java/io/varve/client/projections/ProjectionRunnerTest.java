@@ -168,7 +168,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     start(projection(store).build()).close();
     assertThatThrownBy(() -> start(projection(store).partitions(8).build()))
         .isInstanceOf(ProjectionException.class)
-        .hasMessageContaining("was made unshared")
+        .hasMessageContaining("was created as unshared")
         .hasMessageContaining("8 partitions");
   }
 
@@ -184,7 +184,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     assertThatThrownBy(() -> projection(store).batchEvents(0)).hasMessageContaining("batchEvents");
     assertThatThrownBy(() -> projection(store).lease(Duration.ofMillis(1)))
         .hasMessageContaining("lease must be");
-    assertThatThrownBy(() -> projection(store).generation(0)).hasMessageContaining("from 1");
+    assertThatThrownBy(() -> projection(store).generation(0)).hasMessageContaining("at least 1");
     assertThatThrownBy(() -> projection(store).maxParkedSources(-1))
         .hasMessageContaining("maxParkedSources");
     assertThatThrownBy(() -> projection(store).maxParkedEvents(0))

@@ -171,7 +171,7 @@ class ThreeStatesTest extends ProjectionTestBase {
     runner.await(append("a"), TIMEOUT);
     database.execute("ALTER TABLE varve_checkpoint RENAME TO gone");
     long last = append("a");
-    assertEnds(runner, "4 times without getting further");
+    assertEnds(runner, "4 times without progress");
 
     database.execute("ALTER TABLE gone RENAME TO varve_checkpoint");
     start(runner.projection()).await(last, TIMEOUT);

@@ -241,7 +241,7 @@ class EventCodecTest {
     assertThatThrownBy(() -> reading(newer -> null).decode(event))
         .isInstanceOf(EventSerializationException.class)
         .hasMessageContaining("Moved at position 7")
-        .hasMessageContaining("the reader of newer events gave null");
+        .hasMessageContaining("the reader of newer events returned null");
     IOException cause = new IOException("no map");
     assertThatThrownBy(
             () ->

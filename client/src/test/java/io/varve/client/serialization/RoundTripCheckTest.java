@@ -249,7 +249,7 @@ class RoundTripCheckTest {
         Arguments.of(new Generic<>(new Opened(1)), "Generic.value is the Opened"),
         Arguments.of(
             new Generic<>(Map.of("at", Instant.EPOCH)), "Generic.value[at] is the Instant"),
-        Arguments.of(new Generic<>(Map.of(1, "one")), "has as a key the Integer 1"),
+        Arguments.of(new Generic<>(Map.of(1, "one")), "has the Integer 1 as a key"),
         Arguments.of(new Keyed(Map.of(new Opened(1), "")), "Key deserializer"),
         Arguments.of(
             new Nested(Optional.empty(), List.of(new Base(), new Derived())), "Nested.bases[1]"),

@@ -143,7 +143,7 @@ public final class BackupWriter {
       while (rest > 0) {
         byte[] chunk = new byte[(int) Math.min(rest, BackupFile.CHUNK_BYTES)];
         if (content.readNBytes(chunk, 0, chunk.length) < chunk.length) {
-          throw broken(store, file.getName() + " is shorter than it should be");
+          throw broken(store, file.getName() + " is shorter than expected");
         }
         crc.update(ByteBuffer.wrap(chunk));
         rest -= chunk.length;
@@ -152,7 +152,7 @@ public final class BackupWriter {
       }
     }
     if ((int) crc.getValue() != file.getCrc32C()) {
-      throw broken(store, file.getName() + " is damaged there, or was on its way");
+      throw broken(store, file.getName() + " is damaged on the node, or was damaged in transit");
     }
     List<String> names = new ArrayList<>();
     for (Future<String> chunk : written) {

@@ -154,7 +154,7 @@ public final class Backups {
       there.setLength(bytes);
     }
     if (bytes != file.bytes() || crc.getValue() != file.crc32c()) {
-      throw broken(backup, file.name() + " does not have the length and checksum it should have");
+      throw broken(backup, file.name() + " does not have the expected length and checksum");
     }
   }
 
@@ -164,10 +164,10 @@ public final class Backups {
     try {
       chunk = target.read(name);
     } catch (NoSuchFileException e) {
-      throw broken(backup, name + " is missing, a part of " + file.name());
+      throw broken(backup, name + " is missing; it is a chunk of " + file.name());
     }
     if (!Chunks.sha256(chunk).equals(sha256)) {
-      throw broken(backup, name + " is damaged, a part of " + file.name());
+      throw broken(backup, name + " is damaged; it is a chunk of " + file.name());
     }
     return chunk;
   }
@@ -182,7 +182,7 @@ public final class Backups {
       }
       Optional<UUID> identity = store.settings().map(founded -> Ids.of(founded.logIdentity()));
       if (!identity.equals(Optional.of(backup.logIdentity()))) {
-        throw broken(backup, "its store is of the log " + identity.map(UUID::toString).orElse("-"));
+        throw broken(backup, "its store belongs to the log " + identity.map(UUID::toString).orElse("-"));
       }
       if (backup
           .summary()

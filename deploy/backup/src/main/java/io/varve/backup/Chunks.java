@@ -13,7 +13,7 @@ final class Chunks {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(chunk));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -16,7 +16,7 @@ record Environment(Map<String, String> variables) {
    */
   String required(String name) {
     return value(name)
-        .orElseThrow(() -> new IllegalArgumentException("the environment has no " + name));
+        .orElseThrow(() -> new IllegalArgumentException("missing environment variable " + name));
   }
 
   /**

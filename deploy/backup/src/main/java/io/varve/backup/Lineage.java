@@ -63,7 +63,8 @@ public final class Lineage {
     if (!unreadable.isEmpty()) {
       throw new BrokenBackupException(
           unreadable.get(0)
-              + " is damaged or archived. It says where two histories fork: bring it back, or replace it with an empty file to replay the erasures and drops of both");
+              + " is damaged or archived. It records where two histories fork: recover it, or"
+              + " replace it with an empty file to replay the erasures and drops of both");
     }
   }
 

@@ -99,7 +99,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
     try {
       manifest = JSON.readTree(text);
     } catch (IOException e) {
-      throw new BrokenBackupException(name + " is no JSON: it is cut or damaged");
+      throw new BrokenBackupException(name + " is not valid JSON: it is truncated or damaged");
     }
     int format = manifest.path("format").asInt();
     if (format != FORMAT) {
@@ -182,7 +182,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
 
   private static String matching(Pattern pattern, String text) {
     if (!pattern.matcher(text).matches()) {
-      throw new IllegalArgumentException("'" + text + "' is not " + pattern);
+      throw new IllegalArgumentException("'" + text + "' does not match " + pattern);
     }
     return text;
   }
@@ -194,7 +194,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
   private static long number(JsonNode object, String name) {
     JsonNode value = field(object, name);
     if (!value.canConvertToExactIntegral() || !value.canConvertToLong() || value.asLong() < 0) {
-      throw new IllegalArgumentException(name + " is no number from 0: " + value);
+      throw new IllegalArgumentException(name + " is not a non-negative integer: " + value);
     }
     return value.asLong();
   }

@@ -49,7 +49,7 @@ public final class NodeStore implements CopiedStore {
     try {
       return new NodeStore(call, node, local);
     } catch (RuntimeException e) {
-      call.cancel("the copy was not begun", e);
+      call.cancel("the copy could not be started", e);
       throw e;
     }
   }

@@ -19,7 +19,7 @@ public record Retention(int newest, Optional<Duration> age) {
 
   public Retention {
     if (newest < 1) {
-      throw new IllegalArgumentException("at least one backup must stay: " + newest);
+      throw new IllegalArgumentException("at least one backup must be kept: " + newest);
     }
   }
 

@@ -87,7 +87,7 @@ final class S3Credentials {
   private static AwsCredentialsProvider container(Environment environment) {
     if (environment.value(CONTAINER_URI).isEmpty() && environment.value(CONTAINER_PATH).isEmpty()) {
       throw new IllegalArgumentException(
-          "the environment has neither " + CONTAINER_URI + " nor " + CONTAINER_PATH);
+          "neither " + CONTAINER_URI + " nor " + CONTAINER_PATH + " is set");
     }
     return ContainerCredentialsProvider.builder().build();
   }

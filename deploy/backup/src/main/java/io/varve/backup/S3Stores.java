@@ -136,8 +136,7 @@ final class S3Stores {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "the environment has neither AWS_REGION nor, for a store that is not AWS's,"
-                        + " AWS_ENDPOINT_URL"));
+                    "set AWS_REGION, or AWS_ENDPOINT_URL for a store other than AWS"));
   }
 
   private static URI address(String endpoint) {

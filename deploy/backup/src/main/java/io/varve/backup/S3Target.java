@@ -78,7 +78,7 @@ final class S3Target implements BackupTarget {
     } catch (NoSuchKeyException e) {
       throw new NoSuchFileException(name);
     } catch (InvalidObjectStateException e) {
-      throw new BrokenBackupException(name + " is archived: have the store bring it back first");
+      throw new BrokenBackupException(name + " is archived: restore it from archive storage first");
     } catch (SdkException e) {
       throw failed(e);
     }
@@ -101,7 +101,7 @@ final class S3Target implements BackupTarget {
     try {
       return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(content));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has MD5", e);
+      throw new IllegalStateException("MD5 is not available", e);
     }
   }
 
@@ -123,7 +123,7 @@ final class S3Target implements BackupTarget {
   private static IOException failed(SdkException e) {
     if (e instanceof AwsServiceException answer && answer.awsErrorDetails() != null) {
       return new IOException(
-          "the store answers "
+          "the store returned "
               + answer.awsErrorDetails().errorCode()
               + ": "
               + answer.awsErrorDetails().errorMessage(),

@@ -87,7 +87,7 @@ final class TargetLease implements AutoCloseable {
         marks.stream()
             .filter(mark -> mark.name().equals(name))
             .findFirst()
-            .orElseThrow(() -> new IOException(target + " does not keep what is written to it"))
+            .orElseThrow(() -> new IOException(target + " does not list a file that was just written to it"))
             .modified();
     return marks.stream()
         .filter(mark -> mark.name().startsWith(kind) && !mark.name().equals(name))
@@ -110,7 +110,7 @@ final class TargetLease implements AutoCloseable {
   /** Throws if the lease may have lapsed at any time since it was taken. */
   void requireKept() throws IOException {
     if (Duration.between(renewed, clock.instant()).compareTo(LIFE.dividedBy(2)) > 0) {
-      throw new IOException("this process was held up for too long; run it again");
+      throw new IOException("this process could not renew its lease in time; run it again");
     }
   }
 

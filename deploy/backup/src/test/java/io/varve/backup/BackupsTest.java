@@ -174,7 +174,7 @@ class BackupsTest {
       assertThatThrownBy(() -> SmallStore.backUp(damaging, target, FIRST))
           .isInstanceOf(BrokenBackupException.class)
           .hasMessageStartingWith("no backup was made of node n1: ")
-          .hasMessageContaining("is damaged there, or was on its way");
+          .hasMessageContaining("is damaged on the node, or was damaged in transit");
       assertThat(backups.list(broken -> {}).all()).isEmpty();
     }
   }
@@ -194,7 +194,7 @@ class BackupsTest {
     assertThatThrownBy(() -> materialise(backup))
         .isInstanceOf(BrokenBackupException.class)
         .hasMessageContaining(backup.name())
-        .hasMessageContaining(chunk + " is damaged, a part of " + file.name());
+        .hasMessageContaining(chunk + " is damaged; it is a chunk of " + file.name());
 
     target.delete(List.of(chunk));
     assertThatThrownBy(() -> backups.materialise(backup, root.resolve("again"), bytes -> {}))

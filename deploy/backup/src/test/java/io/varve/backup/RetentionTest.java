@@ -259,7 +259,7 @@ class RetentionTest {
       minutes.set(20);
       lease.renew();
 
-      assertThatThrownBy(lease::requireKept).hasMessageContaining("held up for too long");
+      assertThatThrownBy(lease::requireKept).hasMessageContaining("could not renew its lease");
     }
   }
 }

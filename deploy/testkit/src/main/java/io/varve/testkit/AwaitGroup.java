@@ -53,13 +53,13 @@ public final class AwaitGroup {
         if (wanted.test(status)) {
           return status;
         }
-        seen = status.waiting() + " events wait for " + status.consumers().size() + " consumers";
+        seen = status.waiting() + " events waiting, " + status.consumers().size() + " consumers";
       } catch (GroupNotFoundException e) {
         seen = "it does not exist";
       }
       if (System.nanoTime() - began > limit.toNanos()) {
         throw new AssertionError(
-            "waited " + limit + " in vain for the group " + group + ": " + seen);
+            "timed out after " + limit + " waiting for the group " + group + ": " + seen);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

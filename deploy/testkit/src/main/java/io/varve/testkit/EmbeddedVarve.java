@@ -95,7 +95,7 @@ public final class EmbeddedVarve implements AutoCloseable {
     try {
       directory = Files.createTempDirectory("varve-embedded-");
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a directory for an embedded node", e);
+      throw new UncheckedIOException("cannot create a directory for an embedded node", e);
     }
     List<RuntimeException> failures = new ArrayList<>();
     while (failures.size() < START_ATTEMPTS) {
@@ -252,7 +252,7 @@ public final class EmbeddedVarve implements AutoCloseable {
       }
       if (System.nanoTime() - begin > START_LIMIT.toNanos()) {
         throw new NotReadyException(
-            "the embedded node could not be used within " + START_LIMIT.toSeconds() + " s");
+            "the embedded node was not ready within " + START_LIMIT.toSeconds() + " s");
       }
       try {
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -267,7 +267,7 @@ public final class EmbeddedVarve implements AutoCloseable {
     try {
       FileTrees.delete(directory);
     } catch (UncheckedIOException e) {
-      LOG.warn("Cannot delete {}; it is of no further use", directory, e);
+      LOG.warn("Cannot delete {}; it is no longer needed", directory, e);
     }
   }
 

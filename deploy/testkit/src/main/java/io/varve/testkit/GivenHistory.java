@@ -45,7 +45,8 @@ final class GivenHistory {
                 () ->
                     new AssertionError(
                         when
-                            + ": time can pass only on a node of the test's own: add an EmbeddedVarve parameter, or use Specification.on"))
+                            + ": advancing the clock requires the test's own node: add an"
+                            + " EmbeddedVarve parameter, or use Specification.on"))
             .advanceClock(passes.time());
       } else if (what instanceof EventForEventSourceId event) {
         append(event.eventSourceId(), event.event());

@@ -67,7 +67,7 @@ public final class Outcome {
     List<Object> comparable = wanted.stream().map(Outcome::comparable).toList();
     if (!found.equals(comparable)) {
       throw new AssertionFailedError(
-          command + ": expected the events " + comparable + ", but these landed: " + found,
+          command + ": expected the events " + comparable + ", but these were appended: " + found,
           comparable,
           found);
     }

@@ -164,7 +164,7 @@ public final class Specification {
       }
       if (!meanwhile.isEmpty() && !interleaving.happened()) {
         throw new AssertionError(
-            "nothing could happen meanwhile, because "
+            "the meanwhile steps did not run, because "
                 + command
                 + " appended nothing: "
                 + (result.isPresent() ? result.get() : failure.orElseThrow()));

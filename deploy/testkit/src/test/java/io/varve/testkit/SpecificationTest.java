@@ -130,7 +130,7 @@ class SpecificationTest {
 
     assertThatThrownBy(() -> outcome.thenEvents(new Deposited(ACCOUNT, 5)))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("these landed: [Withdrawn {")
+        .hasMessageContaining("these were appended: [Withdrawn {")
         .hasMessageContaining("\"amount\":5");
   }
 
@@ -263,7 +263,7 @@ class SpecificationTest {
                     .meanwhile(new Deposited(ACCOUNT, 1))
                     .when(new Withdraw(ACCOUNT, 5)))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("nothing could happen meanwhile")
+        .hasMessageContaining("the meanwhile steps did not run")
         .hasMessageContaining("NotEnough");
   }
 

@@ -352,7 +352,7 @@ class TimersTest {
         .hasMessageContaining("other");
     assertThatThrownBy(outcome::thenNothing).hasMessageContaining("the timers");
     assertThatThrownBy(() -> Specification.with(log).given().when(Specification.timePasses(HOUR)))
-        .hasMessageContaining("a node of the test's own");
+        .hasMessageContaining("the test's own node");
   }
 
   @Command

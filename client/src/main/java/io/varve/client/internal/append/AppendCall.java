@@ -183,7 +183,7 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
       sender.answered(response);
     } else {
       call.cancel("a response without a request", null);
-      end(Failure.local("the node answered what was not asked"));
+      end(Failure.local("the node sent a response without a request"));
     }
   }
 

@@ -52,7 +52,7 @@ final class AppendIntake {
           new InvalidArgumentException(
               "the append is "
                   + op.size()
-                  + " bytes encoded, more than any node takes: "
+                  + " bytes encoded, more than the maximum that a node accepts: "
                   + MAX_APPEND_BYTES,
               "append.events"));
       return;

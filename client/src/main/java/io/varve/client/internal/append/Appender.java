@@ -367,7 +367,7 @@ public final class Appender implements AppendStream.Owner {
     } catch (RuntimeException fault) {
       // The caller's future must complete whatever went wrong.
       LOG.error("could not process an append response", fault);
-      results.fail(op, op.outcomeUnknown("the node's answer makes no sense: " + fault, fault));
+      results.fail(op, op.outcomeUnknown("invalid response from the node: " + fault, fault));
     }
     if (draining) {
       if (line.sent().isEmpty()) {
@@ -388,7 +388,7 @@ public final class Appender implements AppendStream.Owner {
       }
       case ERROR -> refused(op, op.restate(response.getError()));
       case OUTCOME_NOT_SET ->
-          results.fail(op, op.outcomeUnknown("the node gave no outcome this client knows", null));
+          results.fail(op, op.outcomeUnknown("the node's response has an outcome unknown to this client", null));
     }
   }
 
@@ -445,7 +445,7 @@ public final class Appender implements AppendStream.Owner {
     AppendStream from = stream;
     Failure end = endReason;
     if (end != null && from != null) {
-      from.abandon("the node ends it");
+      from.abandon("the node is ending the stream");
       streamEnded(end);
       return;
     }
@@ -545,8 +545,8 @@ public final class Appender implements AppendStream.Owner {
         thread.schedule(
             () -> {
               if (stream == opened && state == State.OPENING) {
-                opened.abandon("not open in time");
-                streamEnded(Failure.local(address + " accepts no stream in time"));
+                opened.abandon("timed out opening the stream");
+                streamEnded(Failure.local(address + " did not accept the append stream in time"));
               }
             },
             network.connectTimeout().toNanos());
@@ -661,9 +661,9 @@ public final class Appender implements AppendStream.Owner {
     nodes.leader(to);
     if (silentSince(clock.nanoTime()) >= SILENCE_NANOS) {
       // Do not wait for responses: the node is stopped or partitioned.
-      from.abandon("silent while " + to + " leads");
+      from.abandon("no response, and " + to + " is the leader");
       nextLeader = to;
-      streamEnded(Failure.local(from.address() + " is silent while " + to + " leads"));
+      streamEnded(Failure.local(from.address() + " is not responding, and " + to + " is the leader"));
       return;
     }
     moveTo = to;
@@ -710,8 +710,8 @@ public final class Appender implements AppendStream.Owner {
   /** Checks whether a silent node has failed or lost leadership; returns the next check time. */
   private long checkSilence(AppendStream on, long now, long never) {
     if (now - line.sent().element().answerDueNanos >= OVERDUE_NANOS) {
-      on.abandon("answers are overdue");
-      streamEnded(Failure.local(on.address() + " owes answers"));
+      on.abandon("responses are overdue");
+      streamEnded(Failure.local(on.address() + " did not respond to appends in time"));
       return never;
     }
 

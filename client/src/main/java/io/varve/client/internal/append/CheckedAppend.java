@@ -326,7 +326,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     ScopeTooWideException unfinished =
         new ScopeTooWideException(
             refused.getMessage()
-                + "; reading what it matches, to decide it all the same, failed: "
+                + "; the fallback of reading the matching events also failed: "
                 + cause.getMessage(),
             refused.field());
     unfinished.addSuppressed(cause);

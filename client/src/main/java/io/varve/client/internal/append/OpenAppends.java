@@ -37,9 +37,9 @@ final class OpenAppends {
                 + (count - 1)
                 + " appends of "
                 + (total - size)
-                + " bytes outstanding; at most "
+                + " bytes outstanding; the limits are "
                 + maxAppends
-                + " and "
+                + " appends and "
                 + maxBytes
                 + " bytes",
             Duration.ZERO));

@@ -20,10 +20,10 @@ final class BroadFilters {
             && error instanceof InvalidArgumentException refused
             && refused.field().equals("filter.any_of")
         ? new UnimplementedException(
-            "the node is of an older release, which knows no filter that "
+            "the node runs an older release, which does not support a filter that "
                 + (filter.get().sourcePrefixes().isEmpty()
-                    ? "leaves out types or matches any event"
-                    : "names prefixes of sources")
+                    ? "excludes types or matches all events"
+                    : "has source prefixes")
                 + ": upgrade all nodes first")
         : error;
   }

@@ -123,7 +123,7 @@ public final class PointCalls {
             : Optional.empty(),
         Uuids.fromBytes(response.getLogIdentity())
             .orElseThrow(
-                () -> new InternalException("the node answered without a log identity", null)),
+                () -> new InternalException("the node's response has no log identity", null)),
         response.getNewestExpired());
   }
 
@@ -370,7 +370,7 @@ public final class PointCalls {
   /** The chain hash of the node that answers. */
   public CompletableFuture<ChainHash> chainHash(long position) {
     if (position < 0) {
-      throw new IllegalArgumentException("a position is never negative: " + position);
+      throw new IllegalArgumentException("position must not be negative: " + position);
     }
     return unary.call(
         LogServiceGrpc.getGetChainHashMethod(),

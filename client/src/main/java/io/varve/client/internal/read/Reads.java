@@ -127,7 +127,7 @@ public final class Reads {
     CompletableFuture<EventsPage> future = collected.future();
     ReadCall call = readCall(options, head, collected);
     CompletableFuture<Void> unused = call.head().thenAccept(collected::head);
-    deadlines.failAfter(future, deadline, "the read was not complete");
+    deadlines.failAfter(future, deadline, "the read did not complete");
     AutoCloseable closeable =
         () -> completions.fail(future, new ClientClosedException("the client was closed"));
     open.add(closeable);

@@ -139,7 +139,7 @@ abstract class ResumableStream<Q, R> {
       Attempt silent = attempt;
       drop(why, true);
       silent.nodes.failed(silent.address);
-      retry(route.afterFailure(silent.nodes, Failure.local(silent.address + " is silent")));
+      retry(route.afterFailure(silent.nodes, Failure.local(silent.address + " is not responding")));
     }
   }
 

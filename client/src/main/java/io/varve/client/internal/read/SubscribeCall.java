@@ -126,7 +126,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
         () -> {
           synchronized (this) {
             if (afterPosition == position && isWaitingForNode()) {
-              restart("silent though the log has moved on");
+              restart("no events received although the log has advanced");
             }
           }
         },

@@ -181,7 +181,7 @@ public final class LogLocator {
     Failure failure = Failure.ofLookup(error);
     return failure.retriable()
         ? unavailable(
-            cluster, "may have the log, and does not respond: " + failure.exception().getMessage())
+            cluster, "may have the log, but is not responding: " + failure.exception().getMessage())
         : new Listing(cluster, Optional.empty(), Optional.of(failure.exception()));
   }
 

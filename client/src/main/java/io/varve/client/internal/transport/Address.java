@@ -18,7 +18,7 @@ public record Address(String host, int port) {
     String host = colon < 0 ? "" : text.substring(0, colon);
     boolean bracketed = host.startsWith("[") && host.endsWith("]");
     if (host.isEmpty() || (host.indexOf(':') >= 0 && !bracketed)) {
-      throw new IllegalArgumentException("a target is HOST:PORT, not '" + text + "'");
+      throw new IllegalArgumentException("a target must be HOST:PORT, not '" + text + "'");
     }
     try {
       int port = Integer.parseInt(text.substring(colon + 1));
@@ -28,7 +28,7 @@ public record Address(String host, int port) {
     } catch (NumberFormatException notANumber) {
       // Reported below.
     }
-    throw new IllegalArgumentException("a target's port is 1 to 65535: '" + text + "'");
+    throw new IllegalArgumentException("a target's port must be 1 to 65535: '" + text + "'");
   }
 
   @Override

@@ -99,7 +99,7 @@ public final class Convert {
     } else if (condition instanceof ConcurrencyScope scope) {
       to.getConcurrencyScopeBuilder().setFilter(filter(scope.filter())).setAfter(scope.after());
     } else {
-      throw new AssertionError("a new kind of condition: " + condition.getClass());
+      throw new AssertionError("unsupported condition type: " + condition.getClass());
     }
     return to.build();
   }
@@ -265,7 +265,7 @@ public final class Convert {
       }
       case KIND_NOT_SET -> {}
     }
-    throw new IllegalStateException("the server reports a condition of no kind this client knows");
+    throw new IllegalStateException("the server reported a condition type unknown to this client");
   }
 
   public static Filter filter(io.varve.proto.v1.Filter from) {
@@ -336,7 +336,7 @@ public final class Convert {
         log.getName(),
         Uuids.fromBytes(log.getLogIdentity())
             .orElseThrow(
-                () -> new InternalException("the node answered without a log identity", null)),
+                () -> new InternalException("the node's response has no log identity", null)),
         log.getHead(),
         log.getBytes(),
         log.hasCreated() ? Optional.of(instant(log.getCreated())) : Optional.empty(),

@@ -116,7 +116,8 @@ public record Failure(
       case UNIMPLEMENTED ->
           refused(
               new UnimplementedException(
-                  "the node does not know this call: it runs an older release of Varve, or is no Varve node ("
+                  "the node does not support this call: it runs an older release of Varve, or is"
+                      + " not a Varve node ("
                       + message
                       + ")"));
       case PERMISSION_DENIED -> refused(new PermissionDeniedException(message, ""));

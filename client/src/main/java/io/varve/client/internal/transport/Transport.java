@@ -196,7 +196,7 @@ public final class Transport implements Network {
   public void requireMayWait() {
     if (onOwnThread()) {
       throw new IllegalStateException(
-          "this is one of the client's own threads, which must not wait; see VarveClient");
+          "blocking calls are not allowed on the client's own threads; see VarveClient");
     }
   }
 
