@@ -408,7 +408,7 @@ final class NodeConfigFile {
             Duration.ofMillis(100),
             Duration.ofMinutes(2));
     if (max.compareTo(min) < 0) {
-      throw tuning.refused("electionTimeoutMax", "it must not be less than electionTimeoutMin");
+      throw tuning.refused("electionTimeoutMax", "must not be less than electionTimeoutMin");
     }
     long segment =
         tuning.bytes(

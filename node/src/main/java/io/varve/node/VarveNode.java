@@ -248,8 +248,8 @@ public final class VarveNode implements AutoCloseable {
     InetAddress listens = new InetSocketAddress(config.listen().host(), 0).getAddress();
     if (!security.checksTokens() && listens != null && !listens.isLoopbackAddress()) {
       LOG.warn(
-          "THIS NODE ASKS FOR NO TOKENS: whoever may connect to {} may read, append and administer."
-              + " See security.administratorHashes",
+          "THIS NODE REQUIRES NO TOKENS: anyone who can connect to {} can read, append and"
+              + " administer. See security.administratorHashes",
           config.listen().text());
     }
     Optional<AccessTokens> tokens =
@@ -306,7 +306,7 @@ public final class VarveNode implements AutoCloseable {
     if (closed.getAndSet(true)) {
       return;
     }
-    LOG.info("Node {} stops", config.nodeId());
+    LOG.info("Node {} is shutting down", config.nodeId());
     cluster.closeSoon();
     operations.status().close();
     operations.health().stops();

@@ -170,7 +170,7 @@ class BackupApiTest {
 
     Error refused = refusal(begin(node, TOKEN));
     assertThat(refused.getCode()).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);
-    assertThat(refused.getMessage()).contains("2 copies of its store at a time");
+    assertThat(refused.getMessage()).contains("copies of this node's store (limit 2)");
 
     first.giveUp();
     open(node).giveUp();

@@ -71,19 +71,19 @@ class MembershipApiTest {
   @Order(1)
   void aBadRequestIsToldWhichFieldIsWrong() {
     String taken = cluster.address("node-2");
-    invalid("id", "an id has 1 to 64 characters", add(""));
+    invalid("id", "an id must have 1 to 64 characters", add(""));
     invalid("id", "is 'a b'", add("a b"));
     invalid("peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
     invalid("client_address", "the port is not", add("n4").setClientAddress("127.0.0.1:0"));
     invalid(
         "client_address",
-        "is the peer_address, too",
+        "is the same as peer_address",
         add("n4").setClientAddress(NOBODY.peerAddress()));
-    invalid("client_address", "is an address of node-2", add("n4").setClientAddress(taken));
+    invalid("client_address", "already an address of node-2", add("n4").setClientAddress(taken));
     invalid("peer_address", "n4 was never a member", add("n4").setPeerAddress(""));
     invalid(
         "expected_members[1]",
-        "an id has",
+        "an id must have",
         add("n4").addExpectedMembers("node-1").addExpectedMembers(""));
 
     for (Error error :

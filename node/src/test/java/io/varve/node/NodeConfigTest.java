@@ -184,7 +184,7 @@ class NodeConfigTest {
           limits: 7                        | line 7: 'limits' must be a section, not a value
           tuning: {drain: 2}               | line 7: 'tuning.drain' must be a duration, such as 500ms, 2s or 1m, not '2'
           tuning: {drain: 11m}             | line 7: 'tuning.drain' must be from 0s to 10m, not '11m'
-          tuning: {electionTimeoutMin: 2s, electionTimeoutMax: 1s} | line 7: 'tuning.electionTimeoutMax': it must not be less
+          tuning: {electionTimeoutMin: 2s, electionTimeoutMax: 1s} | line 7: 'tuning.electionTimeoutMax': must not be less
           listen: here                     | line 7: 'listen': not HOST:PORT: 'here'
           peerListen: ':4521'              | line 7: 'peerListen': not HOST:PORT: ':4521'
           peerListen: here:0               | line 7: 'peerListen': the port is not 1 to 65535: 'here:0'
@@ -281,7 +281,7 @@ class NodeConfigTest {
         .hasMessage(
             "line 1: 'peerAddress' is required; set it there, or with VARVE_PEER_ADDRESS or --set");
     assertThatThrownBy(() -> NodeConfigFile.parse(joins.replace("nodeId: n4", "nodeId: n/4")))
-        .hasMessage("line 1: 'nodeId': an id has 1 to 64 characters of A-Za-z0-9._-");
+        .hasMessage("line 1: 'nodeId': an id must have 1 to 64 characters of A-Za-z0-9._-");
     assertThatThrownBy(() -> NodeConfigFile.parse(joins.replace("4521", "4520")))
         .hasMessage("line 5: 'clientAddress': 10.0.0.4:4520 is the peerAddress of 'n4' already");
   }
@@ -296,7 +296,7 @@ class NodeConfigTest {
         .hasMessageStartingWith("line 7: 'members[1].peerAddress': the port is not 1 to 65535");
     String id = MINIMAL + "  - {id: 'n 2', peerAddress: 'h:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(id))
-        .hasMessageStartingWith("line 7: 'members[1].id': an id has 1 to 64 characters");
+        .hasMessageStartingWith("line 7: 'members[1].id': an id must have 1 to 64 characters");
   }
 
   @ParameterizedTest

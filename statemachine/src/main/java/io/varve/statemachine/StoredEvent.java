@@ -167,7 +167,7 @@ public final class StoredEvent implements Lookup {
     StoredEvent event = of(record);
     if (event.position != position) {
       throw new StoreException(
-          "the event at position " + position + " says it stands at " + event.position);
+          "the event at position " + position + " records its position as " + event.position);
     }
     return event;
   }

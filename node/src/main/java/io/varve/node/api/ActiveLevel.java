@@ -27,7 +27,7 @@ record ActiveLevel(LogReader defaultLog, BooleanSupplier caughtUp) {
     if (!caughtUp.getAsBoolean()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_UNAVAILABLE,
-          "this node has not caught up, and cannot tell whether format level "
+          "this node has not caught up, and cannot determine whether format level "
               + capability.level()
               + " is active");
     }

@@ -195,7 +195,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
         Statuses.of(
             Errors.of(
                 ErrorCode.ERROR_CODE_INTERNAL,
-                "a fault of the server; what was not answered is unknown")));
+                "internal server error; the outcome of unanswered appends is unknown")));
   }
 
   private void close(StatusRuntimeException end) {

@@ -138,7 +138,7 @@ public final class AuthInterceptor extends ServerTransportFilter
         .orElseThrow(
             () ->
                 Status.UNAUTHENTICATED
-                    .withDescription("this cluster asks for an access token, and the call has none")
+                    .withDescription("this cluster requires an access token, and the call has none")
                     .asRuntimeException());
   }
 

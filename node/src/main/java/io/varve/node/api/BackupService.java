@@ -101,7 +101,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     return request.hasTaken() && Timestamps.isValid(request.getTaken())
         ? Optional.empty()
         : Optional.of(
-            Errors.invalid("taken", "taken is missing, or no time in the years 1 to 9999"));
+            Errors.invalid("taken", "taken is missing, or outside the years 1 to 9999"));
   }
 
   private static Optional<Error> checkRights() {
@@ -110,7 +110,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
         : Optional.of(
             Errors.of(
                 ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-                "with gateway tokens on, only who has one may make backups, and this call carries"
-                    + " none of this node's"));
+                "gateway tokens are enabled: backups require one, and this call carries"
+                    + " none of this node's tokens"));
   }
 }

@@ -45,7 +45,7 @@ final class ConsumeServerCall implements StreamObserver<ConsumeRequest> {
     }
     try {
       if (request.hasJoin() == (joined != null)) {
-        throw Fields.invalid("join", "is set in a call's first message, and in no other");
+        throw Fields.invalid("join", "must be set in a call's first message, and in no other");
       }
       requests.check(request);
     } catch (ErrorException e) {

@@ -79,16 +79,17 @@ final class Dispatcher implements AutoCloseable {
 
   private <Q, A> A handle(Rpc<Q, A> rpc, MethodDescriptor<Q, A> method, Q sent) {
     if (isDraining()) {
-      throw new ErrorException(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
+      throw new ErrorException(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is shutting down");
     }
     if (Context.current().isCancelled()) {
       throw new ErrorException(
-          ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, "the caller gave up while the call was queued");
+          ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
+              "the call was cancelled or timed out while queued");
     }
     if (rpc.isPrivileged() && !CallContext.isGateway()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-          "with gateway tokens on, only who shows one may change the cluster, and this call carries"
+          "gateway tokens are enabled: cluster changes require one, and this call carries"
               + " none of this node's tokens");
     }
     Q request = rpc.prepare(handlers, sent, CallContext.tokenName());
@@ -105,7 +106,7 @@ final class Dispatcher implements AutoCloseable {
         try {
           pool.execute(Context.current().wrap(this::serve));
         } catch (RejectedExecutionException e) {
-          String why = "this node has as many calls about the cluster as it takes";
+          String why = "too many concurrent cluster requests on this node";
           Statuses.close(call, Statuses.of(Errors.of(ErrorCode.ERROR_CODE_OVERLOADED, why)));
         }
       }

@@ -130,7 +130,8 @@ final class InboundMemoryLimit extends ServerStreamTracer.Factory implements Ser
       paused.remove(oldest);
     }
     oldest.refuse(
-        overloaded("too many append streams wait for this node, or do not read their responses"));
+        overloaded(
+            "too many append streams are waiting for this node, or not reading their responses"));
     // The status may be stuck behind unread responses, so discard what is buffered.
     oldest.request(Integer.MAX_VALUE);
   }

@@ -45,7 +45,7 @@ final class IntentAppends {
     return append.hasOrigin()
             && intent.getSource().equals(Intents.SOURCES + append.getOrigin().getClientId())
         ? Optional.empty()
-        : Optional.of("a source of intents takes only what its own client pushes");
+        : Optional.of("a source of intents accepts only events pushed by its own client");
   }
 
   private static Optional<String> checkVerdict(
@@ -61,7 +61,9 @@ final class IntentAppends {
     return right
         ? Optional.empty()
         : Optional.of(
-            "a verdict is the last event of an append that reacts to its intent under the mark of intents; it stands in that client's source of verdicts, with a key and the type "
+            "a verdict must be the last event of an append that reacts to its intent under"
+                + " the mark of intents, be in that client's source of verdicts, and have a key"
+                + " and the type "
                 + Intents.ACCEPTED
                 + " or "
                 + Intents.REFUSED);

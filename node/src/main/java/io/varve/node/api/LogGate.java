@@ -121,7 +121,8 @@ final class LogGate {
     if (append.hasOrigin()) {
       return Optional.of(
           denied(
-              "append.origin", "append.origin is set; with gateway tokens on, only gateways may"));
+              "append.origin",
+                  "append.origin is set; with gateway tokens on, only gateways may set it"));
     }
     for (int i = 0; i < append.getEventsCount(); i++) {
       if (SystemSource.hasRecords(append.getEvents(i).getSource())) {
@@ -200,7 +201,7 @@ final class LogGate {
       return Optional.of(
           Errors.invalid(
               "log_identity",
-              "log_identity has " + expected.size() + " bytes; it has " + IDENTITY_BYTES));
+              "log_identity has " + expected.size() + " bytes; expected " + IDENTITY_BYTES));
     }
     ByteString actual = logIdentity();
     if (actual.isEmpty()) {
@@ -222,6 +223,7 @@ final class LogGate {
   private static Error notFounded() {
     return Errors.of(
         ErrorCode.ERROR_CODE_UNAVAILABLE,
-        "this node has applied nothing yet: it waits for its cluster to have a leader, or to take it in");
+        "this node has applied nothing yet: it is waiting for its cluster to elect a"
+            + " leader or to admit it");
   }
 }

@@ -148,7 +148,7 @@ public final class LogGates {
             Optional.of(
                 Errors.of(
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
-                    "this node cannot compare the identity of a log that it does not know")));
+                    "this node cannot check log_identity: it does not know the log")));
       }
       return new Admitted(unknown, defaultGate().checkContent(name, append, fromGateway));
     } catch (RuntimeException e) {

@@ -68,7 +68,7 @@ final class MalformedRequestGuard {
     Q requireWellFormed(Q message) {
       if (message == malformed) {
         throw Statuses.of(
-            Errors.invalid("", "the bytes sent are no message of this method's type"));
+            Errors.invalid("", "the request cannot be parsed as this method's message type"));
       }
       return message;
     }

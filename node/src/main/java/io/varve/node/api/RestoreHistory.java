@@ -78,7 +78,7 @@ final class RestoreHistory {
                 + known
                 + ", but the log was restored, and append ids are remembered only from "
                 + from
-                + " on: an earlier attempt may have landed and been forgotten"));
+                + " on: an earlier attempt may have been committed"));
   }
 
   private boolean isRemembered(AppendId id) {

@@ -33,7 +33,7 @@ final class RpcMetrics implements ServerInterceptor {
   private static final String OPEN_HELP = "Calls in progress, including streams.";
   private static final String SECONDS = "varve_grpc_call_seconds";
   private static final String SECONDS_HELP =
-      "How long calls took that take one message and answer with one.";
+      "Duration of unary calls.";
   private static final String RECEIVED = "varve_grpc_messages_received_total";
   private static final String RECEIVED_HELP = "Messages received, by method.";
   private static final String SENT = "varve_grpc_messages_sent_total";

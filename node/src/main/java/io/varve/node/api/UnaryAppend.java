@@ -62,7 +62,7 @@ final class UnaryAppend<A> implements AppendSession.Sink {
         Statuses.of(
             Errors.of(
                 ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN,
-                "a fault of the server; whether the append landed is not known")));
+                "internal server error; the outcome of the append is unknown")));
   }
 
   private static AppendResponse.Builder response(AppendStreamResponse answer) {

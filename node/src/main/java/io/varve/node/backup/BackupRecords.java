@@ -57,7 +57,7 @@ public final class BackupRecords {
   public static void measure(Metrics metrics, LogReader reader) {
     metrics.gauge(
         "varve_backup_last_success_time_seconds",
-        "When a backup was last complete, in seconds since 1970; 0 = never.",
+        "Completion of the last backup, in Unix time; 0 = never.",
         () -> BACKUPS.get(reader, LAST).map(BackupRecords::completedSeconds).orElse(0L));
   }
 

@@ -148,7 +148,7 @@ public final class CopyCall {
       if (left <= 0) {
         throw new ErrorException(
             ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
-            "nothing was asked for or taken for ten minutes; the copy is deleted");
+            "the call was idle for ten minutes; the copy is deleted");
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }

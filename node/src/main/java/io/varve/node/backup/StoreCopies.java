@@ -76,9 +76,7 @@ public final class StoreCopies implements AutoCloseable {
           ErrorCode.ERROR_CODE_OVERLOADED,
           threads.isShutdown()
               ? "this node is shutting down"
-              : "this node hands out "
-                  + MAX_COPIES
-                  + " copies of its store at a time, and does already");
+              : "too many concurrent copies of this node's store (limit " + MAX_COPIES + ")");
     }
   }
 
@@ -89,7 +87,7 @@ public final class StoreCopies implements AutoCloseable {
     if (!confirmed && !asked.getLocal()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_UNAVAILABLE,
-          "no majority confirms what the newest event is; a local copy needs none");
+          "no majority confirmed the newest event; a local copy does not need a majority");
     }
     requireMovesRecorded(asked);
     Path files = directory.resolve(Long.toString(number.incrementAndGet()));

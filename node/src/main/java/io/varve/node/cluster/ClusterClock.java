@@ -65,7 +65,7 @@ public final class ClusterClock implements InstantSource {
       distrust =
           ahead ? Optional.of(explain(own, trusted, majority.isPresent())) : Optional.empty();
       distrust.ifPresentOrElse(
-          why -> LOG.error("{}", why), () -> LOG.info("this node follows its clock again"));
+          why -> LOG.error("{}", why), () -> LOG.info("this node is using its own clock again"));
     }
     last = ahead ? trusted : own;
     lastNanos = nanos;
@@ -103,10 +103,11 @@ public final class ClusterClock implements InstantSource {
 
   private static String explain(Instant own, Instant trusted, boolean byMajority) {
     return byMajority
-        ? "this node's clock showed %s when those of a majority showed %s; it stamps events with their time"
+        ? ("this node's clock showed %s when a majority's showed %s; it timestamps events with"
+            + " the majority's time")
             .formatted(own, trusted)
-        : ("this node's clock leapt from %s to %s; it stamps events as if it had not. Correct the clock,"
-                + " or restart the node if the clock is right")
+        : ("this node's clock jumped from %s to %s; event timestamps ignore the jump. Correct"
+            + " the clock, or restart the node if the clock is right")
             .formatted(trusted, own);
   }
 }

@@ -203,7 +203,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     metrics.samples(
         "varve_standby_lag_seconds",
         MetricType.GAUGE,
-        "On a standby: it has everything that was acknowledged this long ago.",
+        "On a standby: its lag; it has every event acknowledged at least this long ago.",
         () ->
             members.isStandby(config.nodeId()) ? new Samples().add(lag.seconds()) : new Samples());
   }
@@ -335,8 +335,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private static IllegalStateException historyWithoutIdentity(ClusterConfig config) {
     return new IllegalStateException(
         config.dataDirectory()
-            + " holds a history but no identity: bring the file 'identity' back, or, if the"
-            + " cluster is to replace this node's data, empty the directory");
+            + " has data but no identity: restore the file 'identity', or empty the directory to"
+            + " have the cluster replace this node's data");
   }
 
   private static boolean isEmpty(Path directory) {
@@ -524,7 +524,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     Optional<RaftMember> raft = raft();
     if (raft.isEmpty()) {
       return CompletableFuture.failedFuture(
-          new NotAppendedException("this node takes no part in a cluster yet"));
+          new NotAppendedException("this node is not participating in a cluster yet"));
     }
     return raft.get().replicate(command.toByteArray(), command.getAppendBatch().getAppendsCount());
   }

@@ -133,9 +133,9 @@ final class ClusterWatch implements AutoCloseable {
     }
     told = own.level();
     switch (told) {
-      case AMPLE -> LOG.info("the disk has room again: {}", own.text());
-      case LOW -> LOG.warn("the disk has no room for more appends: {}", own.text());
-      case OUT -> LOG.error("the disk is about to run out: {}", own.text());
+      case AMPLE -> LOG.info("enough disk space is free again: {}", own.text());
+      case LOW -> LOG.warn("not enough disk space for more appends: {}", own.text());
+      case OUT -> LOG.error("the disk is almost full: {}", own.text());
     }
   }
 
@@ -153,7 +153,7 @@ final class ClusterWatch implements AutoCloseable {
     // Unreachable members alone do not count as full: at least one disk must be.
     return without > 0 && withSpace < majority
         ? Optional.of(
-            "no majority of the nodes has room on its disks: %d of %d have; here, %s"
+            "no majority of the nodes has enough disk space: %d of %d have; on this node, %s"
                 .formatted(withSpace, members.voters(), own.text()))
         : Optional.empty();
   }
@@ -161,7 +161,7 @@ final class ClusterWatch implements AutoCloseable {
   /** Handles low local disk space while a majority can continue without this node. */
   private void makeWay(RaftMember member, DiskSpaceMonitor.State own) {
     if (member.leads()) {
-      handOver(member, "the disk has no room for more appends");
+      handOver(member, "not enough disk space for more appends");
     } else if (own.level() == DiskSpaceMonitor.Level.OUT) {
       member.disk().onDiskFailure("the disk is full", new IOException(own.text()));
     }

@@ -48,7 +48,7 @@ public record ClusterConfig(
           throw new IllegalArgumentException(
               "members: "
                   + address
-                  + " occurs twice; each serves one member's clients or its peers");
+                  + " occurs twice; every client and peer address must be unique");
         }
       }
     }

@@ -13,7 +13,7 @@ public record JoinConfig(MemberConfig self, List<String> contacts) {
   public JoinConfig {
     contacts = List.copyOf(contacts);
     if (contacts.isEmpty()) {
-      throw new IllegalArgumentException("a node joins by the address of at least one member");
+      throw new IllegalArgumentException("joining requires the address of at least one member");
     }
   }
 }

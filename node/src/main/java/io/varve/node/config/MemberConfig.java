@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public record MemberConfig(String id, String peerAddress, String clientAddress) {
 
   /** The syntax of an id, for error messages. */
-  public static final String ID_RULE = "an id has 1 to 64 characters of A-Za-z0-9._-";
+  public static final String ID_RULE = "an id must have 1 to 64 characters of A-Za-z0-9._-";
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 

@@ -37,7 +37,7 @@ public final class DiskSpaceMonitor {
 
     /** A human-readable summary. */
     public String text() {
-      return "%d MiB are free, %d MiB must stay so".formatted(freeBytes / MIB, neededBytes / MIB);
+      return "%d MiB are free, %d MiB must stay free".formatted(freeBytes / MIB, neededBytes / MIB);
     }
   }
 

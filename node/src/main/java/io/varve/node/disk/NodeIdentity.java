@@ -70,7 +70,7 @@ public record NodeIdentity(
 
   public static UUID uuid(ByteString bytes) {
     if (bytes.size() != 16) {
-      throw new IllegalArgumentException("an id has 16 bytes, not " + bytes.size());
+      throw new IllegalArgumentException("an id must have 16 bytes, not " + bytes.size());
     }
     ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
     return new UUID(buffer.getLong(), buffer.getLong());
@@ -94,7 +94,7 @@ public record NodeIdentity(
       JsonNode json = JSON.readTree(text);
       if (json.path("format").asInt() != FORMAT) {
         throw new IllegalStateException(
-            file + " has format " + json.path("format") + "; this version knows " + FORMAT);
+            file + " has format " + json.path("format") + "; this version supports " + FORMAT);
       }
       List<String> voters = new ArrayList<>();
       json.required("voters").forEach(voter -> voters.add(voter.asText()));

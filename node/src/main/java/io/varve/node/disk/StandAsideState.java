@@ -63,7 +63,7 @@ public final class StandAsideState {
   /** Stops standing aside. */
   public void end() {
     if (why != null) {
-      LOG.info("the disk can be written again: this node takes part again");
+      LOG.info("the disk can be written again: this node is rejoining its cluster");
       why = null;
     }
   }

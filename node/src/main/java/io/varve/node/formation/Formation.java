@@ -220,12 +220,14 @@ public final class Formation {
     Optional<NodeIdentity> now = progress.identity();
     String waiting = progress.reported();
     if (member == null && now.filter(known -> known.stage() != Stage.FOUNDING).isPresent()) {
-      return "it takes no part in its cluster yet: "
-          + (waiting.isEmpty() ? "it is opening its Raft log" : waiting);
+      return
+          "it is not participating in its cluster yet: "
+              + (waiting.isEmpty() ? "it is opening its Raft log" : waiting);
     }
     if (now.isEmpty() || member == null) {
-      return "it takes no part in a cluster yet: "
-          + (waiting.isEmpty()
+      return
+          "it has not joined a cluster yet: "
+              + (waiting.isEmpty()
               ? config.founds()
                   ? config.founder() + " founds one as soon as every member answers"
                   : "it joins one as soon as a member answers"
@@ -235,9 +237,9 @@ public final class Formation {
       return "it does not vote yet: it is catching up from its peers";
     }
     if (!own.founded()) {
-      return "it has applied no entry yet: that takes a leader";
+      return "it has applied no entry yet: it is waiting for a leader";
     }
-    return "it has not caught up yet: it waits for a read index of the leader";
+    return "it has not caught up yet: it is waiting for a read index from the leader";
   }
 
   /** The formation thread's loop; runs until the node is closed. */
@@ -259,11 +261,11 @@ public final class Formation {
       }
     } catch (InterruptedException e) {
       if (!closed) {
-        halt.halt("the node's formation was interrupted", e);
+        halt.halt("cluster formation was interrupted", e);
       }
     } catch (RuntimeException | Error e) {
       if (!closed) {
-        halt.halt("the node cannot take its place in the cluster", e);
+        halt.halt("cluster formation failed", e);
       }
     }
   }
@@ -353,7 +355,8 @@ public final class Formation {
     if (lost.isPresent()) {
       abstention.end();
       progress.report(
-          "this node's disk is lost, it does not vote until it has caught up from its peers: "
+          "this node's data is lost; it does not vote until it has caught up from its"
+              + " peers: "
               + lost.get());
       if (!joining.beForgotten(now.clusterId(), probe())) {
         waits.pause(RETRY_MILLIS);
@@ -396,7 +399,8 @@ public final class Formation {
     diverged =
         how.map(
             text ->
-                "it has stopped taking part, to keep acknowledged events that the others have lost: "
+                "it has stopped participating, to keep acknowledged events that the others"
+                    + " have lost: "
                     + text
                     + "; docs/runbook.md#acknowledged-events-are-missing");
     LOG.error("{}: {}", config.nodeId(), diverged.get());
@@ -418,13 +422,14 @@ public final class Formation {
     }
     progress.report(
         config.nodeId()
-            + " was removed from this cluster. Delete its data, or take it back: varve cluster add "
+            + " was removed from this cluster. Delete its data, or add it again: varve cluster"
+            + " add "
             + config.nodeId());
     do {
       waits.pause(DISK_MILLIS);
     } while (!closed && isOutsideGroup(now, probe().values()) && isRemoved());
     if (!isRemoved()) {
-      own.declareLost(now, "it was removed from the cluster, and taken back");
+      own.declareLost(now, "it was removed from the cluster and added again");
     }
     return true;
   }
@@ -530,7 +535,7 @@ public final class Formation {
   private boolean isLeftBehind(LocalRaftServer started, NodeIdentity now) {
     boolean outside = isOutsideGroup(started, now);
     if (outside) {
-      own.declareLost(now, "the cluster removed this node and took it back meanwhile");
+      own.declareLost(now, "this node was removed from the cluster and added again");
     }
     return outside;
   }
@@ -619,8 +624,8 @@ public final class Formation {
     if (endsTooOften()) {
       closed = true;
       halt.halt(
-          "the Raft server ends by itself again and again",
-          new IllegalStateException("see the log before"));
+          "the Raft server keeps stopping unexpectedly",
+          new IllegalStateException("see the earlier log messages"));
       return;
     }
     waits.pause(RETRY_MILLIS);
@@ -634,7 +639,8 @@ public final class Formation {
     boolean hasEnded = ended.closeWithin(STEP_DEADLINE.multipliedBy(2));
     own.entriesLost("the node left its Raft group");
     if (!hasEnded) {
-      throw new IllegalStateException("the Raft server does not end; only a new process helps");
+      throw new IllegalStateException(
+          "the Raft server did not stop; the process must be restarted");
     }
   }
 
@@ -669,7 +675,8 @@ public final class Formation {
     long voting = answers.values().stream().filter(Members::votes).count();
     if (voting <= members.voters() / 2) {
       progress.report(
-          "damaged, but the others cannot spare this node: " + damage.found().orElse(""));
+          "damaged, but the other voters have no majority without this node: "
+              + damage.found().orElse(""));
       return false;
     }
     return true;

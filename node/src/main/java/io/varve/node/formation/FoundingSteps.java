@@ -176,15 +176,16 @@ final class FoundingSteps {
       if (!config.founds() || !request.getFrom().equals(config.founder())) {
         throw refused(
             "the founder is "
-                + (config.founds() ? config.founder() : "nobody, as this node joins a cluster")
+                + (config.founds() ? config.founder() :
+                    "nobody (this node is configured to join a cluster)")
                 + ", not "
                 + request.getFrom());
       }
       if (!request.getVotersList().equals(config.memberIds())) {
         throw refused(
-            "configured here are "
+            "the members configured here are "
                 + config.memberIds()
-                + ", but the founding is of "
+                + ", but the founder's are "
                 + request.getVotersList());
       }
       progress.become(null, identity(clusterId, request.getVotersList(), request.getFounding()));

@@ -63,13 +63,13 @@ public final class JoiningSteps {
     Optional<String> leader = leaderOf(answers, NodeIdentity.bytes(clusterId));
     if (leader.isEmpty()) {
       progress.report(
-          "waiting: no leader of cluster " + clusterId + " that could take this node in");
+          "waiting for a leader of cluster " + clusterId + " to admit this node");
       return false;
     }
     try {
       peers.join(leader.get(), request(clusterId, true), STEP_DEADLINE);
     } catch (PeerException e) {
-      progress.report(leader.get() + " cannot take this node in yet: " + e.getMessage());
+      progress.report(leader.get() + " cannot admit this node yet: " + e.getMessage());
       return false;
     }
     NodeIdentity before = progress.identity().orElse(null);
@@ -79,7 +79,7 @@ public final class JoiningSteps {
     progress.become(
         before,
         new NodeIdentity(config.nodeId(), clusterId, Stage.JOINING, List.of(), Optional.empty()));
-    LOG.info("cluster {} has forgotten this node; it joins as a listener", clusterId);
+    LOG.info("cluster {} has reset this node's membership; it joins as a listener", clusterId);
     return true;
   }
 

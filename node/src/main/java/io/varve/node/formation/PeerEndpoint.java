@@ -97,7 +97,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     } catch (RejectedExecutionException e) {
       observer.onError(
           Status.RESOURCE_EXHAUSTED
-              .withDescription("too many peers ask at once, or the node is closing")
+              .withDescription("too many concurrent peer requests, or the node is shutting down")
               .asRuntimeException());
     }
   }

@@ -180,7 +180,7 @@ final class Coordinator {
    */
   long round() {
     if (!leader.leads()) {
-      reset(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node does not lead any more"));
+      reset(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is no longer the leader"));
     }
     if (running.isEmpty()) {
       return LONGEST_REST_NANOS;

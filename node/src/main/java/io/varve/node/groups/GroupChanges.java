@@ -77,7 +77,7 @@ final class GroupChanges {
     createGroupsLog();
     GroupJournal journal = coordinator.journal();
     if (journal.records().all(key.storedPrefix()).count() >= MAX_GROUPS) {
-      throw precondition("a log, or a prefix of logs, has at most " + MAX_GROUPS + " groups");
+      throw precondition("a log, or a prefix of logs, can have at most " + MAX_GROUPS + " groups");
     }
     Group group = wanted.setId(CommandFactory.seed()).build();
     requireLevelOf(group);
@@ -95,7 +95,9 @@ final class GroupChanges {
     }
     if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
       throw precondition(
-          "groups need a log of their own, and a cluster makes at most " + CatalogEntry.MAX_LOGS);
+          "groups need a log of their own, and a cluster can create at most "
+              + CatalogEntry.MAX_LOGS
+              + " logs");
     }
   }
 
@@ -119,14 +121,13 @@ final class GroupChanges {
       throw precondition(
           "the "
               + key
-              + " exists with another filter, which never changes: take another name, or delete it");
+              + " exists with another filter, which cannot be changed: use another name, or"
+              + " delete it");
     }
     if (!existing.equals(wanted)) {
       if (!allowed) {
         throw precondition(
-            "the "
-                + key
-                + " exists with other settings: ask to update it, if these shall replace them");
+            "the " + key + " exists with other settings: request an update to replace them");
       }
       requireLevelOf(wanted);
       coordinator.stop(key, CHANGED);

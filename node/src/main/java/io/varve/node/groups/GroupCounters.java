@@ -15,6 +15,6 @@ record GroupCounters(Counter acknowledged, Counter failed, Counter missed) {
             "Deliveries that were nacked, timed out, or lost their consumer."),
         metrics.counter(
             "varve_group_missed_total",
-            "How often a consumer was told of events that had expired unacknowledged."));
+            "Times a consumer was notified of events that expired unacknowledged."));
   }
 }

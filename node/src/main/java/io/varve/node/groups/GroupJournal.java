@@ -102,7 +102,7 @@ final class GroupJournal {
 
   private static RuntimeException superseded() {
     return Status.UNAVAILABLE
-        .withDescription("another node has led the groups meanwhile")
+        .withDescription("another node has been the leader in the meantime")
         .asRuntimeException();
   }
 }

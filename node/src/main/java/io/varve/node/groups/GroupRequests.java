@@ -96,7 +96,10 @@ public final class GroupRequests {
     if (skip.getUpToVersion() < 1) {
       throw Fields.invalid(
           "up_to_version",
-          "is 1 to " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(skip.getUpToVersion()));
+          "must be 1 to "
+              + Long.MAX_VALUE
+              + ", not "
+              + Long.toUnsignedString(skip.getUpToVersion()));
     }
   }
 
@@ -198,7 +201,7 @@ public final class GroupRequests {
       requireOneLog("start.after_position", group);
     }
     if (!Timestamps.isValid(start.getAfterTime())) {
-      throw Fields.invalid("start.after_time", "is no time of the years 1 to 9999");
+      throw Fields.invalid("start.after_time", "must be in the years 1 to 9999");
     }
   }
 
@@ -250,7 +253,7 @@ public final class GroupRequests {
     check(field, name);
     if (!name.getLogPrefix().isEmpty() && !name.getLog().isEmpty()) {
       throw Fields.invalid(
-          field + ".log", "is set beside log_prefix, and this call is about the whole group");
+          field + ".log", "must not be set with log_prefix: this call applies to the whole group");
     }
   }
 
@@ -274,7 +277,8 @@ public final class GroupRequests {
 
   private static void requireOneLog(String field, GroupName name) {
     if (!name.getLogPrefix().isEmpty() && name.getLog().isEmpty()) {
-      throw Fields.invalid(field, "needs one log to be named, and the group has all of a prefix");
+      throw Fields.invalid(field,
+          "requires a log to be named, since the group covers a prefix of logs");
     }
   }
 
@@ -305,7 +309,7 @@ public final class GroupRequests {
         || nanos(value) > max.toNanos()) {
       throw Fields.invalid(
           field,
-          "is %d s and %d ns; it takes %d ms to %d s"
+          "is %d s and %d ns; it must be %d ms to %d s"
               .formatted(value.getSeconds(), value.getNanos(), min.toMillis(), max.toSeconds()));
     }
   }

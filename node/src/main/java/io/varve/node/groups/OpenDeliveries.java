@@ -293,7 +293,8 @@ final class OpenDeliveries {
       // Retries of parked sources do not repeat the warning.
       if (lane.isStalled() && source.failures - source.losses == group.getAttempts()) {
         LOG.warn(
-            "The {} delivers nothing more of the log {}: {} sources are parked, which is its limit",
+            "The {} has stopped delivering from the log {}: it reached its limit of {}"
+                + " parked sources",
             GroupKey.of(group.getName()),
             lane.logName(),
             group.getMaxBehind());

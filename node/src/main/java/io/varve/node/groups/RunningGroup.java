@@ -126,9 +126,9 @@ final class RunningGroup {
     if (worker.credit + request.getCredit() > GroupRequests.MAX_CREDIT) {
       throw Fields.invalid(
           "credit",
-          "makes "
+          "would raise the unused credit to "
               + (worker.credit + request.getCredit())
-              + " unused; the limit is "
+              + "; the limit is "
               + GroupRequests.MAX_CREDIT);
     }
     worker.credit += request.getCredit();

@@ -67,7 +67,8 @@ public final class LeaderContext {
    * Throws UNAVAILABLE unless this node leads and may write, then {@linkplain #catchUp catches up}.
    */
   public void requireLead() {
-    Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of("this node does not lead");
+    Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of(
+        "this node is not the leader");
     if (why.isPresent()) {
       throw Status.UNAVAILABLE.withDescription(why.get()).asRuntimeException();
     }
@@ -198,7 +199,7 @@ public final class LeaderContext {
     if (!(replicate(CommandFactory.append(source.fenced(version, List.of(event)), now())).get(0)
         instanceof AppendOutcome.Appended)) {
       throw Status.UNAVAILABLE
-          .withDescription("another change came first; repeat this one")
+          .withDescription("conflict with a concurrent change; retry")
           .asRuntimeException();
     }
     announceCommit();
@@ -209,11 +210,11 @@ public final class LeaderContext {
       return step.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw Status.UNAVAILABLE
-          .withDescription("the change may or may not be made; repeat it: " + e)
+          .withDescription("the outcome of the change is unknown; retry: " + e)
           .asRuntimeException();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Status.UNAVAILABLE.withDescription("this node stops").asRuntimeException();
+      throw Status.UNAVAILABLE.withDescription("this node is shutting down").asRuntimeException();
     }
   }
 }

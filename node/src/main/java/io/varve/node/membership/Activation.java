@@ -59,7 +59,7 @@ public final class Activation {
     synchronized (membership) {
       if (!raft.leads()) {
         throw Status.UNAVAILABLE
-            .withDescription("not the leader; it is " + raft.leader().orElse("not known"))
+            .withDescription("not the leader; the leader is " + raft.leader().orElse("not known"))
             .asRuntimeException();
       }
       if (active.getAsInt() < level) {
@@ -80,7 +80,8 @@ public final class Activation {
         missing.add(member.id() + " does not answer");
       } else if (FormatLevels.known(answer) < level) {
         missing.add(
-            member.id() + " runs an older release, which knows " + FormatLevels.known(answer));
+            member.id() + " runs an older release, which supports level "
+                + FormatLevels.known(answer));
       }
     }
     if (!missing.isEmpty()) {
@@ -88,7 +89,7 @@ public final class Activation {
           .withDescription(
               "format level "
                   + level
-                  + " waits until every member runs and knows it: "
+                  + " cannot be activated until every member is running and supports it: "
                   + String.join("; ", missing))
           .asRuntimeException();
     }

@@ -30,7 +30,7 @@ public final class FormatLevels {
       throw Status.FAILED_PRECONDITION
           .withDescription(
               asking.getNodeId()
-                  + " runs a release that knows format level "
+                  + " runs a release that supports format level "
                   + known
                   + "; this log has "
                   + active

@@ -82,9 +82,10 @@ public final class Membership implements MembershipChanges {
       RaftMembership without = now.without(id);
       int left = without.voters().size();
       if (now.voters().contains(id) && left <= members.voters() / 2) {
-        throw refused("only " + left + " of " + members.voters() + " members would go on voting");
+        throw refused("only " + left + " of " + members.voters() + " voters would remain");
       }
-      LOG.warn("{} has lost its disk: it neither votes nor listens until it has caught up", id);
+      LOG.warn(
+          "{} has lost its data: it is neither a voter nor a listener until it has caught up", id);
       change(now, without);
     }
   }
@@ -99,8 +100,8 @@ public final class Membership implements MembershipChanges {
     if (belonging.get() == Belonging.BELONGING_REMOVED) {
       throw refused(
           asking.id()
-              + " was removed from this cluster. Start the machine under another id, or take it"
-              + " back: varve cluster add "
+              + " was removed from this cluster. Start the machine under another id, or add it"
+              + " again: varve cluster add "
               + asking.id());
     }
     // Until the first membership change, addresses come only from the configuration.
@@ -130,7 +131,7 @@ public final class Membership implements MembershipChanges {
               + known.peerAddress()
               + ", not "
               + said.peerAddress()
-              + ", and a member keeps its own: another address needs another id");
+              + "; a member's peer address cannot change: use a new id");
     }
   }
 
@@ -144,13 +145,13 @@ public final class Membership implements MembershipChanges {
     RaftMembership now = raft.configuration();
     if (!now.has(id)) {
       if (members.refresh().member(id).isEmpty()) {
-        throw refused(id + " is no member of this cluster");
+        throw refused(id + " is not a member of this cluster");
       }
       requireSnapshotPast(now.index());
       change(now, now.withListener(id));
       LOG.info("{} joined as a listener", id);
     }
-    return await(reads.asLeader(), "take a read index");
+    return await(reads.asLeader(), "get a read index");
   }
 
   /** Promotes a listener that has applied the given index. */
@@ -209,7 +210,7 @@ public final class Membership implements MembershipChanges {
       requirePeerAddress(known.get(), member);
       if (belonging.equals(Optional.of(Belonging.BELONGING_VOTER))
           && wanted != Belonging.BELONGING_VOTER) {
-        throw refused(member.id() + " votes already; remove it first if it is to listen only");
+        throw refused(member.id() + " is already a voter; remove it first to make it a listener");
       }
     }
     note(List.of(Members.entry(member, wanted)));
@@ -232,16 +233,16 @@ public final class Membership implements MembershipChanges {
     RaftMembership now = raft.configuration();
     RaftMembership left = now.without(id);
     if (left.voters().isEmpty()) {
-      throw refused(id + " is the only member that votes");
+      throw refused(id + " is the only voter");
     }
     requireMajority(id, left, evenWithoutMajority);
     if (id.equals(nodeId)) {
       String next = transfer("", nodeId);
-      throw unavailable(id + " led until now; " + next + " leads, and can remove it", null);
+      throw unavailable(id + " was the leader; the new leader, " + next + ", can remove it", null);
     }
     MemberConfig member = members.member(id).orElseThrow();
     note(List.of(Members.entry(member, Belonging.BELONGING_REMOVED)));
-    LOG.info("{} is no member any more", id);
+    LOG.info("{} is no longer a member", id);
     removeFromRaft(id, evenWithoutMajority);
   }
 
@@ -301,7 +302,7 @@ public final class Membership implements MembershipChanges {
     }
     List<String> voters = raft.configuration().voters();
     if (!to.isEmpty() && !voters.contains(to)) {
-      throw refused(to + " does not vote; those that do are " + new TreeSet<>(voters));
+      throw refused(to + " is not a voter; the voters are " + new TreeSet<>(voters));
     }
     String next =
         to.isEmpty()
@@ -310,14 +311,14 @@ public final class Membership implements MembershipChanges {
                 .filter(answer -> Members.votes(answer) && !answer.getDiskFull())
                 .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
                 .map(ProbeResponse::getNodeId)
-                .orElseThrow(() -> refused("no other member could lead"))
+                .orElseThrow(() -> refused("no other member can become the leader"))
             : to;
     raft.handOver(next);
     long deadline = waits.nanoTime() + TIMEOUT.toNanos();
     while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
       if (waits.nanoTime() - deadline > 0) {
         throw unavailable(
-            next + " has not taken over in time; " + nodeId + " goes on leading", null);
+            next + " has not taken over in time; " + nodeId + " remains the leader", null);
       }
       sleep();
     }
@@ -393,7 +394,7 @@ public final class Membership implements MembershipChanges {
     try {
       return waits.await(future, TIMEOUT);
     } catch (TimeoutException e) {
-      throw unavailable("it takes long to " + what, e);
+      throw unavailable("timed out trying to " + what, e);
     } catch (ExecutionException e) {
       throw unavailable("cannot " + what + ": " + e.getCause(), e);
     } catch (InterruptedException e) {
@@ -413,7 +414,7 @@ public final class Membership implements MembershipChanges {
 
   private void requireLeader() {
     if (!raft.leads()) {
-      throw unavailable("not the leader; it is " + raft.leader().orElse("not known"), null);
+      throw unavailable("not the leader; the leader is " + raft.leader().orElse("not known"), null);
     }
   }
 

@@ -107,7 +107,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
   /** The error for a call to a node that is no longer a member. */
   public static StatusRuntimeException noMember(String id) {
     return Status.UNAVAILABLE
-        .withDescription(id + " is no member, as far as is known here")
+        .withDescription(id + " is not a member known to this node")
         .asRuntimeException();
   }
 

@@ -103,10 +103,11 @@ public final class Metrics {
 
   private void declare(String name, MetricType type, String help, double unit) {
     if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("not a metric's name: " + name);
+      throw new IllegalArgumentException("invalid metric name: " + name);
     }
     if (name.endsWith("_total") != (type == MetricType.COUNTER)) {
-      throw new IllegalArgumentException("counters, and only they, end with _total: " + name);
+      throw new IllegalArgumentException(
+          "the names of counters, and of no other metrics, must end with _total: " + name);
     }
     Family family = new Family(name, type, help, unit);
     Family known = families.putIfAbsent(name, family);

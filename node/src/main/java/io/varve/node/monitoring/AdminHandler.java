@@ -33,8 +33,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final String EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";
   private static final String INDEX =
       """
-      /live     200 while the process is worth keeping
-      /ready    200 while the node is of use: it knows a leader and has caught up
+      /live     200 unless the process needs a restart
+      /ready    200 while the node knows a leader and has caught up
       /metrics  Prometheus text exposition
       """;
 
@@ -55,9 +55,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     boolean head = request.method().equals(HttpMethod.HEAD);
     if (request.decoderResult().isFailure()) {
-      answer(context, HttpResponseStatus.BAD_REQUEST, TEXT, "this is not HTTP/1.1\n", false);
+      answer(context, HttpResponseStatus.BAD_REQUEST, TEXT, "malformed HTTP request\n", false);
     } else if (!head && !request.method().equals(HttpMethod.GET)) {
-      answer(context, HttpResponseStatus.METHOD_NOT_ALLOWED, TEXT, "only GET and HEAD\n", false);
+      answer(context, HttpResponseStatus.METHOD_NOT_ALLOWED, TEXT,
+          "only GET and HEAD are allowed\n", false);
     } else {
       switch (new QueryStringDecoder(request.uri()).rawPath()) {
         case "/live" -> {
@@ -115,7 +116,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           context,
           HttpResponseStatus.SERVICE_UNAVAILABLE,
           TEXT,
-          "others ask for the metrics, too many at a time\n",
+          "too many concurrent metrics requests\n",
           head);
     }
   }

@@ -44,12 +44,12 @@ public final class JvmMetrics {
     metrics.samples(
         "jvm_memory_committed_bytes",
         MetricType.GAUGE,
-        "Memory the JVM has taken from the system, by area.",
+        "Memory committed by the JVM, by area.",
         () -> areas(MemoryUsage::getCommitted));
     metrics.samples(
         "jvm_memory_max_bytes",
         MetricType.GAUGE,
-        "The most the JVM may take, by area; -1 = no bound.",
+        "Maximum JVM memory, by area; -1 = unlimited.",
         () -> areas(MemoryUsage::getMax));
     metrics.samples(
         "jvm_buffer_pool_used_bytes",
@@ -97,7 +97,7 @@ public final class JvmMetrics {
         "jvm_threads", "Live threads.", () -> ManagementFactory.getThreadMXBean().getThreadCount());
     metrics.gauge(
         "process_start_time_seconds",
-        "When the process began, in seconds since 1970.",
+        "Start of the process, in Unix time.",
         () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
     metrics.samples(
         "process_resident_memory_bytes",
@@ -116,7 +116,7 @@ public final class JvmMetrics {
           () -> new Samples().add(unix.getProcessCpuTime() / 1e9));
       metrics.gauge("process_open_fds", "Open files.", unix::getOpenFileDescriptorCount);
       metrics.gauge(
-          "process_max_fds", "How many files may be open.", unix::getMaxFileDescriptorCount);
+          "process_max_fds", "Maximum number of open files.", unix::getMaxFileDescriptorCount);
     }
   }
 

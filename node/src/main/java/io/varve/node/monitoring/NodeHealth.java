@@ -24,7 +24,7 @@ public final class NodeHealth {
     }
   }
 
-  private static final Serving STARTING = Serving.not("it is starting: it opens its store");
+  private static final Serving STARTING = Serving.not("it is starting: it is opening its store");
   private static final Serving STOPPING = Serving.not("it is shutting down");
 
   private volatile Serving state = STARTING;
@@ -58,9 +58,9 @@ public final class NodeHealth {
     try {
       return state.alive().getAsBoolean()
           ? Optional.empty()
-          : Optional.of("the append pipeline has failed; the log says why");
+          : Optional.of("the append pipeline has failed; see the node's log output");
     } catch (RuntimeException e) {
-      return Optional.of("it cannot tell how it is: " + e);
+      return Optional.of("the liveness check failed: " + e);
     }
   }
 
@@ -82,7 +82,7 @@ public final class NodeHealth {
     try {
       return state.notReady().get().or(this::notLive);
     } catch (RuntimeException e) {
-      return Optional.of("it cannot tell how it is: " + e);
+      return Optional.of("the readiness check failed: " + e);
     }
   }
 }

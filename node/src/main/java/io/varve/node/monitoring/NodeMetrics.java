@@ -38,11 +38,11 @@ public final class NodeMetrics {
         Runtime.version().toString());
     metrics.gauge(
         "varve_node_ready",
-        "1 while the node is of use: it knows a leader and has caught up.",
+        "1 while the node is ready: it knows a leader and has caught up.",
         () -> health.notReady().isEmpty() ? 1 : 0);
     metrics.gauge(
         "varve_node_live",
-        "1 while the process is worth keeping.",
+        "1 while the process is live; 0 if it needs a restart.",
         () -> health.notLive().isEmpty() ? 1 : 0);
   }
 }

@@ -87,7 +87,7 @@ public final class StoreMetrics {
     gauge(
         metrics,
         "varve_store_writes_stopped",
-        "1 while apply stands still until flushes or compactions have caught up.",
+        "1 while writes are stalled until flushes or compactions catch up.",
         statistics -> statistics.writesStopped() ? 1 : 0);
     gauge(
         metrics,
@@ -120,7 +120,7 @@ public final class StoreMetrics {
     metrics.samples(
         "varve_store_column_family_bytes",
         MetricType.GAUGE,
-        "The files of each column family.",
+        "Size of each column family's files.",
         () -> byFamily(StoreStatistics.ColumnFamily::sstBytes));
     metrics.samples(
         "varve_store_column_family_keys",

@@ -62,7 +62,7 @@ public final class ImageTransfer {
           new ImageReader(leader.defaultLog(), leader.logs(), log, log.name())
               .read(request.getFrom());
     } catch (IndexOutOfBoundsException | NumberFormatException e) {
-      throw Fields.invalid("from.key", "is no key of this section");
+      throw Fields.invalid("from.key", "is not a key of this section");
     }
     // If the move was aborted meanwhile, the chunk may be inconsistent, but is never released.
     return ReadLogImageResponse.newBuilder().setChunk(chunk).build();
@@ -114,7 +114,7 @@ public final class ImageTransfer {
               ImageGroup.parseFrom(chunk.getContent()),
               request.getSkipUnknownGroups()));
     } else if (leader.logs().readImage(log, LogImage::events) != chunk.getTo().getEvents()) {
-      throw damaged("the image lacks events");
+      throw damaged("events are missing from the image");
     } else {
       if (leader.logs().readImage(log, LogImage::hasTimers)) {
         leader.requireLevel(Capability.TIMERS);

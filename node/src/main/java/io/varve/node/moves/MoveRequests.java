@@ -38,7 +38,7 @@ public final class MoveRequests {
     Fields.requireAtMost(
         "peer_move", request.getPeerMove().getSerializedSize(), MAX_STATE_BYTES, "bytes");
     if (!Timestamps.isValid(request.getCreated())) {
-      throw Fields.invalid("created", "is no time of the years 1 to 9999");
+      throw Fields.invalid("created", "must be in the years 1 to 9999");
     }
   }
 
@@ -60,13 +60,13 @@ public final class MoveRequests {
     checkLog(log);
     if (number < 1 || number > Integer.MAX_VALUE) {
       throw Fields.invalid(
-          "number", "is 1 to " + Integer.MAX_VALUE + ", not " + Long.toUnsignedString(number));
+          "number", "must be 1 to " + Integer.MAX_VALUE + ", not " + Long.toUnsignedString(number));
     }
   }
 
   private static void check(String field, ImageProgress progress) {
     if (progress.getSection() < 0 || ImageReader.isComplete(progress)) {
-      throw Fields.invalid(field + ".section", "is 0 to " + ImageReader.GROUPS);
+      throw Fields.invalid(field + ".section", "must be 0 to " + ImageReader.GROUPS);
     }
     Fields.requireAtMost(field, progress.getSerializedSize(), MAX_STATE_BYTES, "bytes");
   }

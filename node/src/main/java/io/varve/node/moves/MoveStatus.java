@@ -94,7 +94,7 @@ public final class MoveStatus {
     metrics.samples(
         "varve_log_move_seconds",
         MetricType.GAUGE,
-        "For how long the oldest unfinished move has been in a state; 0 = none is.",
+        "Time that the oldest unfinished move has spent in each state; 0 = no such move.",
         () -> {
           Samples samples = new Samples();
           for (MoveState state : UNFINISHED) {

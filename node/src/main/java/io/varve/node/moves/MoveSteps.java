@@ -67,7 +67,7 @@ public final class MoveSteps {
     if (!AFTER_A_DROP.contains(request.getStep())
         && leader.logs().find(log).filter(CatalogEntry::dropped).isPresent()) {
       throw refused(
-          "the log \"" + log + "\" was dropped in this cluster, and its name is never used again");
+          "the log \"" + log + "\" was dropped in this cluster, and its name cannot be reused");
     }
     LogMove current = state(leader, log);
     LogMove.Builder next = current.toBuilder();
@@ -312,7 +312,7 @@ public final class MoveSteps {
     leader.announceCommit();
     if (!state(leader, step.getName()).equals(step.getNext())) {
       throw Status.UNAVAILABLE
-          .withDescription("another step came first; repeat this one")
+          .withDescription("conflict with a concurrent step; retry")
           .asRuntimeException();
     }
     return step.getNext();

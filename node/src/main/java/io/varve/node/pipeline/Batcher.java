@@ -39,7 +39,7 @@ final class Batcher {
   private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
 
   private static final NotAppended NOT_LEADER =
-      new NotAppended(Reason.NOT_LEADER, "this node does not lead");
+      new NotAppended(Reason.NOT_LEADER, "this node is not the leader");
   private static final Unknown TOO_LATE =
       new Unknown("the deadline passed after the append was handed to the cluster");
 
@@ -133,7 +133,7 @@ final class Batcher {
           append,
           new NotAppended(
               Reason.OVERLOADED,
-              "the log \"" + append.log() + "\" has its share of the append queue"));
+              "the log \"" + append.log() + "\" has used up its share of the append queue"));
       return false;
     }
     admission.onArrival(append);

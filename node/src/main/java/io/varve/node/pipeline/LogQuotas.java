@@ -79,7 +79,7 @@ final class LogQuotas {
           return refused(
               Reason.OVERLOADED,
               log,
-              "gets more appends a second than its quota allows: " + quota.appendsPerSecond());
+              "exceeds its quota of appends per second: " + quota.appendsPerSecond());
         }
         use.spentUntil = now + ahead + SECOND / quota.appendsPerSecond();
       }

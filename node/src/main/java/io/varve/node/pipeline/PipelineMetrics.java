@@ -65,11 +65,11 @@ final class PipelineMetrics {
     appendTime =
         metrics.durations(
             "varve_append_seconds",
-            "From an append's arrival in the leader's queue to its answer, if it was decided.");
+            "Time from an append's arrival in the leader's queue to its response, if decided.");
     entryTime =
         metrics.durations(
             "varve_append_entry_seconds",
-            "From handing an entry to Raft until it was applied on the leader.");
+            "Time from proposing an entry to Raft until it was applied on the leader.");
     entryAppends =
         metrics.counts("varve_append_entry_appends", "Appends in an entry handed to Raft.");
     entryBytes = metrics.sizes("varve_append_entry_bytes", "Bytes of an entry handed to Raft.");

@@ -55,7 +55,7 @@ final class ErasurePurge {
       upTo = context.cluster().reader().head();
       PurgeRanges targets = new PurgeRanges(context.cluster().logs());
       ErasureRecord.ALL.forEachAfter(context.cluster().reader(), done, targets::add);
-      LOG.info("rewriting the files that may have what was erased up to position {}", upTo);
+      LOG.info("rewriting the files that may contain data erased up to position {}", upTo);
       tables = new TableRewrite(context, targets::ranges);
     }
     if (!tables.resume() || !tables.replaceManifest()) {
@@ -65,7 +65,7 @@ final class ErasurePurge {
     tables = null;
     if (context.isCurrent()) {
       new NumberFile(DataLayout.purgedFile(context.generation())).write(upTo);
-      LOG.info("no file has what was erased up to position {} any more", upTo);
+      LOG.info("purged the data erased up to position {} from all files", upTo);
     }
     return "";
   }
@@ -76,7 +76,7 @@ final class ErasurePurge {
     RaftMember raft = context.raft();
     long closed = raft.closeLogFile();
     context.replaceSnapshots(closed);
-    context.await("it deletes files of the Raft log", () -> raft.deleteLogUpTo(closed).isEmpty());
+    context.await("it is deleting Raft log files", () -> raft.deleteLogUpTo(closed).isEmpty());
     context.await(
         "a backup is still copying its older files",
         () -> copies.stream().noneMatch(Files::exists));

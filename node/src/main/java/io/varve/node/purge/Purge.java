@@ -40,7 +40,7 @@ public final class Purge implements AutoCloseable {
 
   private final Job job;
   private volatile PurgeProgress progress =
-      PurgeProgress.newBuilder().setState("it starts").build();
+      PurgeProgress.newBuilder().setState("it is starting").build();
   private volatile @Nullable Tasks tasks;
 
   private Purge(
@@ -97,14 +97,14 @@ public final class Purge implements AutoCloseable {
         current.quotas().run();
         current.snapshots().run();
       } else {
-        report("it takes no part in the cluster yet", false);
+        report("it is not participating in the cluster yet", false);
       }
     } catch (CancellationException | LogClosedException | StatusRuntimeException e) {
-      LOG.debug("the purge is retried", e);
+      LOG.debug("the purge will be retried", e);
     } catch (RuntimeException e) {
       publish(
           progress.toBuilder()
-              .setState("it has failed, and tries again: " + e.getMessage())
+              .setState("it has failed and will retry: " + e.getMessage())
               .setNeedsEntry(false));
       throw e;
     }
@@ -141,7 +141,7 @@ public final class Purge implements AutoCloseable {
     publish(
         PurgeProgress.newBuilder()
             .setUpTo(receiving ? 0 : done())
-            .setState(receiving ? "it receives a snapshot" : state)
+            .setState(receiving ? "it is receiving a snapshot" : state)
             .setNeedsEntry(needsEntry));
   }
 

@@ -97,9 +97,9 @@ final class PurgeContext {
       if (!idle) {
         raft.requestSnapshot();
       }
-      pause("it takes a snapshot", idle, idle ? POLL_MILLIS : SNAPSHOT_POLL_MILLIS);
+      pause("it is taking a snapshot", idle, idle ? POLL_MILLIS : SNAPSHOT_POLL_MILLIS);
     }
-    await("it still sends an older snapshot to a member", raft.snapshots()::keepOnlyNewest);
+    await("it is still sending an older snapshot to a member", raft.snapshots()::keepOnlyNewest);
   }
 
   private void pause(String state, boolean needsEntry, long millis) {

@@ -57,7 +57,7 @@ final class PurgeSchedule {
   Optional<String> whyNotYet(long done) {
     PurgeRecords.Request request = ledger.lastRequest();
     if (request.position() <= done) {
-      return Optional.of("it begins within a day, or when it is asked to");
+      return Optional.of("it starts within a day, or on request");
     }
     List<String> before = predecessors();
     Duration maxWait =
@@ -70,7 +70,7 @@ final class PurgeSchedule {
     return before.stream()
         .filter(id -> answers.containsKey(id) && answers.get(id).getPurge().getUpTo() < target)
         .findFirst()
-        .map(id -> "it waits for its turn, after " + id);
+        .map(id -> "it is waiting for its turn, after " + id);
   }
 
   /** The members whose turns come before this one's. */

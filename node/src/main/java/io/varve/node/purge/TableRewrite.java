@@ -48,7 +48,7 @@ final class TableRewrite {
       return false;
     }
     try (StoreRewriter store = context.rewriting()) {
-      context.await("a reader still sees what was there", () -> !store.isHeldByReaders());
+      context.await("an open reader can still see the old data", () -> !store.isHeldByReaders());
       while (!remaining.isEmpty()) {
         RewriteSlice slice = plan(store);
         if (isTight(slice.bytes()) || slice.rest().isPresent()) {
@@ -76,7 +76,7 @@ final class TableRewrite {
       if (!fits(bytes)) {
         return false;
       }
-      context.step("it rewrites tables");
+      context.step("it is rewriting tables");
       store.manifest();
       Set<Path> unused = store.unusedFiles();
       context.await(
@@ -88,12 +88,12 @@ final class TableRewrite {
 
   /** Says how much disk space the blocked slice needs. */
   String shortage() {
-    return "it waits for disk space: it needs %d MiB free, and has %d MiB"
+    return "it is waiting for disk space: it needs %d MiB free, and has %d MiB"
         .formatted((disk.freeBytesToSpare(neededBytes) >> 20) + 1, disk.state().freeBytes() >> 20);
   }
 
   private RewriteSlice plan(StoreRewriter store) {
-    context.step("it rewrites tables");
+    context.step("it is rewriting tables");
     return store.plan(remaining.element(), budget());
   }
 

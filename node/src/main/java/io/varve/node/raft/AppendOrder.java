@@ -89,7 +89,7 @@ final class AppendOrder {
     Turn turn = new Turn(request, new CompletableFuture<>());
     synchronized (this) {
       if (!waiting.isEmpty() && waitingBytes + request.getSerializedSize() > maxWaitingBytes) {
-        throw new ServerNotReadyException("too many entries wait for the disk");
+        throw new ServerNotReadyException("too many entries are waiting for the disk");
       }
       waitingBytes += request.getSerializedSize();
       waiting.add(turn);

@@ -47,7 +47,7 @@ final class ApplyBacklog {
     long begin = System.nanoTime();
     while (own.getInfo().isAlive() && !take(taken, own)) {
       if (System.nanoTime() - begin > TIMEOUT_NANOS) {
-        throw new ServerNotReadyException("too many entries wait to be applied");
+        throw new ServerNotReadyException("too many entries are waiting to be applied");
       }
       LockSupport.parkNanos(POLL_NANOS);
     }

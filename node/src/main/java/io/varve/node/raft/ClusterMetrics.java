@@ -37,7 +37,7 @@ public final class ClusterMetrics {
       Supplier<Optional<String>> aside) {
     metrics.gauge(
         "varve_node_stands_aside",
-        "1 while this node takes part in nothing, because its disk cannot be written.",
+        "1 while this node is not participating because its disk cannot be written.",
         () -> aside.get().isPresent() ? 1 : 0);
     ClusterMetrics cluster = new ClusterMetrics(raft, role);
     cluster.place(metrics);
@@ -49,13 +49,13 @@ public final class ClusterMetrics {
 
   public static Histogram applyTime(Metrics metrics) {
     return metrics.durations(
-        "varve_apply_seconds", "How long deciding and writing an entry took on this node.");
+        "varve_apply_seconds", "Time to decide and write an entry on this node.");
   }
 
   public static Histogram readIndexTime(Metrics metrics) {
     return metrics.durations(
         "varve_read_index_seconds",
-        "From asking for a read index until it was applied here; reads share rounds.");
+        "Time from requesting a read index until it was applied here; reads share rounds.");
   }
 
   private void place(Metrics metrics) {
@@ -82,7 +82,7 @@ public final class ClusterMetrics {
     gauge(
         metrics,
         "varve_raft_voters",
-        "Members that vote, as this node knows it.",
+        "Number of voters, as known to this node.",
         member -> member.configuration().voters().size());
   }
 
@@ -152,12 +152,12 @@ public final class ClusterMetrics {
     metrics.samples(
         "varve_raft_log_sync_p50_seconds",
         MetricType.GAUGE,
-        "Half of the recent syncs of the Raft log took no longer.",
+        "Median duration of recent fsyncs of the Raft log.",
         () -> ofPeers(member -> member.figures().logSyncSeconds(0.5)));
     metrics.samples(
         "varve_raft_log_sync_p99_seconds",
         MetricType.GAUGE,
-        "99 in 100 of the recent syncs of the Raft log took no longer.",
+        "99th percentile duration of recent fsyncs of the Raft log.",
         () -> ofPeers(member -> member.figures().logSyncSeconds(0.99)));
   }
 
@@ -181,7 +181,7 @@ public final class ClusterMetrics {
     gauge(
         metrics,
         "varve_snapshot_hold_max_seconds",
-        "The longest that apply was held while a snapshot was taken.",
+        "Longest pause in applying entries while a snapshot was taken.",
         member -> member.snapshots().maxHoldNanos() / 1e9);
   }
 

@@ -55,7 +55,8 @@ final class CommitGuard {
         .findFirst()
         .map(
             theirs ->
-                "the leader %s has another entry at Raft index %d, where this node knew entries up to index %d as committed"
+                ("the leader %s has a conflicting entry at Raft index %d, but this node has"
+                    + " committed entries up to index %d")
                     .formatted(
                         request.getServerRequest().getRequestorId().toStringUtf8(),
                         theirs.getIndex(),

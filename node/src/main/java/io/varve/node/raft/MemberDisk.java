@@ -84,7 +84,7 @@ public final class MemberDisk implements DiskGuard, LocalRaftServer.Disk, AutoCl
       diverged = true;
       onFailure.run();
     } catch (UncheckedIOException e) {
-      onDiskFailure("cannot note that " + why, e);
+      onDiskFailure("cannot record that " + why, e);
     }
   }
 

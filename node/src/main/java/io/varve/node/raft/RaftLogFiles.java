@@ -119,7 +119,7 @@ public final class RaftLogFiles {
       throw new LostEntriesException(
           "the Raft log was once synced up to index "
               + synced
-              + ", but its whole entries end at "
+              + ", but its complete entries end at "
               + last);
     }
     return new Range(first, last);
@@ -243,7 +243,7 @@ public final class RaftLogFiles {
         throw new CorruptStoreException("cannot read " + path + ": " + e.getMessage(), e);
       }
       if (whole < last) {
-        throw new CorruptStoreException(path + " is damaged behind index " + whole);
+        throw new CorruptStoreException(path + " is damaged after index " + whole);
       }
     }
 

@@ -437,7 +437,8 @@ public final class RaftMember implements LocalRaftServer {
   public CompletableFuture<Long> readIndex() {
     if (!leads()) {
       return CompletableFuture.failedFuture(
-          new IllegalStateException("not the leader; it is " + leader().orElse("not known")));
+          new IllegalStateException(
+              "not the leader; the leader is " + leader().orElse("not known")));
     }
     long term = term();
     long index = division.getRaftLog().getLastCommittedIndex();
@@ -538,7 +539,7 @@ public final class RaftMember implements LocalRaftServer {
               ? peer(
                   members
                       .member(id)
-                      .orElseThrow(() -> new IllegalArgumentException(id + " is no member")),
+                      .orElseThrow(() -> new IllegalArgumentException(id + " is not a member")),
                   role)
               : RaftPeer.newBuilder(known).setStartupRole(role).build());
     }

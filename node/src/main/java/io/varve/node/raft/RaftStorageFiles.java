@@ -137,7 +137,7 @@ public final class RaftStorageFiles {
     String term = meta.getProperty("term", "");
     return term.matches("\\d{1,18}") && meta.containsKey("votedFor")
         ? Optional.empty()
-        : Optional.of(file + " does not say in which term this node voted for whom");
+        : Optional.of(file + " has no valid term and vote");
   }
 
   /** The index of the newest snapshot; −1 = none. */
@@ -184,7 +184,7 @@ public final class RaftStorageFiles {
         storage -> {
           storage.writeRaftConfiguration(configuration);
           if (storage.readRaftConfiguration() == null) {
-            throw new IOException("cannot write who takes part in the group to " + group);
+            throw new IOException("cannot write the Raft configuration to " + group);
           }
         });
   }

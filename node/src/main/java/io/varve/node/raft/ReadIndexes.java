@@ -98,7 +98,7 @@ public final class ReadIndexes implements ReadIndexProvider, AutoCloseable {
     Place here = place;
     if (here == null) {
       throw new CompletionException(
-          new IllegalStateException("this node takes no part in a cluster yet"));
+          new IllegalStateException("this node is not participating in a cluster yet"));
     }
     return here;
   }

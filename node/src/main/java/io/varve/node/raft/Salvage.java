@@ -62,7 +62,8 @@ public final class Salvage {
             .orElseThrow(
                 () ->
                     new IOException(
-                        dataDirectory + " is no node's data directory: it has no file 'identity'"));
+                        dataDirectory
+                            + " is not a node's data directory: it has no file 'identity'"));
   }
 
   public String nodeId() {
@@ -88,7 +89,7 @@ public final class Salvage {
         FileLock lock = lockFile.tryLock(0, Long.MAX_VALUE, true)) {
       if (lock == null) {
         throw new IOException(
-            "a node runs on "
+            "a node is running on "
                 + layout.directory()
                 + ": stop it, or back it up with --from and --local");
       }

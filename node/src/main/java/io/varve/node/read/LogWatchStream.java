@@ -79,7 +79,7 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
                 fail(
                     Errors.of(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
-                        "this node has lost touch with its cluster"));
+                        "this node has lost contact with its cluster"));
               }
             });
   }

@@ -52,7 +52,7 @@ final class PageReads {
       throwIfPresent(validator.checkSource(request.getSource(), "source"));
     } else if (!request.getSource().isEmpty()) {
       throw new ErrorException(
-          Errors.invalid("source_prefix", "source and source_prefix exclude each other"));
+          Errors.invalid("source_prefix", "source and source_prefix are mutually exclusive"));
     }
     throwIfPresent(validator.checkPrefix(request.getKeyPrefix(), "key_prefix"));
     throwIfPresent(validator.checkPrefix(request.getAfterKey(), "after_key"));
@@ -170,7 +170,7 @@ final class PageReads {
       throw new ErrorException(
           Errors.invalid(
               "limit",
-              "limit is " + Integer.toUnsignedString(limit) + "; the largest is " + MAX_ENTRIES));
+              "limit is " + Integer.toUnsignedString(limit) + "; the maximum is " + MAX_ENTRIES));
     }
   }
 

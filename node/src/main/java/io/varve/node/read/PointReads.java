@@ -100,7 +100,7 @@ final class PointReads {
   /** Rejects a missing or invalid timestamp. */
   static void check(GetPositionRequest request) {
     if (!request.hasRecorded()) {
-      throw new ErrorException(Errors.invalid("recorded", "recorded is required: a time"));
+      throw new ErrorException(Errors.invalid("recorded", "recorded is required"));
     }
     if (!Timestamps.isValid(request.getRecorded())) {
       throw new ErrorException(
@@ -110,7 +110,7 @@ final class PointReads {
                   + request.getRecorded().getSeconds()
                   + " seconds and "
                   + request.getRecorded().getNanos()
-                  + " nanos; a time lies in the years 1 to 9999 and has 0 to 999999999 nanos"));
+                  + " nanos; a time must be in the years 1 to 9999 and have 0 to 999999999 nanos"));
     }
   }
 

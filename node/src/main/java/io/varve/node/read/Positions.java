@@ -17,7 +17,7 @@ final class Positions {
               field
                   + " is "
                   + Long.toUnsignedString(value)
-                  + "; the largest is "
+                  + "; the maximum is "
                   + Long.MAX_VALUE));
     }
     return value;

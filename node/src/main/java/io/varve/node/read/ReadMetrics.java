@@ -56,7 +56,7 @@ final class ReadMetrics {
     metrics.samples(
         "varve_subscriber_lag_positions",
         MetricType.GAUGE,
-        "The lag of each subscriber's slowest subscription; of the 50 furthest behind.",
+        "Lag of each subscriber's slowest subscription, for the 50 furthest behind.",
         () -> bySubscriber(streams));
     metrics.gauge(
         "varve_tail_window_bytes",

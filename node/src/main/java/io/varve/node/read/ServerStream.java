@@ -211,9 +211,9 @@ abstract class ServerStream<T> extends SerialTask {
       if (event.isMissing() && !takesMissing) {
         throw new ErrorException(
             ErrorCode.ERROR_CODE_EVENTS_MISSING,
-            "OUT_OF_RANGE: events that this asks for have expired, "
+            "OUT_OF_RANGE: requested events have expired, "
                 + event.data().toStringUtf8()
-                + ". Start behind them, or ask to be told of what is missing");
+                + ". Start after them, or ask for gaps to be reported");
       }
       events.add(event);
       bytes += event.size();

@@ -54,7 +54,7 @@ public final class Erasure {
     if (!request.getLogIdentity().isEmpty() && request.getLogIdentity().size() != IDENTITY_BYTES) {
       throw Fields.invalid(
           "log_identity",
-          "has " + request.getLogIdentity().size() + " bytes; it takes none or " + IDENTITY_BYTES);
+          "has " + request.getLogIdentity().size() + " bytes; expected 0 or " + IDENTITY_BYTES);
     }
     if (request.getReason().isBlank()) {
       throw Fields.invalid("reason", "is required: why the events are erased");
@@ -63,7 +63,7 @@ public final class Erasure {
       if (request.getWholeSources(i).isEmpty()
           || SystemSource.hasRecords(request.getWholeSources(i))) {
         throw Fields.invalid(
-            "whole_sources[" + i + "]", "is empty or one of Varve's own, which cannot be erased");
+            "whole_sources[" + i + "]", "is empty or a system source, which cannot be erased");
       }
     }
   }
@@ -81,7 +81,7 @@ public final class Erasure {
               "log_identity",
               "log_identity is "
                   + NodeIdentity.uuid(request.getLogIdentity())
-                  + ", not the log's: these positions are of another history"));
+                  + ", which does not match the log: these positions belong to another history"));
     }
     for (int i = 0; i < request.getPositionsCount(); i++) {
       requireErasable(log, request.getPositions(i), "positions[" + i + "]");
@@ -185,14 +185,14 @@ public final class Erasure {
               field
                   + " is "
                   + Long.toUnsignedString(position)
-                  + "; the log has 1 to "
+                  + "; the log has positions 1 to "
                   + log.head()));
     }
     if (log.event(position) instanceof StoredEvent event
         && !event.isErased()
         && !EraseOperation.canErase(event)) {
       throw Fields.invalid(
-          field, "is " + position + ", a record of Varve's own, which cannot be erased");
+          field, "is " + position + ", a system record, which cannot be erased");
     }
   }
 

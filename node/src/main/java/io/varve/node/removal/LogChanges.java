@@ -40,7 +40,7 @@ public final class LogChanges {
   public static void check(CreateLogsRequest request) {
     if (request.getNamesCount() < 1 || request.getNamesCount() > MAX_AT_A_TIME) {
       throw Fields.invalid(
-          "names", "has " + request.getNamesCount() + " names; it takes 1 to " + MAX_AT_A_TIME);
+          "names", "has " + request.getNamesCount() + " names; expected 1 to " + MAX_AT_A_TIME);
     }
     for (int i = 0; i < request.getNamesCount(); i++) {
       requireName("names[" + i + "]", request.getNames(i));
@@ -59,7 +59,8 @@ public final class LogChanges {
   private static void requireName(String field, String name) {
     if (!LogNames.isName(name) || LogNames.isSystem(name)) {
       throw Fields.invalid(
-          field, "is no name of a log: " + LogNames.RULE + ", not beginning with '_'");
+          field,
+              "is not a valid log name: it must be " + LogNames.RULE + ", not beginning with '_'");
     }
   }
 
@@ -79,7 +80,7 @@ public final class LogChanges {
     if (missing.stream().anyMatch(name -> alive(name).isEmpty())) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          "a cluster makes at most " + CatalogEntry.MAX_LOGS + " logs");
+          "a cluster can create at most " + CatalogEntry.MAX_LOGS + " logs");
     }
     return CreateLogsResponse.newBuilder().addAllCreated(missing).build();
   }
@@ -92,7 +93,8 @@ public final class LogChanges {
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           "the log \""
               + name
-              + "\" was dropped, and its name is never used again: old tokens and retries would reach the new log");
+              + "\" was dropped, and its name cannot be reused: old tokens and retries would"
+              + " reach the new log");
     }
     if (log.filter(CatalogEntry::hasMoved).isPresent()) {
       throw new ErrorException(Errors.notOpen(log.get()));

@@ -61,7 +61,7 @@ public final class RuleChanges {
             .noneMatch(own -> own.mayExpire() && own.source().startsWith(rule.getPrefix()))) {
       throw Fields.invalid(
           "rule.prefix",
-          "names records of Varve's own that must stay; only "
+          "matches system records that must be kept; only "
               + SystemSource.TOKENS.source()
               + ", intents, verdicts and timers may expire");
     }
@@ -72,7 +72,7 @@ public final class RuleChanges {
             || rule.getMaxAge().getNanos() != 0)) {
       throw Fields.invalid(
           "rule.max_age",
-          "is about " + seconds + " s; it takes whole seconds from a minute to 100 years");
+          "is about " + seconds + " s; it must be whole seconds, from a minute to 100 years");
     }
     if (rule.getMaxCount() < 0) {
       throw Fields.invalid("rule.max_count", "is above " + Long.MAX_VALUE);
@@ -82,7 +82,7 @@ public final class RuleChanges {
   /** Refuses a malformed request. */
   public static void check(TrimRequest request) {
     if (request.getSource().isEmpty() || !SystemSource.mayExpire(request.getSource())) {
-      throw Fields.invalid("source", "is empty, or has records of Varve's own that must stay");
+      throw Fields.invalid("source", "is empty, or has system records that must be kept");
     }
     if (TimerRecords.areIn(request.getSource())) {
       throw Fields.invalid("source", "has timers, whose finished records expire only by a rule");
@@ -164,7 +164,8 @@ public final class RuleChanges {
     if (!request.getRemove()) {
       rules.add(request.getRule());
       if (rules.size() > MAX_RULES) {
-        throw Fields.invalid("rule", "is one too many: a log has at most " + MAX_RULES);
+        throw Fields.invalid("rule",
+            "exceeds the limit: a log can have at most " + MAX_RULES + " rules");
       }
     }
     return rules;
@@ -186,7 +187,7 @@ public final class RuleChanges {
               "up_to_version",
               "up_to_version is "
                   + Long.toUnsignedString(request.getUpToVersion())
-                  + "; the source has 1 to "
+                  + "; the source has versions 1 to "
                   + version));
     }
 
@@ -194,7 +195,9 @@ public final class RuleChanges {
     if (request.getUpToVersion() > decided) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          "intents stay until they have a verdict, and these have one up to version " + decided);
+          "intents are kept until they have a verdict, and this source has verdicts only"
+              + " up to version "
+              + decided);
     }
     return request.getDryRun() ? count(request, log) : remove(request, log);
   }
@@ -234,7 +237,7 @@ public final class RuleChanges {
 
   private static void requireCaller() {
     if (Context.current().isCancelled() || Thread.currentThread().isInterrupted()) {
-      throw Status.DEADLINE_EXCEEDED.withDescription("counting was given up").asRuntimeException();
+      throw Status.DEADLINE_EXCEEDED.withDescription("counting was cancelled").asRuntimeException();
     }
   }
 }

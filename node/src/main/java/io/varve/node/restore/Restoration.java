@@ -400,7 +400,7 @@ public final class Restoration {
     }
     for (AppendOutcome outcome : core.apply(TERM, 0, command.build().toByteString()).outcomes()) {
       if (!(outcome instanceof AppendOutcome.Appended)) {
-        throw new IllegalStateException("the restore cannot be noted: " + outcome);
+        throw new IllegalStateException("the restore cannot be recorded: " + outcome);
       }
     }
   }

@@ -43,7 +43,7 @@ public final class RestoreWait {
             .map(leader -> ": %d of %d do".formatted(voting(leader), members.voters()))
             .orElse("");
     return Optional.of(
-        "the log was restored, and takes no appends until a majority of the members votes"
+        "the log was restored, and accepts no appends until a majority of the members votes"
             + voting);
   }
 

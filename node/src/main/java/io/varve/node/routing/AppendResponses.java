@@ -82,7 +82,7 @@ final class AppendResponses {
 
   /** Builds the error of a non-leader that may not forward. */
   Answered doesNotLead() {
-    return error(unavailable("node " + nodeId + " does not lead"));
+    return error(unavailable("node " + nodeId + " is not the leader"));
   }
 
   /** Ensures that a response carries its destination's identity, not the default log's. */

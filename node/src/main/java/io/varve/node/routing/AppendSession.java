@@ -386,7 +386,7 @@ public final class AppendSession implements RouteFactory.Results {
           .error(AppendResponses.unavailable("an append before this one has an unknown outcome"));
     }
     return node.answers()
-        .unknown("the append was handed to the cluster behind one whose outcome is unknown");
+        .unknown("the append was handed to the cluster after one whose outcome is unknown");
   }
 
   private void end() {

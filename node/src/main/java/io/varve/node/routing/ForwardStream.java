@@ -145,7 +145,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
     } else if (overtakenNanos.isEmpty()) {
       overtakenNanos = OptionalLong.of(nowNanos);
     } else if (nowNanos - overtakenNanos.getAsLong() > LAST_ANSWERS_NANOS && !closed) {
-      call.cancel("another node leads, and this one does not answer", null);
+      call.cancel("the leader changed, and the former leader does not respond", null);
       // Use a new connection if that node leads again.
       channel.enterIdle();
     }
@@ -180,7 +180,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
   private Returned neverSent() {
     return new Returned(
         AppendResponses.unavailable(
-            "node " + leader.id() + " at " + leader.address() + " is not reached"));
+            "node " + leader.id() + " at " + leader.address() + " is unreachable"));
   }
 
   private void settle(Slot slot, RouteResult result) {

@@ -104,7 +104,7 @@ public final class ClusterAdministration {
     if (!request.getPeerAddress().isEmpty()
         && request.getPeerAddress().equalsIgnoreCase(request.getClientAddress())) {
       throw Fields.invalid(
-          "client_address", "is the peer_address, too; each has a port of its own");
+          "client_address", "is the same as peer_address; each needs its own port");
     }
   }
 
@@ -126,7 +126,7 @@ public final class ClusterAdministration {
 
   private static void checkId(String field, String id) {
     if (!MemberConfig.isId(id)) {
-      throw Fields.invalid(field, "is '" + id + "', and " + MemberConfig.ID_RULE);
+      throw Fields.invalid(field, "is '" + id + "', but " + MemberConfig.ID_RULE);
     }
   }
 
@@ -136,7 +136,7 @@ public final class ClusterAdministration {
         HostAndPort unused = HostAndPort.parse(text);
       }
     } catch (IllegalArgumentException e) {
-      throw Fields.invalid(field, "is wrong: " + e.getMessage());
+      throw Fields.invalid(field, "is invalid: " + e.getMessage());
     }
   }
 }

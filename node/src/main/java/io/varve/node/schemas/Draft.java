@@ -75,7 +75,7 @@ final class Draft {
     List<String> ids =
         drafts.stream().map(draft -> draft.keywords.getId().replace("#", "")).toList();
     if (!ids.contains(named)) {
-      throw new IllegalArgumentException("has another $schema than " + String.join(" or ", ids));
+      throw new IllegalArgumentException("has a $schema other than " + String.join(" or ", ids));
     }
     return drafts.get(ids.indexOf(named));
   }
@@ -99,7 +99,7 @@ final class Draft {
       if (!errors.isEmpty()) {
         Error first = errors.get(0);
         return Optional.of(
-            "is no JSON Schema "
+            "is not valid JSON Schema "
                 + name
                 + ": at \""
                 + part.getKey()

@@ -62,7 +62,10 @@ public final class SchemaChanges {
     }
     if (records.all(scope, "").count() >= MAX_PER_SCOPE) {
       throw Fields.invalid(
-          "schema", "is one too many: a log or a prefix has at most " + MAX_PER_SCOPE);
+          "schema",
+              "exceeds the limit: a log or a prefix can have at most "
+                  + MAX_PER_SCOPE
+                  + " schemas");
     }
     leader.requireCapacity();
     leader.append(SchemaRecords.SCHEMAS, revision, SchemaRecords.added(scope, schema, dialect));

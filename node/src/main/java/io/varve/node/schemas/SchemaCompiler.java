@@ -164,7 +164,9 @@ final class SchemaCompiler {
     size += by;
     if (size > MAX_SIZE) {
       throw new IllegalArgumentException(
-          "compiles to more than " + MAX_SIZE / KEYWORD_SIZE + " keywords, or as much in patterns");
+          "compiles to more than "
+              + MAX_SIZE / KEYWORD_SIZE
+              + " keywords, or the equivalent in patterns");
     }
   }
 
@@ -205,7 +207,8 @@ final class SchemaCompiler {
 
     private void resolve(RefValidator reference, JsonNode argument) {
       if (reference.getSchemaRef() == null || reference.getSchemaRef().getSchema() == null) {
-        throw new IllegalArgumentException("has the $ref " + argument + ", which leads nowhere");
+        throw new IllegalArgumentException(
+            "has the $ref " + argument + ", which cannot be resolved");
       }
       var unused = reference.getSchemaRef().getSchema().getValidators();
     }

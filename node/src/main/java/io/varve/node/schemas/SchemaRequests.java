@@ -43,7 +43,7 @@ public final class SchemaRequests {
   public static void check(SetSchemaModeRequest request) {
     check(request.getScope());
     if (request.getMode() == SchemaMode.UNRECOGNIZED) {
-      throw Fields.invalid("mode", "is " + request.getModeValue() + "; it takes 0 to 4");
+      throw Fields.invalid("mode", "is " + request.getModeValue() + "; it must be 0 to 4");
     }
   }
 
@@ -60,7 +60,7 @@ public final class SchemaRequests {
     if (!LogNames.isName(prefix) || LogNames.isSystem(prefix) || !LogNames.isPrefix(prefix)) {
       throw Fields.invalid(
           "scope.log_prefix",
-          "is no prefix of logs: "
+          "is not a valid log prefix: it must be "
               + LogNames.RULE
               + ", ending in '.', '-' or '_' and not beginning with '_'");
     }

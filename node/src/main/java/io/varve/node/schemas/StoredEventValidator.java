@@ -55,7 +55,7 @@ public final class StoredEventValidator {
     }
     if (!slots.tryAcquire()) {
       throw new ErrorException(
-          ErrorCode.ERROR_CODE_OVERLOADED, "other checks of schemas are under way");
+          ErrorCode.ERROR_CODE_OVERLOADED, "too many concurrent schema checks");
     }
     try {
       Optional<Offered> offered =

@@ -41,7 +41,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
   public AccessToken {
     if (!grant.name().matches("[A-Za-z0-9._-]{1,64}")) {
       throw new IllegalArgumentException(
-          "a token's name has 1 to 64 characters of A-Za-z0-9._-: '" + grant.name() + "'");
+          "a token's name must have 1 to 64 characters of A-Za-z0-9._-: '" + grant.name() + "'");
     }
   }
 

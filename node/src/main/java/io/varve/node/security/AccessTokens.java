@@ -96,7 +96,7 @@ public final class AccessTokens {
     }
     AccessToken token = byHash.get(hash);
     if (token == null) {
-      throw refused("the token is not one of this cluster");
+      throw refused("the token is not known to this cluster");
     }
     if (token.revoked()) {
       throw refused("the token '" + token.grant().name() + "' was revoked");

@@ -47,7 +47,7 @@ public final class GatewayTokens {
       String token = tokens.get(i);
       if (token.length() < MIN_LENGTH || token.length() > MAX_LENGTH) {
         throw new IllegalArgumentException(
-            "token %d has %d characters; a token has %d to %d"
+            "token %d has %d characters; a token must have %d to %d"
                 .formatted(i + 1, token.length(), MIN_LENGTH, MAX_LENGTH));
       }
       if (!token.chars().allMatch(c -> c > ' ' && c < 0x7f && c != ',')) {

@@ -37,27 +37,27 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     logs = List.copyOf(logs);
     if (logs.size() > MAX_PREFIXES || !logs.stream().allMatch(LogNames::isName)) {
       throw new IllegalArgumentException(
-          "a token names at most "
+          "a token can name at most "
               + MAX_PREFIXES
-              + " logs, each by "
+              + " logs, each with "
               + LogNames.RULE
               + "; a name that ends in '.', '-' or '_' is a prefix");
     }
     if (!logs.isEmpty() && (rights.contains(Right.ADMINISTER) || rights.contains(Right.BACKUP))) {
       throw new IllegalArgumentException(
-          "the rights backup and administer are for all logs, and take no names");
+          "the rights backup and administer apply to all logs, and take no log names");
     }
     if (logs.isEmpty()
         && (rights.contains(Right.CREATE_LOGS) || rights.contains(Right.DROP_LOGS))) {
       throw new IllegalArgumentException(
-          "the rights create-logs and drop-logs need the logs that they are for");
+          "the rights create-logs and drop-logs require log names or prefixes");
     }
     if (rights.isEmpty()) {
       throw new IllegalArgumentException("a token needs at least one right");
     }
     if (prefixes.size() > MAX_PREFIXES) {
       throw new IllegalArgumentException(
-          "a token has at most " + MAX_PREFIXES + " prefixes: " + prefixes.size());
+          "a token can have at most " + MAX_PREFIXES + " prefixes, not " + prefixes.size());
     }
     if (!prefixes.isEmpty() && rights.stream().anyMatch(right -> right.includes(Right.GATEWAY))) {
       throw new IllegalArgumentException("the rights gateway and administer take no prefixes");
@@ -77,9 +77,9 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
           || prefix.endsWith("*")
           || prefix.getBytes(UTF_8).length > MAX_PREFIX_BYTES) {
         throw new IllegalArgumentException(
-            "a prefix is the first 1 to "
+            "a source prefix must have 1 to "
                 + MAX_PREFIX_BYTES
-                + " bytes of sources, without '*': '"
+                + " bytes and must not end in '*': '"
                 + prefix
                 + "'");
       }

@@ -45,7 +45,7 @@ public final class GroupPermissions {
                     group.getLogPrefix().isEmpty()
                         || LogNames.covers(grant.visibleLogs(), group.getLogPrefix()),
                     grant,
-                    "not all"));
+                    "only part"));
   }
 
   private static Optional<Error> unless(boolean allowed, Grant grant, String howMany) {
@@ -56,7 +56,7 @@ public final class GroupPermissions {
             "log_prefix",
             "is for the logs "
                 + grant.visibleLogs()
-                + ", and so for "
+                + ", which cover "
                 + howMany
                 + " of that prefix");
   }

@@ -84,7 +84,7 @@ public final class NodeTls {
       return judge(
           Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList());
     } catch (SSLPeerUnverifiedException e) {
-      Optional<String> none = Optional.of("the caller shows no certificate");
+      Optional<String> none = Optional.of("the caller presented no certificate");
       return new Verdict(clientsNeedCertificates ? none : Optional.empty(), none);
     }
   }
@@ -98,6 +98,8 @@ public final class NodeTls {
             .anyMatch(name -> nodeNames.stream().anyMatch(name::equalsIgnoreCase))
         ? Optional.empty()
         : Optional.of(
-            "is not a node's: it has none of the names " + nodeNames + " (tls.nodeNames)");
+            "is not a node certificate: it has none of the names "
+                + nodeNames
+                + " (tls.nodeNames)");
   }
 }

@@ -49,7 +49,9 @@ public enum Right {
                 new IllegalArgumentException(
                     "'"
                         + word
-                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, schemas, administer"));
+                        + "' is not one of the rights read, append, gateway, backup,"
+                        + " create-logs, drop-logs, erase, rules, consume, groups, schemas,"
+                        + " administer"));
   }
 
   boolean includes(Right other) {

@@ -204,6 +204,6 @@ public final class TokenPermissions {
         : denied(
             grant,
             "scope.log_prefix",
-            "is for the logs " + grant.visibleLogs() + ", and so not for all of that prefix");
+            "is for the logs " + grant.visibleLogs() + ", which do not cover all of that prefix");
   }
 }

@@ -80,21 +80,21 @@ public final class Errors {
     }
     if (failure instanceof LogClosedException) {
       return of(
-          ErrorCode.ERROR_CODE_UNAVAILABLE, "this node closes or replaces its store just now");
+          ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is closing or replacing its store");
     }
     if (failure instanceof CorruptStoreException) {
       // The repair reports the corruption to operators, so it is not logged per call.
       return of(
           ErrorCode.ERROR_CODE_UNAVAILABLE,
-          "this node's copy of what was asked for is damaged; ask another node");
+          "this node's copy of the requested data is damaged; try another node");
     }
     if (failure instanceof StoreDiskException) {
       return of(
           ErrorCode.ERROR_CODE_UNAVAILABLE,
-          "this node's disk cannot be used just now; ask another node");
+          "this node's disk is unavailable; try another node");
     }
     LOG.error("Unexpected error in a call", failure);
-    return of(ErrorCode.ERROR_CODE_INTERNAL, "a fault of the server: " + failure);
+    return of(ErrorCode.ERROR_CODE_INTERNAL, "internal server error: " + failure);
   }
 
   /** Returns the same error whether a log never existed, was dropped, or is forbidden. */

@@ -440,7 +440,7 @@ class AppendApiTest {
     requests.onNext(streamed(append("a", "T")));
     Error error = answers.next().getError();
     assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
-    assertThat(error.getMessage()).contains("does not lead");
+    assertThat(error.getMessage()).contains("is not the leader");
     requests.onCompleted();
     assertThat(answers.end()).isEqualTo(Status.OK);
   }

@@ -214,7 +214,7 @@ class FieldLimitsTest {
         refuses(
             bad(Duration.newBuilder().setNanos(-1).build(), "-1"),
             bad(Duration.newBuilder().setSeconds(Long.MAX_VALUE).build(), "100 years")));
-    RULES.put("Timer.cancel", refuses(bad(false, "must be true"), bad(true, "no event")));
+    RULES.put("Timer.cancel", refuses(bad(false, "must be true"), bad(true, "have an event")));
     RULES.put("Append.events", refuses(bad(Collections.nCopies(4_097, event), "4096", "4097")));
     RULES.put(
         "Append.conditions",
@@ -243,7 +243,7 @@ class FieldLimitsTest {
     RULES.put(
         "Origin.voids",
         refuses(
-            bad(List.of(2L, 2L), "rise").at("[1]"),
+            bad(List.of(2L, 2L), "ascending").at("[1]"),
             bad(List.of(9L), "9").at("[0]"),
             bad(Collections.nCopies(4_097, 1L), "4096")));
     RULES.put("Condition.expected_version", free());
@@ -268,7 +268,7 @@ class FieldLimitsTest {
             bad(List.of(FilterItem.getDefaultInstance()), "label").at("[0]"),
             bad(Collections.nCopies(17, item()), "16", "17")));
     RULES.put("BroadFilter.except_types", listOfNames(64));
-    RULES.put("Filter.prefixed", refuses(bad(under("s").getPrefixed(), "any_of", "not two")));
+    RULES.put("Filter.prefixed", refuses(bad(under("s").getPrefixed(), "any_of", "only one of")));
     RULES.put(
         "PrefixFilter.source_prefixes",
         refuses(
@@ -386,12 +386,13 @@ class FieldLimitsTest {
       RULES.put(flag, free());
     }
     RULES.put("SetRuleRequest.rule", refuses(bad(UNSET, "required")));
-    RULES.put("Rule.prefix", refuses(bad(LONG, "512", "513"), bad("_varve/identity", "must stay")));
+    RULES.put(
+        "Rule.prefix", refuses(bad(LONG, "512", "513"), bad("_varve/identity", "must be kept")));
     RULES.put(
         "Rule.max_age",
         refuses(bad(Duration.newBuilder().setSeconds(59).build(), "59", "a minute")));
     RULES.put("Rule.max_count", refuses(bad(-1L, "9223372036854775807")));
-    RULES.put("TrimRequest.source", refuses(bad(""), bad("_varve/identity", "must stay")));
+    RULES.put("TrimRequest.source", refuses(bad(""), bad("_varve/identity", "must be kept")));
     RULES.put(
         "TrimRequest.up_to_version", refuses(bad(99L, "99").as(ErrorCode.ERROR_CODE_OUT_OF_RANGE)));
 

@@ -191,7 +191,7 @@ class ForwardingTest {
 
       Error error = answers.next().getError();
       assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
-      assertThat(error.getMessage()).endsWith("another node leads, and this one does not answer");
+      assertThat(error.getMessage()).endsWith("the former leader does not respond");
       assertThat(answers.end()).isEqualTo(Status.OK);
       leader.raft.release();
     }

@@ -77,7 +77,7 @@ class ActivationTest {
       if (cluster.awaitLeader().equals("n3")) {
         cluster.node("n3").membership().transfer("n1", "");
       }
-      assertRefused(cluster, "n3 runs an older release, which knows 1");
+      assertRefused(cluster, "n3 runs an older release, which supports level 1");
       cluster.stop("n3");
       assertRefused(cluster, "n3 does not answer");
 
@@ -112,7 +112,7 @@ class ActivationTest {
                   .notReady()
                   .orElse("")
                   .contains(
-                      "n2 runs a release that knows format level 1; this log has "
+                      "n2 runs a release that supports format level 1; this log has "
                           + Capability.NEWEST_LEVEL));
       assertThat(cluster.halts()).isEmpty();
     }

@@ -47,7 +47,7 @@ class ClusterClockTest {
 
     ownAhead = Duration.ofSeconds(61);
     assertThat(clock.instant()).isEqualTo(now());
-    assertThat(clock.distrust().orElseThrow()).contains("those of a majority showed " + now());
+    assertThat(clock.distrust().orElseThrow()).contains("when a majority's showed " + now());
   }
 
   @Test

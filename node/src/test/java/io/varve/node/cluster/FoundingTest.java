@@ -49,7 +49,7 @@ class FoundingTest extends WithOwnCluster {
     String n3 = "n3 at " + cluster.config("n3").self().clientAddress();
     assertThat(cluster.node("n1").notReady().orElseThrow())
         .isEqualTo(
-            "it takes no part in a cluster yet: n1 founds one as soon as every member answers; "
+            "it has not joined a cluster yet: n1 founds one as soon as every member answers; "
                 + n3
                 + " does not answer");
 

@@ -226,7 +226,7 @@ class LostDiskTest {
 
     assertThatThrownBy(() -> cluster.start("n1"))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("holds a history but no identity");
+        .hasMessageContaining("has data but no identity");
   }
 
   @Test

@@ -227,6 +227,7 @@ class MembershipTest extends WithOwnCluster {
 
     assertThat(leading().transfer(next, "")).isEqualTo(next);
     assertThat(cluster.awaitLeader()).isEqualTo(next);
-    assertThatThrownBy(() -> leading().transfer("n9", "")).hasMessageContaining("n9 does not vote");
+    assertThatThrownBy(() -> leading().transfer("n9", ""))
+        .hasMessageContaining("n9 is not a voter");
   }
 }

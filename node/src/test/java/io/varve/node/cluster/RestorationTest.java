@@ -71,7 +71,7 @@ class RestorationTest extends WithOwnCluster {
     Eventually.holds("it to lead", first::leads);
     assertThat(first.holdsBack())
         .hasValue(
-            "the log was restored, and takes no appends until a majority of the members votes:"
+            "the log was restored, and accepts no appends until a majority of the members votes:"
                 + " 1 of 3 do");
     assertThat(first.notReady().orElseThrow()).contains("1 of 3 do");
 

@@ -108,7 +108,7 @@ class MetricsTest {
     assertThatThrownBy(() -> metrics.gauge("a_total", "No counter.", () -> 1))
         .hasMessageContaining("end with _total");
     assertThatThrownBy(() -> metrics.counter("camelCase_total", "No."))
-        .hasMessageContaining("not a metric's name");
+        .hasMessageContaining("invalid metric name");
     metrics.counter("b_total", "One thing.");
     assertThatThrownBy(() -> metrics.counter("b_total", "Another."))
         .hasMessageContaining("declared twice");

@@ -55,7 +55,8 @@ class AdminServerTest {
     assertThat(get("/live").statusCode()).isEqualTo(200);
     assertThat(get("/live").body()).isEqualTo("live\n");
     assertThat(get("/ready").statusCode()).isEqualTo(503);
-    assertThat(get("/ready").body()).isEqualTo("not ready: it is starting: it opens its store\n");
+    assertThat(get("/ready").body())
+        .isEqualTo("not ready: it is starting: it is opening its store\n");
   }
 
   @Test

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class PurgeTest extends WithClusterApi {
   private static final String MARKER = "Zq8xW3vK7pLm2RtY9bNc4HdF";
-  private static final String NOT_DUE = "it begins within a day, or when it is asked to";
+  private static final String NOT_DUE = "it starts within a day, or on request";
 
   private final Instant erasedAt = Instant.now();
   private volatile Duration elapsed = Duration.ZERO;
@@ -127,11 +127,11 @@ class PurgeTest extends WithClusterApi {
 
     elapsed = Duration.ofHours(13);
     awaitState("node-1", "a reader still has its former store open");
-    awaitState("node-2", "it waits for its turn, after node-1");
+    awaitState("node-2", "it is waiting for its turn, after node-1");
 
     elapsed = Duration.ofHours(16);
     awaitState("node-2", "gone");
-    awaitState("node-3", "it waits for its turn, after node-1");
+    awaitState("node-3", "it is waiting for its turn, after node-1");
 
     pending(true);
     awaitState("node-3", "gone");
@@ -154,7 +154,7 @@ class PurgeTest extends WithClusterApi {
 
     pending(true);
     Eventually.holds("its own files to be purged", () -> pendingSeconds() == 0);
-    assertThat(pending(false)).containsEntry("node-1", "it receives a snapshot");
+    assertThat(pending(false)).containsEntry("node-1", "it is receiving a snapshot");
 
     while (cluster.node("node-1").reader().appliedIndex() < index) {
       cluster.append("other", 1);
@@ -169,7 +169,7 @@ class PurgeTest extends WithClusterApi {
     restart();
 
     pending(true);
-    awaitState("node-1", "it waits for disk space: it needs \\d+ MiB free, and has \\d+ MiB");
+    awaitState("node-1", "it is waiting for disk space: it needs \\d+ MiB free, and has \\d+ MiB");
 
     reserveBytes = 0;
     restart();

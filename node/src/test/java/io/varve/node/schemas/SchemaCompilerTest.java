@@ -139,9 +139,9 @@ class SchemaCompilerTest {
       textBlock =
           """
       {'type':'text'} | "/type"
-      7 | is no JSON Schema
+      7 | is not valid JSON Schema
       {'properties':{'a':{'requried':['b']}}} | unknown keyword "requried"
-      {'$schema':'http://json-schema.org/draft-04/schema#'} | another $schema
+      {'$schema':'http://json-schema.org/draft-04/schema#'} | a $schema other than
       {'$schema':'http://json-schema.org/draft-07/schema#','prefixItems':[]} | unknown keyword "prefixItems"
       {'$schema':'http://json-schema.org/draft-07/schema#','$defs':{'a':{'type':'text'}}} | "/$defs/a/type"
       {'$schema':'https://json-schema.org/draft/2019-09/schema','items':{'$recursiveRef':'#'}} | $recursiveRef

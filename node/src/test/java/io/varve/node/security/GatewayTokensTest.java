@@ -37,7 +37,7 @@ class GatewayTokensTest {
     String shortOne = "secret";
     assertThatThrownBy(() -> GatewayTokens.of(List.of(FIRST, shortOne)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("token 2 has 6 characters; a token has 32 to 512");
+        .hasMessage("token 2 has 6 characters; a token must have 32 to 512");
     assertThatThrownBy(() -> GatewayTokens.of(List.of("a".repeat(513))))
         .hasMessageContaining("token 1 has 513 characters");
     for (String bad : List.of(" ", ",", "\n", "\u00e9", "\u007f")) {

@@ -155,7 +155,7 @@ final class IndexAudit {
           if ((gone.expired() == 0 && contents.sequence(row.number(), row.last()).isEmpty())
               || contents.sequence(row.number(), row.last() + 1).isPresent()) {
             problems.add(
-                "origins " + named + ": " + row.last() + " is not the last number that landed");
+                "origins " + named + ": " + row.last() + " is not the last committed number");
           }
         });
     numbers.end(inUse, inUse + 1);
@@ -197,7 +197,7 @@ final class IndexAudit {
       return;
     }
     if (events.size() != row.count()) {
-      problems.add(at + "of its " + row.count() + " events " + events.size() + " are there");
+      problems.add(at + "of its " + row.count() + " events, " + events.size() + " are present");
       return;
     }
     if (events.stream()
@@ -206,7 +206,7 @@ final class IndexAudit {
     }
     encoded.encodeStored(events);
     if (encoded.digestHigh() != row.digestHigh() || encoded.digestLow() != row.digestLow()) {
-      problems.add(at + "the digest is not that of its events");
+      problems.add(at + "the digest does not match its events");
     }
   }
 
@@ -243,13 +243,13 @@ final class IndexAudit {
           problems.add(name + " " + (number + 1) + ": no key of this number");
         }
         if (position < firstPosition && !sparse) {
-          problems.add(name + " " + listNumber + ": begins before the number before");
+          problems.add(name + " " + listNumber + ": begins before the previous number");
         }
         number = listNumber;
         firstPosition = position;
         keys = 0;
       } else if (position <= lastPosition) {
-        problems.add(name + " " + listNumber + ": position " + position + " does not rise");
+        problems.add(name + " " + listNumber + ": position " + position + " is out of order");
       }
       lastPosition = position;
       return ++keys;
@@ -274,9 +274,9 @@ final class IndexAudit {
     void next(String named, long number) {
       names++;
       if (number < 1 || number > Integer.MAX_VALUE) {
-        problems.add(name + " " + named + ": number " + number);
+        problems.add(name + " " + named + ": invalid number " + number);
       } else if (given.get((int) number)) {
-        problems.add(name + " " + named + ": number " + number + " is another's too");
+        problems.add(name + " " + named + ": duplicate number " + number);
       } else {
         given.set((int) number);
       }

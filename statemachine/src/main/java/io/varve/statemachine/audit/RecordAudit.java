@@ -61,7 +61,7 @@ final class RecordAudit {
     if (found.expired() != noted.expired()
         || found.newestExpired() != noted.newestExpired()
         || found.newestErased() > noted.newestErased()) {
-      problems.add("meta: " + noted + " is noted, " + found + " was found");
+      problems.add("meta: " + noted + " is recorded, " + found + " was found");
     }
   }
 
@@ -85,7 +85,7 @@ final class RecordAudit {
   private void jump(ByteString before, ByteString after) {
     if (!before.equals(chain.hash())) {
       problems.add(
-          "events " + (head + 1) + ": the chain hash noted before it is not that of the events");
+          "events " + (head + 1) + ": the chain hash recorded before it does not match the events");
     }
     chain.jumpTo(after);
   }
@@ -168,14 +168,14 @@ final class RecordAudit {
       if (kept.isEmpty()) {
         problems.add("meta: no chain hash is kept at " + position);
       } else if (!kept.get().equals(chain.hash())) {
-        problems.add("meta: the chain hash kept at " + position + " is not that of the events");
+        problems.add("meta: the chain hash kept at " + position + " does not match the events");
       }
     }
   }
 
   private void audit(long position, StoredEvent event) {
     if (event.position() != position) {
-      problems.add("events " + position + ": says that it is at " + event.position());
+      problems.add("events " + position + ": records its position as " + event.position());
     }
     if (event.recordedMicros() < recordedMicros) {
       problems.add(

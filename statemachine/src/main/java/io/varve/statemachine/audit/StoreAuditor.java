@@ -132,7 +132,7 @@ final class StoreAuditor {
               records.recordedMicros()));
     }
     if (!state.chainHash().equals(records.hash())) {
-      problems.add("meta: the chain hash at the head is not that of the events");
+      problems.add("meta: the chain hash at the head does not match the events");
     }
     if (settings.isEmpty() ? records.head() > 0 : !isSound(settings.get())) {
       problems.add("meta: the log has no identity");

@@ -53,9 +53,8 @@ final class TimerAudit {
               + recorded
               + " timers are pending, "
               + indexed
-              + " are indexed, and "
-              + state.pending()
-              + " are noted");
+              + " are indexed, and the stored count is "
+              + state.pending());
     }
   }
 }

@@ -38,7 +38,7 @@ final class AppendDecision {
       new Refused(
           Refusal.TOO_MANY_TIMERS,
           "append.events",
-          "a log has at most "
+          "a log can have at most "
               + TimerState.MAX_PENDING
               + " pending timers: cancel some, or use more logs");
 

@@ -320,7 +320,7 @@ public final class StoreCore implements AutoCloseable {
       throw new UnknownCommandException(
           "the command has format "
               + Integer.toUnsignedString(format)
-              + "; this version of Varve knows "
+              + "; this version of Varve supports "
               + knownLevel);
     }
   }

@@ -73,7 +73,7 @@ public final class AppendMemory {
                   + known
                   + ", but append ids are remembered only from "
                   + edge
-                  + " on: an earlier attempt may have landed and been forgotten"));
+                  + " on: an earlier attempt may have been committed"));
     }
     return Optional.empty();
   }

@@ -109,7 +109,7 @@ public final class OriginMemory {
             + origin.getFirstSequence()
             + ", but the log expects "
             + expected
-            + " next: numbers are missing between",
+            + " next: there is a gap in the sequence",
         expected);
   }
 
@@ -123,7 +123,7 @@ public final class OriginMemory {
     return new Refused(
         Refusal.ORIGIN_DIVERGED,
         run.field(),
-        "number " + run.number() + " of this origin landed as " + landed);
+        "number " + run.number() + " of this origin was already committed as " + landed);
   }
 
   /**

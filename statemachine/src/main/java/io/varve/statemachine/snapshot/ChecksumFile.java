@@ -43,7 +43,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
     StoreSnapshot snapshot = load(directory);
     of(snapshot).check(onRead); // Detects altered text that parses to the same numbers.
     if (!directory.endsWith(SnapshotDirectory.name(snapshot.term(), snapshot.index()))) {
-      throw new CorruptSnapshotException(path() + " is of another snapshot");
+      throw new CorruptSnapshotException(path() + " belongs to another snapshot");
     }
     for (SnapshotFile file : snapshot.files()) {
       if (!Files.exists(directory.resolve(file.name()))) {
@@ -117,7 +117,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
                 fields[2], Long.parseLong(fields[1]), Long.parseUnsignedLong(fields[0], 16)));
       }
       if (!lines.get(lines.size() - 1).equals("end " + files.size())) {
-        throw new CorruptSnapshotException(path + " is cut short");
+        throw new CorruptSnapshotException(path + " is truncated");
       }
       return new StoreSnapshot(Long.parseLong(head[2]), Long.parseLong(head[3]), directory, files);
     } catch (IndexOutOfBoundsException | NumberFormatException e) {

@@ -124,7 +124,7 @@ public final class FileTrees {
       Path path, StandardOpenOption access, long bytes, Map<Path, Long> durable)
       throws IOException {
     if (LOST.equals(durable.get(path))) {
-      throw new IOException(path + " could not be made durable before");
+      throw new IOException(path + " failed an earlier fsync");
     }
     try (FileChannel channel = FileChannel.open(path, access)) {
       durable.put(path, LOST);

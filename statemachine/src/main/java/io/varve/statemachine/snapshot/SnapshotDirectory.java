@@ -136,7 +136,7 @@ public final class SnapshotDirectory {
         if (path.endsWith(name(snapshot.term(), snapshot.index()))) {
           snapshots.add(snapshot);
         } else {
-          LOG.error("ignoring {}: its list of checksums is of another snapshot", path);
+          LOG.error("ignoring {}: its list of checksums belongs to another snapshot", path);
         }
       } catch (CorruptSnapshotException e) {
         LOG.error("ignoring {}: {}", path, e.getMessage());

@@ -47,7 +47,7 @@ public final class AppendStructure {
     } else if (append.getEventsCount() == 0
         && append.getConditionsCount() == 0
         && !append.hasReaction()) {
-      return refused("append", "neither events nor conditions");
+      return refused("append", "an append needs events or conditions");
     } else if (append.hasAppendId()) {
       refused = check(append.getAppendId());
     }
@@ -94,11 +94,11 @@ public final class AppendStructure {
     if (appendId.getId().size() != ID_BYTES) {
       return refused(
           "append.append_id.id",
-          "an append id has " + ID_BYTES + " bytes, not " + appendId.getId().size());
+          "an append id must have " + ID_BYTES + " bytes, not " + appendId.getId().size());
     }
     if (!appendId.hasKnownPosition()) {
       return refused(
-          "append.append_id.known_position", "an append id needs a known position (0 is one)");
+          "append.append_id.known_position", "an append id needs a known position (0 is valid)");
     }
     return Optional.empty();
   }
@@ -107,15 +107,15 @@ public final class AppendStructure {
   public static Optional<Refused> checkReaction(Append append) {
     Reaction reaction = append.getReaction();
     if (append.hasOrigin()) {
-      return refused("append.reaction", "an append with an origin is no reaction");
+      return refused("append.reaction", "an append with an origin cannot be a reaction");
     }
     if (reaction.getGroupId().size() != ID_BYTES) {
       return refused(
           "append.reaction.group_id",
-          "a group's id has " + ID_BYTES + " bytes, not " + reaction.getGroupId().size());
+          "a group's id must have " + ID_BYTES + " bytes, not " + reaction.getGroupId().size());
     }
     if (!reaction.getLog().isEmpty() && !LogNames.isName(reaction.getLog())) {
-      return refused("append.reaction.log", "a log's name has " + LogNames.RULE);
+      return refused("append.reaction.log", "a log's name must have " + LogNames.RULE);
     }
     if (reaction.getSource().isEmpty()) {
       return refused("append.reaction.source", "a reaction needs the delivered event's source");
@@ -123,7 +123,7 @@ public final class AppendStructure {
     return reaction.getVersion() < 1
         ? refused(
             "append.reaction.version",
-            "a version is 1 to "
+            "a version must be 1 to "
                 + Long.MAX_VALUE
                 + ", not "
                 + Long.toUnsignedString(reaction.getVersion()))
@@ -141,11 +141,11 @@ public final class AppendStructure {
       return refused;
     }
     if (append.getConditionsCount() > 0) {
-      return refused("append.conditions", "an append with an origin has no conditions");
+      return refused("append.conditions", "an append with an origin cannot have conditions");
     }
     long length = (long) append.getEventsCount() + origin.getVoidsCount();
     if (length == 0) {
-      return refused("append", "an origin, but neither events nor voids");
+      return refused("append", "an append with an origin needs events or voids");
     }
     if (length > RUN_LENGTH) {
       return refused(
@@ -156,13 +156,13 @@ public final class AppendStructure {
     if (first < 1 || first > Long.MAX_VALUE - (length - 1)) {
       return refused(
           "append.origin.first_sequence",
-          "numbers are 1 to "
+          "sequence numbers must be 1 to "
               + Long.MAX_VALUE
-              + ", and "
+              + "; a run of "
               + length
-              + " do not fit there from "
+              + " starting at "
               + Long.toUnsignedString(first)
-              + " on");
+              + " does not fit");
     }
     return checkVoids(origin, first + length - 1);
   }
@@ -174,11 +174,11 @@ public final class AppendStructure {
       if (number <= before || number > last) {
         return refused(
             "append.origin.voids[" + i + "]",
-            "voids must rise, and be among the run's numbers "
+            "voids must be ascending, and among the run's numbers "
                 + origin.getFirstSequence()
                 + " to "
                 + last
-                + "; not so "
+                + "; got "
                 + Long.toUnsignedString(number));
       }
       before = number;
@@ -247,7 +247,7 @@ public final class AppendStructure {
           expected.getExactly() < 0
               ? refused(
                   conditionField(index, ".expected_version.exactly"),
-                  "a version is at most "
+                  "a version must be at most "
                       + Long.MAX_VALUE
                       + ", not "
                       + Long.toUnsignedString(expected.getExactly()))
@@ -263,7 +263,7 @@ public final class AppendStructure {
       case EXPECTED_NOT_SET ->
           refused(
               conditionField(index, ".expected_version"),
-              "neither an exact version nor an existence is expected");
+              "neither an exact version nor an existence is set");
     };
   }
 

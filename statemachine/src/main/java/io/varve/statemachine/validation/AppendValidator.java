@@ -96,12 +96,12 @@ public final class AppendValidator {
   public Optional<Refused> check(Filter filter, String path) {
     if (filter.hasPrefixed()) {
       return filter.getAnyOfCount() > 0 || filter.hasBroad()
-          ? refused(path + ".prefixed", "a filter has any_of, broad or prefixed, not two of them")
+          ? refused(path + ".prefixed", "a filter can have only one of any_of, broad and prefixed")
           : check(filter.getPrefixed(), path + ".prefixed");
     }
     if (filter.hasBroad()) {
       return filter.getAnyOfCount() > 0
-          ? refused(path + ".broad", "a filter has any_of or broad, not both")
+          ? refused(path + ".broad", "a filter can have any_of or broad, not both")
           : check(filter.getBroad(), path + ".broad");
     }
     Optional<Refused> refused = AppendStructure.check(filter, path);
@@ -250,7 +250,7 @@ public final class AppendValidator {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < names.size(); i++) {
       if (!seen.add(names.get(i))) {
-        return refused(path + field + "[" + i + "]", "'" + names.get(i) + "' is there twice");
+        return refused(path + field + "[" + i + "]", "'" + names.get(i) + "' occurs twice");
       }
     }
     return Optional.empty();
@@ -261,7 +261,10 @@ public final class AppendValidator {
         ? Optional.empty()
         : refused(
             path + field,
-            "a position is at most " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(position));
+            "a position must be at most "
+                + Long.MAX_VALUE
+                + ", not "
+                + Long.toUnsignedString(position));
   }
 
   /** Checks the range of a timestamp, since some readers cannot represent times outside it. */
@@ -275,7 +278,7 @@ public final class AppendValidator {
         ? Optional.empty()
         : refused(
             path + field,
-            "a time lies in the years 1 to 9999 and has 0 to "
+            "a time must be in the years 1 to 9999 and have 0 to "
                 + MAX_NANOS
                 + " nanos, not "
                 + time.getSeconds()

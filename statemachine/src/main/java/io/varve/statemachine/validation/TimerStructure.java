@@ -23,7 +23,8 @@ final class TimerStructure {
     Timer timer = entry.getTimer();
     if (append.hasOrigin() || append.hasRecorded()) {
       return refused(
-          eventField(index, "timer"), "an append with an origin or a recorded time has no timers");
+          eventField(index, "timer"),
+              "an append with an origin or a recorded time cannot have timers");
     }
     if (!entry.getSource().isEmpty()) {
       return refused(eventField(index, "source"), "a timer's source belongs in timer.source");
@@ -32,10 +33,13 @@ final class TimerStructure {
     if (bytes == 0 || bytes > TimerRecords.MAX_OWNER_BYTES) {
       return refused(
           eventField(index, "timer.source"),
-          "a timer's source has 1 to " + TimerRecords.MAX_OWNER_BYTES + " bytes, not " + bytes);
+          "a timer's source must have 1 to "
+              + TimerRecords.MAX_OWNER_BYTES
+              + " bytes, not "
+              + bytes);
     }
     if (SystemSource.isReserved(timer.getSource())) {
-      return refused(eventField(index, "timer.source"), "a system source has no timers");
+      return refused(eventField(index, "timer.source"), "a system source cannot have timers");
     }
     if (timer.getName().isEmpty()) {
       return refused(eventField(index, "timer.name"), "a timer needs a name");
@@ -49,7 +53,7 @@ final class TimerStructure {
               ? Optional.empty()
               : refused(
                   eventField(index, "timer.at"),
-                  "a due time is in the years 1970 to 9999, not "
+                  "a due time must be in the years 1970 to 9999, not "
                       + timer.getAt().getSeconds()
                       + " seconds and "
                       + timer.getAt().getNanos()
@@ -59,7 +63,7 @@ final class TimerStructure {
               ? Optional.empty()
               : refused(
                   eventField(index, "timer.delay"),
-                  "a delay is 0 to 100 years, not "
+                  "a delay must be 0 to 100 years, not "
                       + timer.getDelay().getSeconds()
                       + " seconds and "
                       + timer.getDelay().getNanos()
@@ -69,9 +73,9 @@ final class TimerStructure {
               ? Optional.empty()
               : refused(
                   eventField(index, "timer.cancel"),
-                  "it must be true, and a cancellation has no event");
+                  "cancel must be true, and a cancellation cannot have an event");
       case ACTION_NOT_SET ->
-          refused(eventField(index, "timer"), "it needs one of at, delay and cancel");
+          refused(eventField(index, "timer"), "a timer needs one of at, delay and cancel");
     };
   }
 

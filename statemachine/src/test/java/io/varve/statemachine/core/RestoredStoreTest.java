@@ -176,7 +176,7 @@ class RestoredStoreTest {
           withId(new UUID(1, 1), 4, append(event("s", "T"), event("s", "T"), event("s", "T"))));
     }
     refuses(RestorePoint.at(8), "position 8 is not in this backup, which ends at 7");
-    refuses(RestorePoint.at(6), "position 6 is in the middle of an append: take 4 or 7");
+    refuses(RestorePoint.at(6), "position 6 is in the middle of an append: use 4 or 7");
     refuses(RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
 
     RestorePoint between = RestorePoint.recordedBy(TestLog.RECORDED + 25);

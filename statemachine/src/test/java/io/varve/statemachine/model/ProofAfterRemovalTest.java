@@ -104,7 +104,7 @@ class ProofAfterRemovalTest {
     }
     forge(0);
     assertThat(StoreAudit.run(directory).problems())
-        .contains("events 12: the chain hash noted before it is not that of the events");
+        .contains("events 12: the chain hash recorded before it does not match the events");
   }
 
   private void forge(int rowNumber) {

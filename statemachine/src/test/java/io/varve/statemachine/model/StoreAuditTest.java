@@ -220,14 +220,14 @@ class StoreAuditTest {
         "a payload altered",
         new Damage(
             raw -> alterValue(raw, "events", key(500), record -> record[record.length - 1] ^= 1),
-            "meta: the chain hash kept at 1024 is not that of the events",
-            "meta: the chain hash at the head is not that of the events",
-            "appends 497: the digest is not that of its events"));
+            "meta: the chain hash kept at 1024 does not match the events",
+            "meta: the chain hash at the head does not match the events",
+            "appends 497: the digest does not match its events"));
     damages.put(
         "a salt altered",
         new Damage(
             raw -> alterValue(raw, "events", key(1_090), record -> record[record.length - 9] ^= 1),
-            "meta: the chain hash at the head is not that of the events"));
+            "meta: the chain hash at the head does not match the events"));
     damages.put(
         "two records exchanged",
         new Damage(
@@ -236,15 +236,15 @@ class StoreAuditTest {
               raw.put("events", key(10), value(raw, "events", key(11)));
               raw.put("events", key(11), one);
             },
-            "events 10: says that it is at 11",
-            "events 11: says that it is at 10",
-            "meta: the chain hash kept at 1024 is not that of the events"));
+            "events 10: records its position as 11",
+            "events 11: records its position as 10",
+            "meta: the chain hash kept at 1024 does not match the events"));
     damages.put(
         "a record missing",
         new Damage(
             raw -> raw.delete("events", key(10)),
             "events 10: missing, the next is 11",
-            "appends 9: of its 4 events 3 are there"));
+            "appends 9: of its 4 events, 3 are present"));
     damages.put(
         "the last record missing",
         new Damage(
@@ -254,7 +254,7 @@ class StoreAuditTest {
         "an extra record",
         new Damage(
             raw -> raw.put("events", key(EVENTS + 1), value(raw, "events", key(EVENTS))),
-            "events 1101: says that it is at 1100",
+            "events 1101: records its position as 1100",
             "meta: head 1100, the newest event is at 1101"));
     damages.put(
         "a record cut short",
@@ -326,7 +326,7 @@ class StoreAuditTest {
         "a source's number given twice",
         new Damage(
             raw -> raw.put("sources", "nobody".getBytes(StandardCharsets.UTF_8), key(1)),
-            "number 1 is another's too"));
+            "duplicate number 1"));
     damages.put(
         "a name missing",
         new Damage(
@@ -345,12 +345,12 @@ class StoreAuditTest {
         "a digest altered",
         new Damage(
             raw -> alterValue(raw, "appends", key(9), row -> row[20] ^= 1),
-            "appends 9: the digest is not that of its events"));
+            "appends 9: the digest does not match its events"));
     damages.put(
         "a count altered",
         new Damage(
             raw -> alterValue(raw, "appends", key(9), row -> row[32]++),
-            "appends 9: the digest is not that of its events",
+            "appends 9: the digest does not match its events",
             "appends 9: its events have several recorded times",
             "appends 13: begins within the append that ends at 13"));
     damages.put(
@@ -362,7 +362,7 @@ class StoreAuditTest {
         "a kept chain hash altered",
         new Damage(
             raw -> alterValue(raw, "meta", chainKey(1_024), hash -> hash[0] ^= 1),
-            "meta: the chain hash kept at 1024 is not that of the events"));
+            "meta: the chain hash kept at 1024 does not match the events"));
     damages.put(
         "a kept chain hash missing",
         new Damage(
@@ -388,7 +388,7 @@ class StoreAuditTest {
         "the last void missing",
         new Damage(
             raw -> raw.delete("by_origin", last(raw, "by_origin").key()),
-            "is not the last number that landed"));
+            "is not the last committed number"));
     damages.put(
         "a local-first number at another position",
         new Damage(
@@ -424,12 +424,12 @@ class StoreAuditTest {
         "an origin's last number altered",
         new Damage(
             raw -> alterValue(raw, "origins", last(raw, "origins").key(), row -> row[15]--),
-            "is not the last number that landed"));
+            "is not the last committed number"));
     damages.put(
         "an origin's number given twice",
         new Damage(
             raw -> raw.put("origins", last(raw, "origins").key(), key(1, 1)),
-            "number 1 is another's too"));
+            "duplicate number 1"));
     damages.put(
         "the count of origins altered",
         new Damage(

@@ -58,7 +58,7 @@ public final class RestoreCut {
     return new RestoreException(
         "position "
             + position
-            + " is in the middle of an append: take "
+            + " is in the middle of an append: use "
             + (first - 1)
             + " or "
             + last);

@@ -81,7 +81,7 @@ public final class RestoredStore {
         throw new RestoreException(
             "this backup has "
                 + (others.size() + 1)
-                + " logs, and a position is one log's: name a time");
+                + " logs, and a position applies to only one: specify a time instead");
       }
       requireAnyEvent(
           Stream.concat(Stream.of(first), others.stream().map(log -> store.log(log.number())))

@@ -77,8 +77,8 @@ public final class NativeLibrary {
           "RocksDB's native library cannot be loaded: "
               + before
               + e
-              + ". It must be in a directory of java.library.path, or the data directory or the"
-              + " temporary directory (java.io.tmpdir) be writable and not mounted noexec",
+              + ". Put it in a directory of java.library.path, or make the data directory or the"
+              + " temporary directory (java.io.tmpdir) writable and not mounted noexec",
           e);
     }
   }
