@@ -52,7 +52,7 @@ final class LeadingLogFlag {
               + command.getCommandSpec().qualifiedName()
               + "' takes no "
               + FLAG
-              + (command.getSubcommands().isEmpty() ? "" : ", and none of its commands follows"));
+              + (command.getSubcommands().isEmpty() ? "" : ", and no subcommand was given"));
     }
     result.addAll(moved);
     result.addAll(arguments.subList(next, arguments.size()));

@@ -142,7 +142,7 @@ public final class Varve implements Callable<Integer> {
             parsed.commandSpec().commandLine(),
             "'"
                 + argument
-                + "' is not text in the encoding of this locale, "
+                + "' is not valid in this locale's encoding, "
                 + System.getProperty("sun.jnu.encoding")
                 + ": set LC_ALL to a locale with the encoding that your terminal uses");
       }

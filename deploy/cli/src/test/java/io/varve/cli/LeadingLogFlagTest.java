@@ -48,7 +48,7 @@ class LeadingLogFlagTest {
     "--log a cluster describe, takes no",
     "--log a log drop b, takes no",
     "--log a backup dir, takes no",
-    "--log a raed, none of its commands follows",
+    "--log a raed, no subcommand was given",
     "--log a bench append --logs 2, exclude each other",
     "--log a read --log b, only once",
     "--log= read, is empty",

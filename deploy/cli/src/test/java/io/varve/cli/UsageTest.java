@@ -72,7 +72,7 @@ class UsageTest {
         mistake("a command is missing", "cluster"),
         mistake("a command is missing", "token"),
         mistake("Missing required option: '--out=FILE'", "token", "keygen"),
-        mistake("name one of --client and --jti", "token", "revoke"),
+        mistake("give exactly one of --client, --jti and --user", "token", "revoke"),
         mistake("--client: a client's id is", "token", "revoke", "--client", "x"),
         mistake("Invalid value for option '--jti'", "token", "revoke", "--jti", "x"),
         mistake(
@@ -92,15 +92,15 @@ class UsageTest {
         mistake("'nonsense'", "nonsense"),
         mistake("Unknown option: '--nonsense'", "head", "--nonsense"),
         mistake("Missing required options: '--source=S', '--type=T'", "append"),
-        mistake("--expected-version is a version", append("--expected-version", "-1")),
-        mistake("--expected-version is a version", append("--expected-version", "some")),
+        mistake("--expected-version must be a version", append("--expected-version", "-1")),
+        mistake("--expected-version must be a version", append("--expected-version", "some")),
         mistake("--scope: a scope needs \"after\"", append("--scope", filter)),
         mistake(
             "--scope: a scope cannot have \"exceptTypes\"",
             append("--scope", "{\"exceptTypes\":[\"T\"],\"after\":0}")),
         mistake("--data is not JSON", append("--data", "{")),
         // What the JVM makes of bytes that are no text.
-        mistake("'K\uFFFDln' is not text in the encoding of this locale", "source", "K\uFFFDln"),
+        mistake("'K\uFFFDln' is not valid in this locale's encoding", "source", "K\uFFFDln"),
         mistake("--known-position needs --append-id", append("--known-position", "1")),
         mistake("Invalid value for option '--append-id'", append("--append-id", "x")),
         mistake("exclude each other", "read", "--source", "s", "--filter", filter),
@@ -111,7 +111,7 @@ class UsageTest {
             "{\"anyOf\":[{\"tag\":\"x\"}]}"),
         mistake("--from: the first position is 1", "read", "--from", "0"),
         mistake("--limit must be 1 or more", "read", "--limit", "0"),
-        mistake("--from is a position (1 or more) or 'head'", "tail", "--from", "now"),
+        mistake("--from must be a position (1 or more) or 'head'", "tail", "--from", "now"),
         mistake("Missing required parameter: 'S'", "source"),
         mistake("--in-flight must be 1 to 65536: 0", "bench", "append", "--in-flight", "0"),
         mistake("--sources must be 256", "bench", "append", "--sources", "255"),
@@ -125,7 +125,7 @@ class UsageTest {
             "--from=a",
             "--as=b",
             "--work-directory=none"),
-        mistake("--tls-cert and --tls-key go together", "head", "--tls-cert", "x"));
+        mistake("--tls-cert and --tls-key must be given together", "head", "--tls-cert", "x"));
   }
 
   @ParameterizedTest

@@ -86,7 +86,7 @@ public final class AccessCreateCommand extends ClientCommand {
         .filter(old -> !old.revoked() && !old.hasExpired(Instant.now()))
         .isPresent()) {
       throw CommandException.refused(
-          "there is a token named '" + name + "' already: take another name, or revoke it first");
+          "a token named '" + name + "' already exists: choose another name, or revoke it first");
     }
     records.put(token);
     output.result(

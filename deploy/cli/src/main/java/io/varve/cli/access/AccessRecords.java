@@ -57,7 +57,7 @@ final class AccessRecords {
         instanceof AppendResult.Conflict) {
       current = new AccessRecords(client);
       if (!current.named(name).equals(named(name))) {
-        throw CommandException.refused("the token '" + name + "' was changed meanwhile");
+        throw CommandException.refused("the token '" + name + "' was changed concurrently");
       }
     }
   }

@@ -167,7 +167,7 @@ public final class BackupCommand extends ClientCommand {
   }
 
   private CopiedStore running(VarveClient client, String last) {
-    VarveException failure = new UnavailableException("no node can hand out its store now", null);
+    VarveException failure = new UnavailableException("no node is available to back up", null);
     for (String address : from != null ? List.of(from) : addresses(client.describe(), last)) {
       try {
         return NodeStore.begin(NodeCalls.channel(client, address), local);
@@ -265,7 +265,7 @@ public final class BackupCommand extends ClientCommand {
               .noteBackup(request);
     } catch (StatusException e) {
       output.remark(
-          "varve: the backup is complete, but the cluster could not take note of it: "
+          "varve: the backup is complete, but the cluster could not record it: "
               + NodeCalls.exception(e).getMessage());
     }
   }

@@ -82,7 +82,7 @@ public final class BackupDeleteCommand implements Callable<Integer> {
               + String.join(", ", deleted.backups())
               + "; "
               + Sizes.text(deleted.bytes())
-              + " are free");
+              + " freed");
     } catch (IOException e) {
       throw at.failed(e);
     }

@@ -86,6 +86,6 @@ final class BackupTargetOptions {
     }
     boolean denied = e instanceof AccessDeniedException;
     return CommandException.refused(
-        "cannot use " + name + ": " + e.getMessage() + (denied ? ": this user may not" : ""));
+        "cannot use " + name + ": " + e.getMessage() + (denied ? ": permission denied" : ""));
   }
 }

@@ -74,7 +74,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
                 problems.add(broken.getMessage());
                 output.remark("varve: " + broken.getMessage());
               },
-              histories -> output.remark("varve: " + histories + ". The last is checked"),
+              histories -> output.remark("varve: " + histories + ". Checking the last one"),
               output);
       try {
         var unused = new Revocations(target).lackedBy(backup);

@@ -332,7 +332,7 @@ public final class LogRestoreCommand extends ClientCommand {
     }
     if (!replay.dropped().isEmpty()) {
       throw CommandException.invalid(
-          "the log " + from + " was dropped after that backup; --spare restores it all the same",
+          "the log " + from + " was dropped after that backup; --spare restores it anyway",
           "--from");
     }
     replay.finish();

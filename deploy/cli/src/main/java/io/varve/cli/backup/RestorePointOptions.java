@@ -49,7 +49,7 @@ final class RestorePointOptions {
     try {
       return RestorePoint.recordedBy(micros(Instant.parse(time)));
     } catch (DateTimeParseException | ArithmeticException e) {
-      throw new UsageException("--until-time is no time such as 2026-12-22T03:00:00Z: " + time);
+      throw new UsageException("--until-time must be a time such as 2026-12-22T03:00:00Z: " + time);
     }
   }
 
@@ -90,7 +90,8 @@ final class RestorePointOptions {
     Instant taken = backup.takenAtTheEarliest();
     if (newest.isAfter(taken.plus(CLOCKS_DIFFER))) {
       throw CommandException.invalid(
-          "backup %s was taken at %s, and %s is recorded at %s: a clock was wrong, so recorded times do not say what was written when. %s"
+          ("backup %s was taken at %s, and %s is recorded at %s: a clock was wrong,"
+                  + " so recorded times are unreliable. %s")
               .formatted(backup.name(), Json.time(taken), event, Json.time(newest), advice),
           "--until-time");
     }

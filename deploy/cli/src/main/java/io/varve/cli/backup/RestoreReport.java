@@ -164,7 +164,8 @@ final class RestoreReport {
   private static String lackingKeysText(List<String> sources) {
     return sources.isEmpty()
         ? ""
-        : "\nKeys of these sources may lack their value of that time, as it has expired:"
+        : "\nKeys of these sources may be missing, because their value at the restore point has"
+            + " expired:"
             + sources.stream()
                 .map(source -> "\n  " + Printable.line(source))
                 .collect(Collectors.joining());
@@ -178,7 +179,8 @@ final class RestoreReport {
   private static String repeated(Restoration.Result result) {
     StringBuilder text = new StringBuilder();
     if (result.revokedAgain() > 0) {
-      text.append(" Later revocations that still hold: ").append(result.revokedAgain()).append('.');
+      text.append(
+          " Later revocations that still apply: ").append(result.revokedAgain()).append('.');
     }
     if (result.erasedAgain() > 0) {
       text.append("\nEvents that were erased later, and are erased again: ")
@@ -259,7 +261,8 @@ final class RestoreReport {
   static String doubts(Backup backup, String log, long position, boolean maySplitAppend) {
     return (hasUnconfirmed(backup, log, position) ? BackupText.unconfirmed(backup, log) : "")
         + (maySplitAppend
-            ? "\nThe cut may split an append: the events around it have one time, and no remembered id."
+            ? "\nThe cut may split an append: the events around it have the same recorded time,"
+                + " and no known append id."
             : "");
   }
 

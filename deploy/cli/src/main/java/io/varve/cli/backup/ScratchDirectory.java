@@ -103,7 +103,7 @@ final class ScratchDirectory implements AutoCloseable {
                 .sum();
     if (free < backup.bytes()) {
       throw CommandException.refused(
-          "cannot restore %s: it has %s, and %s are free in %s"
+          "cannot restore %s: it needs %s, but only %s are free in %s"
               .formatted(backup.name(), Sizes.text(backup.bytes()), Sizes.text(free), directory));
     }
   }

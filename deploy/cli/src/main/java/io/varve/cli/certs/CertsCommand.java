@@ -94,9 +94,9 @@ public final class CertsCommand implements Callable<Integer> {
         .forEach(
             host ->
                 output.remark(
-                    "varve: OpenSSL and Node.js match no name against '"
+                    "varve: OpenSSL and Node.js ignore the wildcard '"
                         + host
-                        + "', since a single label follows the '*': name each host too"));
+                        + "', since only one label follows the '*': list each host too"));
     output.flush();
     return ExitCode.DONE.code();
   }
@@ -104,7 +104,7 @@ public final class CertsCommand implements Callable<Integer> {
   private static void requireHost(String flag, String host) {
     if (!InetAddresses.isInetAddress(host) && !host.matches("(\\*\\.)?[A-Za-z0-9][A-Za-z0-9.-]*")) {
       throw new UsageException(
-          flag + ": '" + host + "' is no host name or address; leave a port out");
+          flag + ": '" + host + "' is not a host name or IP address (without a port)");
     }
   }
 }

@@ -34,7 +34,7 @@ public final class TrialSecrets {
     boolean renewed = Files.exists(directory.resolve(AUTHORITY));
     Files.createDirectories(directory);
     if (!renewed && !FileTrees.children(directory).isEmpty()) {
-      throw new IOException(directory + " is not empty, and was not made by this command");
+      throw new IOException(directory + " is not empty, and was not created by this command");
     }
     setMode(directory, "rwx------");
     Authority authority = Authority.open(directory.resolve(AUTHORITY));

@@ -99,7 +99,7 @@ public final class ClusterDescribeCommand extends ClientCommand {
           member.peerAddress());
     }
     return "cluster "
-        + cluster.clusterId().map(UUID::toString).orElse("(not founded)")
+        + cluster.clusterId().map(UUID::toString).orElse("(not bootstrapped)")
         + ", log "
         + cluster.logIdentity().map(UUID::toString).orElse("(not known yet)")
         + "\n"

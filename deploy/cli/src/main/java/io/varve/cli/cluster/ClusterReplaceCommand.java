@@ -56,7 +56,7 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
   @Override
   protected void check() {
     if (old.equals(next)) {
-      throw new UsageException("OLD and NEW are the same; a new node needs an id of its own");
+      throw new UsageException("OLD and NEW are the same; the new node needs a different id");
     }
     if (waitSeconds < 0) {
       throw new UsageException("--wait: must be 0 or more, not " + waitSeconds);
@@ -90,9 +90,9 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
           next
               + (listens ? " has not caught up yet, and " : " does not vote yet, and ")
               + old
-              + " is still a member. See that "
+              + " is still a member. Check that "
               + next
-              + " runs, and repeat the command",
+              + " is running, and repeat the command",
           "");
     }
     List<String> between = new ArrayList<>(expected());

@@ -38,7 +38,7 @@ public final class AuditProgress {
   public static String otherLogs(StoreAudit.Report report, String log) {
     return report.logs() == 1
         ? ""
-        : "\nThese figures are of the log "
+        : "\nThese numbers are for the log "
             + log
             + "; all "
             + report.logs()

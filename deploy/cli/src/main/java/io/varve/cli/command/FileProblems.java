@@ -30,14 +30,14 @@ public record FileProblems(String file, String field) {
 
   private static String reason(IOException e) {
     if (e instanceof EOFException) {
-      return "it was cut off; get the whole file";
+      return "the file is truncated";
     }
     if (e instanceof NoSuchFileException) {
       return "there is no such file";
     }
     // Without a reason, the exception's message is only the file name.
     return e instanceof FileSystemException denied && denied.getReason() == null
-        ? "this user may not"
+        ? "permission denied"
         : String.valueOf(e.getMessage());
   }
 }

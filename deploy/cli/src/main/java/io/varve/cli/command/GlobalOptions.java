@@ -169,7 +169,7 @@ public final class GlobalOptions {
     Optional<Path> certificate = file(tlsCertificate, environment.get("VARVE_TLS_CERT"));
     Optional<Path> key = file(tlsKey, environment.get("VARVE_TLS_KEY"));
     if (certificate.isPresent() != key.isPresent()) {
-      throw new UsageException("--tls-cert and --tls-key go together");
+      throw new UsageException("--tls-cert and --tls-key must be given together");
     }
     List<Path> files = Stream.of(authorities, certificate, key).flatMap(Optional::stream).toList();
     for (Path file : files) {

@@ -46,11 +46,11 @@ final class ClockCheckup {
                   + UnitText.seconds(apart)
                   + " ahead of "
                   + first.node()
-                  + "'s: recorded times jump, or stand still, when another node leads",
+                  + "'s: recorded times jump, or stand still, when the leader changes",
               TODO));
     } else {
       findings.add(
-          Finding.ok("clocks", "", "the nodes' clocks agree to " + UnitText.seconds(apart)));
+          Finding.ok("clocks", "", "the nodes' clocks agree within " + UnitText.seconds(apart)));
     }
     Clock middle = clocks.get(clocks.size() / 2);
     if (certainlyFar(middle.ahead().abs(), middle.error())) {

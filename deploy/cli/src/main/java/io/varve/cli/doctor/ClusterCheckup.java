@@ -20,7 +20,8 @@ public final class ClusterCheckup {
   private static final long FAR_BEHIND = 2_000;
 
   private static final String CERTIFICATES =
-      "the nodes run, and TLS fails: renew the certificate that is named, or correct the settings; docs/runbook.md#a-certificate-has-expired";
+      "the nodes are running, but TLS fails: renew the named certificate, or correct the settings;"
+          + " docs/runbook.md#a-certificate-has-expired";
 
   private final Survey survey;
   private final List<Finding> findings = new ArrayList<>();
@@ -100,9 +101,9 @@ public final class ClusterCheckup {
                     Finding.problem(
                         "leader",
                         "",
-                        "no node leads, so no append is accepted",
+                        "there is no leader, so appends fail",
                         unlessRefused(
-                            "start the nodes that are away; docs/runbook.md#no-leader"))));
+                            "start the nodes that are down; docs/runbook.md#no-leader"))));
   }
 
   private void majority(SurveyedNode best) {
@@ -120,14 +121,14 @@ public final class ClusterCheckup {
           Finding.problem(
               "majority",
               "",
-              seen + ", and it takes " + majority,
-              unlessRefused("start the nodes that are away; docs/runbook.md#no-leader")));
+              seen + ", but a majority is " + majority,
+              unlessRefused("start the nodes that are down; docs/runbook.md#no-leader")));
     } else if (voting == majority && voting < voters) {
       findings.add(
           Finding.warning(
               "majority",
               "",
-              seen + ": when one more fails, no append is accepted",
+              seen + ": if one more fails, appends stop",
               "bring the others back, or replace them; docs/runbook.md#a-node-is-not-ready"));
     } else {
       findings.add(Finding.ok("majority", "", seen));
@@ -154,7 +155,7 @@ public final class ClusterCheckup {
                   + " at "
                   + member.clientAddress(),
               unlessRefused(
-                  "start it, or mend its network; if its machine is gone for good,"
+                  "start it, or fix its network; if its machine is gone for good,"
                       + " docs/runbook.md#a-machine-is-gone-for-good")));
       return;
     }
@@ -173,7 +174,7 @@ public final class ClusterCheckup {
           Finding.problem(
               "member",
               member.id(),
-              "runs, but " + silence.get() + " at " + member.peerAddress(),
+              "is running, but " + silence.get() + " at " + member.peerAddress(),
               "open its peer port to the other nodes; docs/runbook.md#a-node-is-not-ready"));
       return;
     }
@@ -194,7 +195,7 @@ public final class ClusterCheckup {
               "member",
               member.id(),
               seen,
-              "look again in a minute: it should be catching up;"
+              "check again in a minute: it should be catching up;"
                   + " docs/runbook.md#a-node-is-not-ready"));
     } else if (survey.silent().containsKey(member.clientAddress())
         && !best.cluster().standbys().contains(member.id())) {
@@ -207,7 +208,7 @@ public final class ClusterCheckup {
                   + member.clientAddress()
                   + ": "
                   + survey.silent().get(member.clientAddress()),
-              "clients need that address: look at the name and the firewall;"
+              "clients need that address: check DNS and the firewall;"
                   + " docs/runbook.md#a-node-is-not-ready"));
     } else {
       findings.add(Finding.ok("member", member.id(), seen));

@@ -50,7 +50,7 @@ public final class DiskCheckup {
           Finding.warning(
               "data-directory",
               config.nodeId(),
-              path + " is not there; the node makes it, and starts with an empty disk",
+              path + " does not exist; the node will create it and start with no data",
               "nothing, if this node is new; else mount its disk"));
     }
     checkup.owner(cluster);
@@ -74,18 +74,20 @@ public final class DiskCheckup {
     }
     if (owner.isEmpty()) {
       if (history) {
-        problem(path + " holds a history, but the file 'identity' is missing", WRONG_DISK);
+        problem(path + " holds data, but the file 'identity' is missing", WRONG_DISK);
       } else {
-        ok(path + " is empty: the node founds a cluster with the others, or copies all from them");
+        ok(path + " is empty: the node will bootstrap a cluster with the others, or copy their"
+            + " data");
       }
     } else if (!owner.get().nodeId().equals(config.nodeId())) {
       problem(
           path
               + " holds the data of "
               + owner.get().nodeId()
-              + ", and the configuration names "
+              + ", but the configuration names "
               + config.nodeId(),
-          "mount this node's own disk; if only the service is told the id, as by VARVE_NODE_ID,"
+          "mount this node's own disk; if the service gets its id elsewhere, such as from"
+              + " VARVE_NODE_ID,"
               + " repeat this with --set nodeId="
               + owner.get().nodeId()
               + "; "
@@ -95,7 +97,7 @@ public final class DiskCheckup {
           path
               + " holds data of cluster "
               + owner.get().clusterId()
-              + ", and the others belong to "
+              + ", but the other members belong to "
               + cluster.get(),
           "correct the mount or the members' addresses; " + WRONG_DISK);
     } else {
@@ -112,7 +114,7 @@ public final class DiskCheckup {
           Finding.warning(
               "disk-latency",
               config.nodeId(),
-              "not measured: this user may not write in " + directory.path(),
+              "not measured: no permission to write in " + directory.path(),
               asItsUser()));
       return;
     } catch (IOException e) {
@@ -120,8 +122,8 @@ public final class DiskCheckup {
           Finding.problem(
               "disk-latency",
               config.nodeId(),
-              "the disk takes no small file: " + e.getMessage(),
-              "make room, mount it for writing, or replace it;"
+              "cannot write a test file: " + e.getMessage(),
+              "free disk space, mount the disk read-write, or replace it;"
                   + " docs/runbook.md#a-disk-is-lost-or-damaged"));
       return;
     }
@@ -131,10 +133,10 @@ public final class DiskCheckup {
             + UnitText.millis(median)
             + ", at worst "
             + UnitText.millis(syncs.get(SYNCS - 1))
-            + " of "
+            + " in "
             + SYNCS
-            + " times; no append is answered sooner";
-    String todo = "use a faster disk, for this node alone; docs/runbook.md#appends-are-slow";
+            + " tries; every append takes at least that long";
+    String todo = "use a faster, dedicated disk; docs/runbook.md#appends-are-slow";
     findings.add(
         median.compareTo(TOO_SLOW) > 0
             ? Finding.problem("disk-latency", config.nodeId(), seen, todo)
@@ -172,6 +174,6 @@ public final class DiskCheckup {
   }
 
   private static String asItsUser() {
-    return "run this as the node's user, as with: sudo -u varve varve doctor …";
+    return "run this as the node's user, for example: sudo -u varve varve doctor …";
   }
 }

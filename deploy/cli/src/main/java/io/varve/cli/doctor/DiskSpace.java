@@ -24,7 +24,7 @@ record DiskSpace(long free, long reserved, long size, long data) {
   private static final Duration MIN_AGE = Duration.ofDays(1);
 
   private static final String TODO =
-      "enlarge the volume, or delete what is not Varve's; docs/runbook.md#a-disk-is-full";
+      "enlarge the volume, or delete files that are not Varve's; docs/runbook.md#a-disk-is-full";
 
   /**
    * Checks whether the free space suffices.
@@ -38,14 +38,14 @@ record DiskSpace(long free, long reserved, long size, long data) {
             + UnitText.bytes(size)
             + " are free, "
             + UnitText.bytes(reserved)
-            + " of them not for appends; the data takes "
+            + " of them reserved; the data takes "
             + UnitText.bytes(data);
     if (free < reserved) {
-      return Finding.problem("disk-space", node, seen + ": it takes no more appends", TODO);
+      return Finding.problem("disk-space", node, seen + ": appends are refused", TODO);
     }
     Optional<Long> days = halfway.flatMap(half -> daysLeft(Duration.between(half, now)));
     if (days.isPresent()) {
-      seen += "; at the present pace there is room for " + days.get() + " days";
+      seen += "; at the current rate the disk is full in " + days.get() + " days";
     }
     return days.filter(left -> left < SOON_DAYS).isPresent() || free < size * LITTLE
         ? Finding.warning("disk-space", node, seen, TODO)

@@ -187,6 +187,6 @@ public final class DoctorCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw CommandException.invalid("cannot write " + to + ": " + e.getMessage(), "--bundle");
     }
-    console.err().println("wrote " + to + "; it holds no events and no secrets");
+    console.err().println("wrote " + to + "; it contains no events and no secrets");
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 public final class MachineCheckup {
 
   static final String MORE_FILES =
-      "let the node open at least 65536: LimitNOFILE= of a systemd unit, or ulimit -n";
+      "raise the open file limit to at least 65536: LimitNOFILE= in a systemd unit, or ulimit -n";
 
   private static final long MIN_FILES = 4_096;
   private static final long MIN_MEMORY = 512L << 20;
@@ -25,11 +25,11 @@ public final class MachineCheckup {
     List<Finding> findings = new ArrayList<>();
     findings.add(
         Finding.ok(
-            "java", "", "Java " + Runtime.version() + " of " + System.getProperty("java.home")));
+            "java", "", "Java " + Runtime.version() + " in " + System.getProperty("java.home")));
     findings.add(memory(environment));
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       long files = unix.getMaxFileDescriptorCount();
-      String seen = "this shell's programs may open " + files + " files";
+      String seen = "this shell's open file limit is " + files;
       findings.add(
           files < MIN_FILES
               ? Finding.warning("open-files", "", seen, MORE_FILES)
@@ -45,7 +45,7 @@ public final class MachineCheckup {
     } catch (ConfigException e) {
       return Finding.problem("memory", "", String.valueOf(e.getMessage()), "correct the variable");
     }
-    String seen = "a node here takes " + MemoryBudget.ofNode(limit);
+    String seen = "a node here would use " + MemoryBudget.ofNode(limit);
     return limit < MIN_MEMORY
         ? Finding.warning(
             "memory", "", seen, "give it at least 512 MiB; docs/configuration.md#memory")

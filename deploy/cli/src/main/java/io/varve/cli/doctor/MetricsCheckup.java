@@ -24,12 +24,12 @@ final class MetricsCheckup {
           new Rule(
               "varve_store_writes_stopped",
               0,
-              "it writes nothing until RocksDB has merged its files",
+              "writes are stalled until RocksDB's compaction catches up",
               "docs/runbook.md#appends-are-slow"),
           new Rule(
               "varve_standby_lag_seconds",
               60,
-              "a takeover would lose the appends of that time",
+              "a takeover would lose that many seconds of appends",
               "docs/standby.md#if-it-lags"),
           new Rule(
               "varve_timers_late_seconds",

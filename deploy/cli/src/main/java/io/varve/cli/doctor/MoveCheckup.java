@@ -79,10 +79,10 @@ final class MoveCheckup {
           seen,
           "finish the move, since erasures there do not reach this copy; " + RUNBOOK);
     }
-    String todo = "unless its command still runs, repeat or abort it; " + RUNBOOK;
+    String todo = "unless the move is still running, repeat or abort it; " + RUNBOOK;
     // No writer waits for a log that arrives from a backup.
     return move.getPeer().isEmpty()
         ? Finding.warning(CHECK, "", seen, todo)
-        : Finding.problem(CHECK, "", seen, "it takes no appends here: " + todo);
+        : Finding.problem(CHECK, "", seen, "the log refuses appends here: " + todo);
   }
 }

@@ -41,7 +41,8 @@ public final class NetworkCheckup {
     if (runs) {
       checkup.findings.add(
           Finding.ok(
-              "ports", config.nodeId(), "it runs here and serves " + config.listen().text()));
+              "ports", config.nodeId(),
+                  "it is running here and listens on " + config.listen().text()));
     } else {
       checkup.ports().forEach(checkup::free);
     }
@@ -95,11 +96,11 @@ public final class NetworkCheckup {
               "ports",
               config.nodeId(),
               key
-                  + ": this node does not answer, nor could it listen at "
+                  + ": this node does not respond, and cannot bind to "
                   + address.text()
                   + ": "
                   + e.getMessage(),
-              "stop who listens there (ss -ltnp), or correct the address"));
+              "stop the process that uses the port (ss -ltnp), or correct the address"));
     }
   }
 
@@ -108,18 +109,18 @@ public final class NetworkCheckup {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_MILLIS);
       findings.add(
-          Finding.ok("ports", member.id(), "its Raft server is reached at " + peer.text()));
+          Finding.ok("ports", member.id(), "its Raft server is reachable at " + peer.text()));
     } catch (IOException | RuntimeException e) {
       findings.add(
           Finding.problem(
               "ports",
               member.id(),
-              "it answers clients, but its Raft server is not reached at "
+              "it answers clients, but its Raft server is unreachable at "
                   + peer.text()
                   + ": "
                   + e.getMessage(),
-              "let the nodes reach each other at both ports; look at the firewall, and at"
-                  + " peerListen there"));
+              "let the nodes reach each other at both ports; check the firewall and that node's"
+                  + " peerListen"));
     }
   }
 
@@ -135,7 +136,7 @@ public final class NetworkCheckup {
             Finding.problem(
                 "names",
                 "",
-                "this machine finds no address for " + host,
+                "this machine cannot resolve " + host,
                 "correct DNS or /etc/hosts here, or the address in the configuration"));
       } else if (address.get().isLoopbackAddress()) {
         here.add(host);
@@ -150,7 +151,7 @@ public final class NetworkCheckup {
               "set peerListen and listen to 0.0.0.0:PORT; docs/configuration.md#the-node"));
     }
     if (findings.isEmpty()) {
-      findings.add(Finding.ok("names", "", "this machine finds " + String.join(", ", hosts)));
+      findings.add(Finding.ok("names", "", "this machine resolves " + String.join(", ", hosts)));
     }
   }
 

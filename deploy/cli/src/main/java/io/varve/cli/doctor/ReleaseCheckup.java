@@ -31,7 +31,7 @@ final class ReleaseCheckup {
           "release",
           "",
           seen + "; the active format level is still " + cluster.formatLevel(),
-          "when you no longer want to go back, run 'varve cluster activate'; " + RUNBOOK);
+          "when you no longer need to roll back, run 'varve cluster activate'; " + RUNBOOK);
     }
     return Finding.ok("release", "", seen);
   }

@@ -22,11 +22,11 @@ final class ThreadDump {
   /** Returns a node's thread dump, or the reason why there is none. */
   static String of(NodeReport node) throws InterruptedException {
     if (!isHere(node)) {
-      return "none: the node's process is not seen here, as it may be in a container\n";
+      return "none: the node's process is not visible here; it may be in a container\n";
     }
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     if (!Files.isExecutable(jcmd)) {
-      return "none: it takes a JDK, and there is no " + jcmd + "\n";
+      return "none: a thread dump needs a JDK, and there is no " + jcmd + "\n";
     }
     try {
       // Not a pipe: Java 25 pauses the node until its dump has been read.

@@ -150,13 +150,13 @@ public class AppendCommand extends EventsCommand {
   @Override
   protected void check() {
     if (!contentType.isEmpty() && data == null) {
-      throw new UsageException("--content-type is what --data is: there is none");
+      throw new UsageException("--content-type needs --data");
     }
     if (knownPosition != null && appendId == null) {
       throw new UsageException("--known-position needs --append-id");
     }
     if (knownPosition != null && knownPosition < 0) {
-      throw new UsageException("--known-position: a position is 0 or more: " + knownPosition);
+      throw new UsageException("--known-position must be 0 or more: " + knownPosition);
     }
     conditions();
     reaction();
@@ -185,7 +185,7 @@ public class AppendCommand extends EventsCommand {
           e.code().name(),
           e.getMessage()
               + (knownPosition == null
-                  ? "; pass --known-position, a head you knew before you first sent this append"
+                  ? "; pass --known-position, a head position seen before the first attempt"
                   : ""),
           e.field());
     } catch (OutcomeUnknownException e) {
@@ -211,7 +211,7 @@ public class AppendCommand extends EventsCommand {
         .appendId()
         .map(
             id ->
-                "; to learn the truth, repeat the append with --append-id "
+                "; to find out the outcome, repeat the append with --append-id "
                     + id.id()
                     + " --known-position "
                     + id.knownPosition())
@@ -300,7 +300,7 @@ public class AppendCommand extends EventsCommand {
         OptionalLong number = number(version);
         if (number.isEmpty() || number.getAsLong() < 0) {
           throw new UsageException(
-              "--expected-version is a version (0 or more), none or exists: " + version);
+              "--expected-version must be a version (0 or more), none or exists: " + version);
         }
         yield ExpectedVersion.exactly(source, number.getAsLong());
       }

@@ -55,7 +55,7 @@ record Payload(Bytes data, String contentType) {
           name
               + " is not JSON: "
               + Printable.line(String.valueOf(e.getMessage()))
-              + "; to append it as it is, say what it is, such as --content-type "
+              + "; to append it unchanged, give its type, such as --content-type "
               + BYTES,
           "--data");
     }

@@ -128,6 +128,6 @@ public final class TailCommand extends EventsCommand {
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw new UsageException("--from is a position (1 or more) or 'head': " + from);
+    throw new UsageException("--from must be a position (1 or more) or 'head': " + from);
   }
 }

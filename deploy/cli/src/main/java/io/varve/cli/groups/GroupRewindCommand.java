@@ -19,13 +19,14 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Move a group to an earlier or later position, and unpark all its sources.",
-      "Reactions at or below existing marks do not land. Without --yes, only shows what"
+      "Reactions at or below existing marks are not appended. Without --yes, only shows what"
           + " would be done."
     },
     footer = {"", "Examples:", "  varve group rewind mailer --to 2026-03-01T12:00:00Z --yes"})
 public final class GroupRewindCommand extends OneGroupCommand {
   private static final String MARKS_WARNING =
-      "warning: a rewind keeps the group's marks. No reaction will land for an event at or below"
+      "warning: a rewind keeps the group's marks. No reaction will be appended for an event at or"
+          + " below"
           + " the last version of its source that the group has reacted to, even if that event"
           + " never had one. For a backfill, create a separate group.";
 
@@ -67,7 +68,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
     }
     groups(client).rewind(name(), start);
     warn(output, start);
-    return told(output, "rewound", out -> {}, "goes on from " + place);
+    return told(output, "rewound", out -> {}, "continues from " + place);
   }
 
   private static void warn(Output output, GroupStart start) {

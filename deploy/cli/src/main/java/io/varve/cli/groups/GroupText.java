@@ -59,7 +59,7 @@ public final class GroupText {
                     .orElse("")));
     status.checkpoint().ifPresent(position -> lines.add("done up to position " + position));
     lines.add(
-        "%s; %s to answer; %s, %s to %s apart; retry-parked %s"
+        "%s; ack timeout %s; %s, %s to %s apart; retry-parked %s"
             .formatted(
                 settings.filter().map(FilterJson::text).orElse("all events"),
                 span(settings.timeToAnswer()),
@@ -81,7 +81,7 @@ public final class GroupText {
                 lines.add(
                     "STALLED in "
                         + log
-                        + ": as many sources are parked as may be behind, "
+                        + ": parked sources have reached --max-behind "
                         + settings.maxBehind()));
     if (status.failingSources() > 0) {
       lines.add(failing(status));

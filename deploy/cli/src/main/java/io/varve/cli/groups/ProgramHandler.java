@@ -54,7 +54,7 @@ final class ProgramHandler implements ConsumerCommand.Handler {
                 .map(directory -> Path.of(directory, program));
     if (places.noneMatch(place -> Files.isRegularFile(place) && Files.isExecutable(place))) {
       throw CommandException.invalid(
-          "there is no program " + program + " that can be run", "PROGRAM");
+          "the program " + program + " was not found or is not executable", "PROGRAM");
     }
     this.command = List.copyOf(command);
     this.group = group;

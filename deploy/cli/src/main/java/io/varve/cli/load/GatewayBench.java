@@ -127,7 +127,7 @@ public final class GatewayBench {
             throw refused;
           }
           throw GatewayCallException.unavailable(
-              "the gateway does not answer: " + GatewayResponses.said(e.getCause()));
+              "the gateway does not respond: " + GatewayResponses.said(e.getCause()));
         }
       }
     }
@@ -160,15 +160,15 @@ public final class GatewayBench {
               (append, read) -> {
                 if (append.isEmpty()) {
                   throw GatewayCallException.refused(
-                      "the gateway lets new clients append to nothing: 'identity.append' of its"
-                          + " configuration must name something");
+                      "the gateway does not let new clients append: set 'identity.append' in its"
+                          + " configuration");
                 }
                 if (plan.followers() > 0 && !read.contains(EVERYTHING)) {
                   throw GatewayCallException.refused(
                       "followers receive every client's events, and the gateway lets new clients"
                           + " read only "
                           + read
-                          + ": set 'identity.read' of its configuration to '*', or --followers 0");
+                          + ": set 'identity.read' in its configuration to '*', or --followers 0");
                 }
                 String prefix = append.contains(EVERYTHING) ? "" : append.get(0);
                 source = prefix + "bench-" + plan.run() + "-" + number;

@@ -89,7 +89,8 @@ final class StreamFollower {
                   boolean first =
                       caughtUp.completeExceptionally(
                           failure == null
-                              ? GatewayResponses.refused("the gateway opens no stream", answer)
+                              ? GatewayResponses.refused(
+                                  "the gateway did not open the stream", answer)
                               : failure);
                   if (!first) {
                     again();

@@ -40,7 +40,7 @@ public final class LogDropCommand extends ClientCommand {
               + name
               + " with its "
               + client.log(name).head().position()
-              + " events, for good. Nothing was done: add --yes");
+              + " events, permanently. Nothing was done: add --yes");
     }
     client.logs().drop(name);
     output.result(

@@ -78,7 +78,7 @@ public final class LogLimitCommand extends ClientCommand {
               + appends);
     }
     if (bytes != null && ByteSize.parse(bytes).isEmpty()) {
-      throw new UsageException("--bytes is no size such as 512MiB: " + bytes);
+      throw new UsageException("--bytes must be a size such as 512MiB: " + bytes);
     }
   }
 
@@ -114,7 +114,7 @@ public final class LogLimitCommand extends ClientCommand {
           out.writeRawValue(quota.json());
         },
         name
-            + ": appends a second "
+            + ": appends per second "
             + text(quota.appendsPerSecond(), Long::toString)
             + ", size "
             + text(quota.bytes(), Sizes::text));
@@ -144,6 +144,6 @@ public final class LogLimitCommand extends ClientCommand {
     if (limit.isEmpty()) {
       return "as configured";
     }
-    return limit.getAsLong() == 0 ? "without limit" : "up to " + number.apply(limit.getAsLong());
+    return limit.getAsLong() == 0 ? "unlimited" : "up to " + number.apply(limit.getAsLong());
   }
 }

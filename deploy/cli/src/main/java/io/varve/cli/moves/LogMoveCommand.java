@@ -234,7 +234,7 @@ public final class LogMoveCommand extends ClientCommand {
     } catch (VarveException | CommandException e) {
       if (copying.get()) {
         output.remark(
-            name + " may take no appends until this command is repeated, or run with --abort.");
+            name + " may refuse appends until this command is repeated, or run with --abort.");
       }
       throw e;
     } finally {
@@ -307,7 +307,7 @@ public final class LogMoveCommand extends ClientCommand {
       report(
           "finished", "the former cluster's copy now counts as deleted. Destroy its disks", output);
     } else {
-      report("unchanged", "no move waits to be finished here", output);
+      report("unchanged", "there is no move to finish here", output);
     }
   }
 

@@ -189,13 +189,13 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
       throw CommandException.refused(
           "the cluster at --to does not have all of "
               + source.log()
-              + ". Complete the move with --yes; --force deletes this copy all the same");
+              + ". Complete the move with --yes; --force deletes this copy anyway");
     }
     if (!there.getBackedUp() && !there.getDropped()) {
       throw CommandException.refused(
           "no backup of the target has "
               + source.log()
-              + " yet. Run 'varve backup' there first; --force deletes this copy all the same");
+              + " yet. Run 'varve backup' there first; --force deletes this copy anyway");
     }
   }
 

@@ -95,7 +95,7 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
     LogMove move = target.getMove();
     String obstacle =
         target.getDropped()
-            ? "has dropped a log of that name, which is never used again"
+            ? "has dropped a log of that name, and the name cannot be reused"
             : switch (move.getState()) {
               case MOVE_STATE_UNSPECIFIED -> "";
               case MOVE_STATE_ARRIVING ->

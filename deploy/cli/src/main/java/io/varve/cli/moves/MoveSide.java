@@ -96,7 +96,7 @@ public final class MoveSide {
         ? Optional.of(
             "the target has "
                 + Sizes.text(free)
-                + " of free disk space, and may need "
+                + " of free disk space, but may need "
                 + Sizes.text(needed))
         : Optional.empty();
   }

@@ -50,7 +50,7 @@ final class TargetOptions {
 
   VarveClient connect(GlobalOptions globals, Map<String, String> environment) {
     if ((certificate == null) != (key == null)) {
-      throw new UsageException("--to-tls-cert and --to-tls-key go together");
+      throw new UsageException("--to-tls-cert and --to-tls-key must be given together");
     }
     Optional<TlsOptions> shared = globals.tls(environment);
     String secret = token != null ? token : environment.getOrDefault("VARVE_TO_TOKEN", "");

@@ -76,7 +76,7 @@ public final class EraseCommand extends EventsCommand {
     }
     if (yes && reason.isBlank()) {
       throw new UsageException(
-          "--reason is missing: it says in the log why the events were erased");
+          "--reason is missing: the log records why the events were erased");
     }
   }
 
@@ -122,7 +122,8 @@ public final class EraseCommand extends EventsCommand {
     return text.append(aboutExpired(report.expired()))
         .append(
             yes
-                ? "\nNo read has them any more. 'varve erase status --wait' rids the disks of them now."
+                ? "\nReads no longer return them. 'varve erase status --wait' purges them from"
+                    + " disk now."
                 : "\nNothing was done: add "
                     + (reason.isBlank() ? "--reason and --yes." : "--yes."))
         .toString();

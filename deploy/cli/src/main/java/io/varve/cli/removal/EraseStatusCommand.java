@@ -141,7 +141,8 @@ public final class EraseStatusCommand extends ClientCommand {
         .forEach(
             (cluster, logs) ->
                 lines.add(
-                    "  the backups of cluster %s, and its files until its own status says gone; it had %s"
+                    ("  the backups of cluster %s, and its files until its own status says"
+                            + " gone; logs: %s")
                         .formatted(cluster, logs)));
     lines.add(
         status.backedUp()

@@ -11,7 +11,7 @@ import java.util.List;
 final class RuleText {
 
   static final String INVARIANTS =
-      "Conditions do not see what has expired, so no invariant may rest on these events.";
+      "Conditions do not see expired events, so no invariant may depend on these events.";
 
   private RuleText() {}
 

@@ -56,7 +56,8 @@ public final class SchemaCheckCommand extends ScopedCommand {
     }
     List<LogDescription> logs = client.logs().list(logPrefix().get());
     if (logs.isEmpty()) {
-      throw CommandException.invalid("no log begins with " + logPrefix().get(), "--log-prefix");
+      throw CommandException.invalid(
+          "no log name starts with " + logPrefix().get(), "--log-prefix");
     }
     boolean valid = true;
     for (LogDescription log : logs) {

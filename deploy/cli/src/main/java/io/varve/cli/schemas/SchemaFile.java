@@ -51,7 +51,7 @@ final class SchemaFile {
       String text =
           SavedText.read(in, MAX_BYTES)
               .orElseThrow(
-                  () -> problems.invalid(file + " is larger than a schema may be: 64 KiB"));
+                  () -> problems.invalid(file + " exceeds the schema size limit of 64 KiB"));
       return new EventSchema(type, generation == null ? 1 : generation, text);
     } catch (IOException e) {
       throw problems.unreadable(e);

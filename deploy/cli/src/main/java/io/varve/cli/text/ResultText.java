@@ -45,7 +45,7 @@ public final class ResultText {
 
   private static String appended(Appended appended) {
     if (appended.doneBefore()) {
-      return "done before, nothing appended: a reaction to that event has landed";
+      return "done before, nothing appended: a reaction to that event was already committed";
     }
     String versions =
         appended.versions().entrySet().stream()
@@ -58,7 +58,8 @@ public final class ResultText {
     return "appended "
         + positions
         + (versions.isEmpty() ? "" : ": " + versions)
-        + (appended.replayed() ? " (the original answer: this append id had landed before)" : "");
+        + (appended.replayed() ?
+            " (the original result: this append id was already committed)" : "");
   }
 
   private static String conflict(Conflict conflict) {

@@ -78,12 +78,12 @@ final class ClientRecords {
   static Optional<Grants> grants(
       List<String> read, List<String> append, List<String> types, List<String> logs) {
     if (append.isEmpty() && !types.isEmpty()) {
-      throw new UsageException("--append-type goes with --append, which says where");
+      throw new UsageException("--append-type needs --append");
     }
     if (read.isEmpty() && append.isEmpty()) {
       if (!logs.isEmpty()) {
         throw new UsageException(
-            "--log goes with --read or --append, which say what may be done there");
+            "--log needs --read or --append");
       }
       return Optional.empty();
     }

@@ -70,7 +70,7 @@ public final class TokenGetCommand implements Callable<Integer> {
       if (identity.asksForKeys()) {
         print(output, token(identity, pair(output)));
       } else {
-        output.remark("varve: this gateway is open: it takes any token, and everybody may do all");
+        output.remark("varve: this gateway is open: it accepts any token and allows everything");
         output.result(
             fields -> {
               fields.writeStringField("outcome", "open");
@@ -91,7 +91,8 @@ public final class TokenGetCommand implements Callable<Integer> {
     try {
       ClientKeyPair pair = ClientKeyPair.open(file);
       if (!there) {
-        output.remark("varve: made the key of client " + pair.publicKey().clientId() + ", " + file);
+        output.remark(
+            "varve: created the key of client " + pair.publicKey().clientId() + ", " + file);
       }
       ClientKeyPair.warning(file).ifPresent(warning -> output.remark("varve: " + warning));
       return pair;
@@ -123,14 +124,14 @@ public final class TokenGetCommand implements Callable<Integer> {
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof GatewayCallException refused)) {
         throw GatewayCallException.unavailable(
-            "the gateway does not answer: " + GatewayResponses.said(e.getCause()));
+            "the gateway does not respond: " + GatewayResponses.said(e.getCause()));
       }
       if (refused.code().equals("CLIENT_UNKNOWN")) {
         throw new CommandException(
             ExitCode.REFUSED,
             refused.code(),
             refused.getMessage()
-                + "\nWhoever runs the gateway lets this client in with\n  varve token register"
+                + "\nThe gateway's operator can register this client with\n  varve token register"
                 + " --public-key '"
                 + pair.publicKey().toJwk()
                 + "'",

@@ -98,7 +98,7 @@ public final class TokenGrantCommand extends ClientCommand {
                         "CLIENT_UNKNOWN",
                         "client "
                             + clientId
-                            + " is not registered: 'varve token register' does that",
+                            + " is not registered: use 'varve token register'",
                         "--client"));
     if (grants.isPresent()) {
       next = next.withGrants(grants.get());

@@ -107,7 +107,7 @@ public final class TokenRegisterCommand extends ClientCommand {
       ClientRecords.requireUser(user);
       if (grants.isPresent() || name != null) {
         throw new UsageException(
-            "a user's grants follow from the login: --user goes with no other flag");
+            "--user cannot be combined with other flags: a user's grants come from the login");
       }
     }
     if (name != null) {

@@ -61,7 +61,7 @@ public final class TokenRevokeCommand extends ClientCommand {
   @Override
   protected void check() {
     if (Stream.of(clientId, user, tokenId).filter(Objects::nonNull).count() != 1) {
-      throw new UsageException("name one of --client and --jti, or --user");
+      throw new UsageException("give exactly one of --client, --jti and --user");
     }
     if (user != null) {
       ClientRecords.requireUser(user);

@@ -102,7 +102,7 @@ public final class InspectCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     CommandException.invalid(
-                        directory + " is no node's data directory: it has no store", "DIR"));
+                        directory + " is not a node's data directory: it has no store", "DIR"));
     try {
       return AuditProgress.run(store, log, position, output);
     } catch (NoSuchElementException e) {
@@ -113,7 +113,7 @@ public final class InspectCommand implements Callable<Integer> {
               + " its Raft log");
     } catch (StoreException e) {
       throw CommandException.refused(
-          "the store cannot be read through: "
+          "the store cannot be read completely: "
               + e.getMessage()
               + " (if the node is running, stop it first)");
     }

@@ -111,7 +111,7 @@ public final class VerifyCommand extends EventsCommand {
       try {
         ChainHash hash = client.chainHash(position);
         if (!id.isEmpty() && !id.equals(hash.nodeId())) {
-          failure = address + " is answered by " + hash.nodeId();
+          failure = address + " now leads to node " + hash.nodeId();
           return Optional.empty();
         }
         id = hash.nodeId();
@@ -326,7 +326,7 @@ public final class VerifyCommand extends EventsCommand {
     for (Node node : answering) {
       if (!ids.add(node.id)) {
         throw CommandException.invalid(
-            "two of the addresses lead to node " + node.id + ": each must be one node's own",
+            "two of the addresses lead to node " + node.id + ": each must reach a different node",
             "--nodes");
       }
     }
@@ -354,7 +354,7 @@ public final class VerifyCommand extends EventsCommand {
                   + end
                   + "; node "
                   + node.id
-                  + " could not be asked further: "
+                  + " could not be queried further: "
                   + node.failure,
               "");
         }
@@ -381,7 +381,7 @@ public final class VerifyCommand extends EventsCommand {
           node.id,
           node.address,
           node.failed() ? "" : Long.toString(node.head.orElseThrow().position()),
-          node.failed() ? "not asked: " + node.failure : shortened(hash(node.common)));
+          node.failed() ? "query failed: " + node.failure : shortened(hash(node.common)));
     }
     return table.toString();
   }
@@ -421,7 +421,7 @@ public final class VerifyCommand extends EventsCommand {
               + compared
               + " of "
               + all
-              + " nodes could be asked, and they are equal up to "
+              + " nodes could be queried, and they are equal up to "
               + position;
     };
   }

@@ -584,6 +584,6 @@ class SecuredClusterTest {
 
     assertThat(new AccessRecords(administrator).named("beside")).isPresent();
     assertThatThrownBy(() -> stale.put(named.apply("racing")))
-        .hasMessageContaining("was changed meanwhile");
+        .hasMessageContaining("was changed concurrently");
   }
 }

@@ -37,7 +37,7 @@ class CheckupsTest {
     assertThat(here)
         .extracting(Finding::seen)
         .containsExactly(
-            "the nodes' clocks agree to 0.0 s", "this machine's clock is 3.0 s ahead of n1's");
+            "the nodes' clocks agree within 0.0 s", "this machine's clock is 3.0 s ahead of n1's");
   }
 
   @Test
@@ -52,9 +52,9 @@ class CheckupsTest {
 
     assertThat(full.severity()).isEqualTo(Severity.PROBLEM);
     assertThat(soon.severity()).isEqualTo(Severity.WARNING);
-    assertThat(soon.seen()).endsWith("there is room for 10 days");
+    assertThat(soon.seen()).endsWith("the disk is full in 10 days");
     assertThat(late.severity()).isEqualTo(Severity.OK);
-    assertThat(late.seen()).endsWith("there is room for 400 days");
+    assertThat(late.seen()).endsWith("the disk is full in 400 days");
     assertThat(little.severity()).isEqualTo(Severity.WARNING);
   }
 

@@ -82,7 +82,7 @@ class DoctorCommandTest {
     assertThat(seen(result, "data-directory")).startsWith("ok: ").contains("is empty");
     assertThat(seen(result, "disk-latency")).contains("writing and syncing 4 KiB takes");
     assertThat(seen(result, "ports")).contains("is free");
-    assertThat(seen(result, "names")).isEqualTo("ok: this machine finds 127.0.0.1");
+    assertThat(seen(result, "names")).isEqualTo("ok: this machine resolves 127.0.0.1");
     assertThat(data).isEmptyDirectory();
   }
 
@@ -98,12 +98,12 @@ class DoctorCommandTest {
         new Cli().run("doctor", "--json", "--config", config("node-2", data, cluster, ""));
 
     assertThat(right.exit()).as(right.out()).isZero();
-    assertThat(seen(right, "ports")).startsWith("ok: it runs here");
+    assertThat(seen(right, "ports")).startsWith("ok: it is running here");
     assertThat(seen(right, "data-directory")).endsWith("holds this node's data");
     assertThat(wrong.exit()).isEqualTo(1);
     assertThat(seen(wrong, "data-directory"))
         .startsWith("problem: ")
-        .endsWith("holds the data of node-1, and the configuration names node-2");
+        .endsWith("holds the data of node-1, but the configuration names node-2");
   }
 
   @Test

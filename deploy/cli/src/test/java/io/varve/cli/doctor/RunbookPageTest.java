@@ -36,7 +36,7 @@ class RunbookPageTest {
       nodes.startAll();
       nodes.cli().wholeCluster();
       assertThat(runbook.run(0, steps.next(), 0)).contains("3 of 3 members vote");
-      assertThat(runbook.run(1, steps.next(), 0)).contains("it runs here");
+      assertThat(runbook.run(1, steps.next(), 0)).contains("it is running here");
 
       nodes.stop();
       assertThat(doctor(nodes)).contains("docs/runbook.md#no-node-answers");
@@ -51,7 +51,7 @@ class RunbookPageTest {
       Eventually.holds(() -> doctor(nodes).contains("docs/runbook.md#no-leader"));
       assertThat(runbook.run(0, steps.next(), 0)).contains("n2", "n3");
       runbook.run(2, steps.next(), 0);
-      Eventually.holds(() -> doctor(nodes).contains("2 of 3 members vote: when one more fails"));
+      Eventually.holds(() -> doctor(nodes).contains("2 of 3 members vote: if one more fails"));
 
       assertThat(runbook.run(1, steps.next(), 1)).contains("is free", "holds this node's data");
 

@@ -74,7 +74,7 @@ class GroupCommandsTest {
       assertThat(cli.run("group", "create", "g", "--source=s", "--update").err())
           .contains("another filter");
       assertThat(cli.run("group", "consume", "g", "--", "no-such-program").err())
-          .contains("there is no program");
+          .contains("was not found or is not executable");
       assertThat(describe(cli).get("waiting").asInt()).isEqualTo(4);
       assertThat(describe(cli).has("oldestSeconds")).isTrue();
 

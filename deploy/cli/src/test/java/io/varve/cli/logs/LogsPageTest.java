@@ -48,9 +48,9 @@ class LogsPageTest {
       assertThat(cli.run("access", "list").out()).containsPattern("acme .* tenant-acme");
 
       assertThat(run(cli, 2))
-          .containsExactly("tenant-acme: appends a second up to 500, size up to 10.0 GiB\n");
+          .containsExactly("tenant-acme: appends per second up to 500, size up to 10.0 GiB\n");
       assertThat(cli.run("log", "limit", "tenant-acme", "--bytes", "0").out())
-          .contains("up to 500, size without limit");
+          .contains("up to 500, size unlimited");
       assertThat(cli.run("log", "limit", "tenant-birch").out()).contains("second as configured");
 
       run(cli, 3);

@@ -92,7 +92,7 @@ class TokenCommandTest {
     long head = head();
     Cli.Result unknown = cli.run("token", "grant", "--client", clientId, "--read", "*");
     assertThat(unknown.exit()).isEqualTo(1);
-    assertThat(unknown.err()).contains("is not registered: 'varve token register' does that");
+    assertThat(unknown.err()).contains("is not registered: use 'varve token register'");
     assertThat(head()).isEqualTo(head);
 
     assertThat(cli.run("token", "revoke", "--client", clientId).out())
@@ -117,7 +117,7 @@ class TokenCommandTest {
 
     Cli.Result nowhere = cli.run("token", "grant", "--client", clientId, "--append-type", "T");
     assertThat(nowhere.exit()).isEqualTo(2);
-    assertThat(nowhere.err()).contains("--append-type goes with --append");
+    assertThat(nowhere.err()).contains("--append-type needs --append");
   }
 
   @Test

@@ -57,7 +57,7 @@ class TokenGetCommandTest {
       assertThat(first.lines()).hasSize(1);
       assertThat(first.err())
           .isEqualTo(
-              "varve: made the key of client "
+              "varve: created the key of client "
                   + second.get("clientId").asText()
                   + ", "
                   + key

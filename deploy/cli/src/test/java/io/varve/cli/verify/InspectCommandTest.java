@@ -48,7 +48,7 @@ class InspectCommandTest {
     Cli.Result result = new Cli().run("inspect", directory.toString());
 
     assertThat(result.exit()).isEqualTo(1);
-    assertThat(result.err()).contains("is no node's data directory");
+    assertThat(result.err()).contains("is not a node's data directory");
   }
 
   private static void flipABitOfATable(Path node) throws IOException {

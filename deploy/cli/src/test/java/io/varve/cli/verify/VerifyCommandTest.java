@@ -88,7 +88,7 @@ class VerifyCommandTest {
     assertThat(answer.get("nodes").get(0).has("behind")).isFalse();
     assertThat(answer.get("nodes").get(1).get("behind").asLong()).isEqualTo(500);
     assertThat(new Cli().run("verify", "--nodes", nodes).out())
-        .contains("2 of 2 nodes could be asked, and they are equal up to 1500")
+        .contains("2 of 2 nodes could be queried, and they are equal up to 1500")
         .contains("BEHIND: node n2 lacks 500 of the events up to position 2000");
   }
 
@@ -123,7 +123,7 @@ class VerifyCommandTest {
     assertThat(answer.get("nodes").get(1).get("address").asText()).isEqualTo(gone);
     assertThat(answer.get("nodes").get(1).get("error").asText()).isNotEmpty();
     assertThat(new Cli().run("verify", "--deadline", "5", "--nodes", nodes).out())
-        .contains("incomplete: 2 of 3 nodes could be asked, and they are equal up to 10");
+        .contains("incomplete: 2 of 3 nodes could be queried, and they are equal up to 10");
   }
 
   @Test
