@@ -44,7 +44,15 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(standardError(loggers, format == LogFormat.JSON ? json() : text()));
-    root.setLevel(level("varve.log.level", "WARN"));
+    setLevels(loggers, level("varve.log.level", "WARN"));
+  }
+
+  static void setLevels(LoggerContext loggers, Level level) {
+    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level);
+    if (level.equals(Level.INFO)) {
+      // At INFO, Armeria lists its flags and platform on every start.
+      loggers.getLogger("com.linecorp.armeria").setLevel(Level.WARN);
+    }
     // Ratis is noisy during normal elections.
     loggers.getLogger("org.apache.ratis").setLevel(level("varve.log.ratis", "ERROR"));
     // gRPC logs several stack traces a second for an unresolvable peer; the node logs it once.
