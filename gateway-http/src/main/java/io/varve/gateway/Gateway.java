@@ -120,7 +120,7 @@ public final class Gateway implements AutoCloseable {
       CertificateMetrics.register(registry, config);
       listen(server, config.listen());
       Gateway gateway = new Gateway(config, logs, routes, parts, server);
-      LOG.info("the gateway listens at {}", gateway.uri());
+      LOG.info("the gateway is listening on {}", gateway.uri());
       return gateway;
     } catch (RuntimeException | Error e) {
       routes.close();
@@ -179,7 +179,7 @@ public final class Gateway implements AutoCloseable {
     } catch (CompletionException e) {
       // The cause does not name the port.
       throw new IllegalStateException(
-          "cannot listen at " + address.getHostString() + ":" + address.getPort(), e.getCause());
+          "cannot listen on " + address.getHostString() + ":" + address.getPort(), e.getCause());
     }
   }
 

@@ -74,11 +74,11 @@ public record GatewayConfig(
     Objects.requireNonNull(streams, "streams");
     Objects.requireNonNull(limits, "limits");
     if (targets.isEmpty()) {
-      throw new IllegalArgumentException("targets: name at least one node");
+      throw new IllegalArgumentException("targets: at least one node is required");
     }
     if (admin.size() > MAX_ADMIN) {
       throw new IllegalArgumentException(
-          "admin: at most " + MAX_ADMIN + " addresses: " + admin.size());
+          "admin: at most " + MAX_ADMIN + " addresses are allowed, got " + admin.size());
     }
     admin.forEach(address -> requireAddress(address.replaceFirst("^https://", "")));
     allowedOrigins.forEach(GatewayConfig::requireOrigin);
@@ -252,7 +252,7 @@ public record GatewayConfig(
     boolean whole = colon > 0 && address.substring(colon + 1).matches("[1-9][0-9]{0,4}");
     if (!whole || !address.substring(0, colon).matches("[^:]+|\\[.+\\]")) {
       throw new IllegalArgumentException(
-          "admin: '" + address + "' is not HOST:PORT (an IPv6 address stands in brackets)");
+          "admin: '" + address + "' is not HOST:PORT (put an IPv6 address in brackets)");
     }
   }
 
@@ -275,7 +275,8 @@ public record GatewayConfig(
       throw new IllegalArgumentException(
           "allowedOrigins: '"
               + origin
-              + "' is not an origin such as https://app.example.com (no path, no wildcard but :* for any port)");
+              + "' is not an origin such as https://app.example.com (no path; the only wildcard"
+              + " is :* for any port)");
     }
   }
 

@@ -251,7 +251,7 @@ public final class GatewayConfigFile {
     if (mode == IdentityMode.KEYS && keys.isEmpty()) {
       throw section.refused(
           "signingKeys",
-          "must name a file when mode is 'keys'; make one with 'varve token keygen --out FILE'");
+          "must name a file when mode is 'keys'; create one with 'varve token keygen --out FILE'");
     }
     IdentityOptions defaults =
         mode == IdentityMode.KEYS
@@ -369,7 +369,7 @@ public final class GatewayConfigFile {
                     key,
                     "'"
                         + text
-                        + "' is none of "
+                        + "' is not one of "
                         + Stream.of(all).map(GatewayConfigFile::word).toList()));
   }
 
@@ -381,7 +381,7 @@ public final class GatewayConfigFile {
     try {
       return Path.of(text);
     } catch (InvalidPathException e) {
-      throw section.refused(key, "'" + text + "' is no path: " + e.getReason());
+      throw section.refused(key, "'" + text + "' is not a valid path: " + e.getReason());
     }
   }
 }

@@ -22,7 +22,7 @@ final class NamesInQueries {
       ((BitSet) allowed.get(null)).set(1, 128);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(
-          "this version of Armeria keeps the characters of queries elsewhere", e);
+          "unsupported Armeria version: cannot find its table of query characters", e);
     }
   }
 }

@@ -211,11 +211,11 @@ class GatewayConfigFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "targets=,            | targets | name at least one node",
+        "targets=,            | targets | at least one node is required",
         "targets=n1           | targets | not HOST:PORT: 'n1'",
-        "targets=n1:0         | targets | the port is not 1 to 65535: 'n1:0'",
+        "targets=n1:0         | targets | the port must be 1 to 65535: 'n1:0'",
         "listen=4580          | listen | not HOST:PORT: '4580'",
-        "listen=h:70000       | listen | the port is not 0 to 65535: 'h:70000'",
+        "listen=h:70000       | listen | the port must be 0 to 65535: 'h:70000'",
         "admin=n1             | admin | 'n1' is not HOST:PORT",
         "allowedOrigins=*     | allowedOrigins | '*' is not an origin such as",
         "allowedOrigins=https://a.example/ | allowedOrigins | is not an origin such as",
@@ -224,8 +224,8 @@ class GatewayConfigFileTest {
         "tls.privateKey=k     | tls.certificateChain | needs both a certificateChain and its",
         "tls.certificateChain=c | tls.privateKey | needs both a certificateChain and its",
         "cluster.tls=yes      | cluster.tls | must be true or false",
-        "identity.mode=closed | identity.mode | 'closed' is none of [keys, open]",
-        "identity.mode=keys   | identity.signingKeys | make one with 'varve token keygen --out"
+        "identity.mode=closed | identity.mode | 'closed' is not one of [keys, open]",
+        "identity.mode=keys   | identity.signingKeys | create one with 'varve token keygen --out"
             + " FILE'",
         "identity.audience=a b | identity.audience | printable ASCII",
         "identity.tokenLifetime=10500ms | identity.tokenLifetime | whole seconds",
@@ -233,7 +233,7 @@ class GatewayConfigFileTest {
         "identity.selfRegistration=1 | identity.selfRegistration | must be true or false",
         "identity.read=shop/* | identity.read | write 'shop/' rather than 'shop/*'",
         "identity.append=a/*  | identity.append | write 'a/' rather than 'a/*'",
-        "identity.secureCookie=never | identity.secureCookie | is none of [over-tls,"
+        "identity.secureCookie=never | identity.secureCookie | is not one of [over-tls,"
             + " over-tls-or-forwarded, always]",
         "limits.waiters=many  | limits.waiters | must be a whole number",
         "identity.administrators=* | identity.administrators | thumbprint",

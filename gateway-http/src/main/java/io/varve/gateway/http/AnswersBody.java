@@ -36,14 +36,14 @@ final class AnswersBody {
           Answer.Verdict verdict = VERDICTS.get(name);
           if (verdict == null) {
             throw ProblemException.invalid(
-                name, "the body's fields are acknowledge, refuse, handBack and moreTime");
+                name, "unknown field; expected acknowledge, refuse, handBack or moreTime");
           }
           value.array(
               name,
               index -> {
                 if (answers.size() == MAX_ANSWERS) {
                   throw ProblemException.invalid(
-                      name, "a body has at most " + MAX_ANSWERS + " answers");
+                      name, "too many answers in one request (limit " + MAX_ANSWERS + ")");
                 }
                 answers.add(new AnswersBody().answer(verdict, name + "[" + index + "]", value));
               });
@@ -64,11 +64,11 @@ final class AnswersBody {
             case "handled" -> handled = (int) at.number(field, 0, 999);
             case "error" -> error = at.text(field);
             default ->
-                throw ProblemException.invalid(field, "an answer has no field '" + name + "'");
+                throw ProblemException.invalid(field, "unknown field '" + name + "' in an answer");
           }
         });
     if (delivery == 0) {
-      throw ProblemException.invalid(path + ".delivery", "an answer needs its 'delivery'");
+      throw ProblemException.invalid(path + ".delivery", "an answer needs a 'delivery'");
     }
     return new Answer(delivery, verdict, handled, error);
   }

@@ -72,7 +72,8 @@ record AppendBody(
         case "events" -> value.array(name, index -> events.add(event(entry(name, index), value)));
         case "timers" -> value.array(name, index -> timers.add(timer(entry(name, index), value)));
         case "conditions" -> value.array(name, index -> condition(index, value));
-        default -> throw ProblemException.invalid(name, "an append has no field '" + name + "'");
+        default -> throw ProblemException.invalid(name,
+            "unknown field '" + name + "' in an append");
       }
     }
 
@@ -88,7 +89,7 @@ record AppendBody(
     private String entry(String array, int index) {
       if (events.size() + timers.size() == MAX_EVENTS) {
         throw ProblemException.invalid(
-            array, "an append has at most " + MAX_EVENTS + " events and timers");
+            array, "too many events and timers in one append (limit " + MAX_EVENTS + ")");
       }
       return array + "[" + index + "]";
     }
@@ -118,7 +119,7 @@ record AppendBody(
     private void condition(int index, JsonReader value) {
       if (index == MAX_CONDITIONS) {
         throw ProblemException.invalid(
-            "conditions", "an append has at most " + MAX_CONDITIONS + " conditions");
+            "conditions", "too many conditions in one append (limit " + MAX_CONDITIONS + ")");
       }
       String path = "conditions[" + index + "]";
       int begin = value.begin();
@@ -133,7 +134,7 @@ record AppendBody(
     private static Condition scope(String json, String path, Expectation expectation) {
       if (expectation.named) {
         throw ProblemException.invalid(
-            path, "a condition is an expected version or a scope, not both at once");
+            path, "a condition must be either an expected version or a scope, not both");
       }
       try {
         return FilterJson.readScope(json);
@@ -150,7 +151,7 @@ record AppendBody(
           (name, at) -> {
             if (!known.contains(name)) {
               throw ProblemException.invalid(
-                  path + "." + name, what + " has no field '" + name + "'");
+                  path + "." + name, "unknown field '" + name + "' in " + what);
             }
             fields.add(name);
             at.skip();
@@ -186,7 +187,8 @@ record AppendBody(
           scope = true;
           value.skip();
         }
-        default -> throw ProblemException.invalid(field, "a condition has no field '" + name + "'");
+        default -> throw ProblemException.invalid(field,
+            "unknown field '" + name + "' in a condition");
       }
     }
 
@@ -207,7 +209,7 @@ record AppendBody(
     Condition condition() {
       if (source.isEmpty()) {
         throw ProblemException.invalid(
-            path + ".source", "a condition on a version needs a 'source'");
+            path + ".source", "a version condition needs a 'source'");
       }
       return new ExpectedVersion(
           source,
@@ -215,8 +217,7 @@ record AppendBody(
               () ->
                   ProblemException.invalid(
                       path + ".version",
-                      "a condition on a version needs a 'version', a number, \"none\" or"
-                          + " \"exists\"")));
+                      "a version condition needs a 'version': a number, \"none\" or \"exists\"")));
     }
   }
 }

@@ -67,7 +67,7 @@ final class AppendEndpoint implements Endpoint {
     ifNoneMatch(exchange, source).ifPresent(headers::add);
     if (headers.size() > 1) {
       throw ProblemException.invalid(
-          "If-None-Match", "'If-Match' and 'If-None-Match' exclude each other");
+          "If-None-Match", "'If-Match' and 'If-None-Match' are mutually exclusive");
     }
     Optional<UUID> key = exchange.header("Idempotency-Key").map(AppendEndpoint::key);
     OptionalLong known =
@@ -78,7 +78,7 @@ final class AppendEndpoint implements Endpoint {
             .orElse(OptionalLong.empty());
     if (known.isPresent() && key.isEmpty()) {
       throw ProblemException.invalid(
-          "Varve-Known-Position", "'Varve-Known-Position' goes with an 'Idempotency-Key'");
+          "Varve-Known-Position", "'Varve-Known-Position' requires an 'Idempotency-Key'");
     }
     return append(exchange, source)
         .thenCompose(
@@ -124,7 +124,7 @@ final class AppendEndpoint implements Endpoint {
 
   private static ProblemException inTheBody(String name) {
     return ProblemException.invalid(
-        name, "with a body of application/json the events say their '" + name + "' themselves");
+        name, "with an application/json body, set '" + name + "' on each event, not in the query");
   }
 
   private static NewEvent.Builder event(Exchange exchange, Optional<String> source) {
@@ -152,12 +152,12 @@ final class AppendEndpoint implements Endpoint {
             + "' is missing: a body of Content-Type '"
             + type
             + "' is the payload of one event, which the query describes. To send events as JSON,"
-            + " say 'Content-Type: application/json'");
+            + " use 'Content-Type: application/json'");
   }
 
   private static AppendBody authorized(Caller caller, AppendBody body) {
     // A reaction suppresses reactions to earlier events of its source.
-    body.reaction().ifPresent(any -> Access.requireService(caller, "to react to a delivery"));
+    body.reaction().ifPresent(any -> Access.requireService(caller, "reacting to a delivery"));
     for (int i = 0; i < body.events().size(); i++) {
       // The nodes check that a verdict belongs to its reaction.
       if (body.reaction().isEmpty() || !Intents.verdictsAreIn(body.events().get(i).source())) {
@@ -273,7 +273,7 @@ final class AppendEndpoint implements Endpoint {
     return source.orElseThrow(
         () ->
             ProblemException.invalid(
-                header, "'" + header + "' is about a source: name it, ?source=…"));
+                header, "'" + header + "' requires a source: add ?source=…"));
   }
 
   private static UUID key(String header) {

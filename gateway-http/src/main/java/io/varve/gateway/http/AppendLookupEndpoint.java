@@ -44,7 +44,7 @@ final class AppendLookupEndpoint implements Endpoint {
     }
     for (String source : lookup.appended().get().versions().keySet()) {
       if (!Access.mayReadOrAppend(exchange.caller(), source)) {
-        throw Access.denied("no grant lets this client see what that append wrote", "id");
+        throw Access.denied("this client has no grant for a source that the append wrote to", "id");
       }
     }
     String result = HttpResponses.withIdentity(identity, ResultJson.write(lookup.appended().get()));

@@ -24,7 +24,7 @@ final class ClusterEndpoint implements Endpoint {
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
-    Access.requireOperator(exchange.caller(), "to see the cluster");
+    Access.requireOperator(exchange.caller(), "viewing the cluster");
     return cluster.call(
         exchange.expectedIdentity(),
         client ->

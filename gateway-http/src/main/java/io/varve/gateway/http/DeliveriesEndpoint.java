@@ -31,6 +31,7 @@ final class DeliveriesEndpoint {
     GroupsEndpoint.PREFIX, "consumer", "limit", "batch", "wait"
   };
 
+  private final int maxWaiting;
   private final Semaphore waiting;
   private final Workers working;
   private final ByteBudget pages;
@@ -38,13 +39,14 @@ final class DeliveriesEndpoint {
   private volatile boolean released;
 
   DeliveriesEndpoint(int maxWaiting, Workers working, ByteBudget pages) {
+    this.maxWaiting = maxWaiting;
     this.waiting = new Semaphore(maxWaiting);
     this.working = working;
     this.pages = pages;
   }
 
   CompletableFuture<HttpResponse> fetch(Exchange exchange) {
-    Access.requireService(exchange.caller(), "to consume");
+    Access.requireService(exchange.caller(), "consuming");
     Query query = exchange.query();
     String consumer = query.name("consumer").or(exchange.caller()::clientId).orElse("http");
     int limit = (int) query.number("limit", 1, 4_096).orElse(1);
@@ -60,7 +62,9 @@ final class DeliveriesEndpoint {
             .orElse(asked);
     if (!waiting.tryAcquire()) {
       throw new ProblemException(
-          Problem.of(ProblemCode.OVERLOADED, "as many requests wait for deliveries as may")
+          Problem.of(
+                  ProblemCode.OVERLOADED,
+                  "too many waiting fetch requests (limit " + maxWaiting + ")")
               .retryAfter(Duration.ofSeconds(1)));
     }
     var unused = exchange.context().log().whenComplete().thenRun(waiting::release);
@@ -113,7 +117,7 @@ final class DeliveriesEndpoint {
   }
 
   CompletableFuture<HttpResponse> answer(Exchange exchange) {
-    Access.requireService(exchange.caller(), "to consume");
+    Access.requireService(exchange.caller(), "consuming");
     return exchange
         .json()
         .thenCompose(json -> working.run(() -> AnswersBody.read(json)))

@@ -29,7 +29,7 @@ final class DoctorEndpoint implements Endpoint {
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
-    Access.requireOperator(exchange.caller(), "to see the cluster's health");
+    Access.requireOperator(exchange.caller(), "viewing the cluster's health");
     return findings
         .get()
         .thenApply(

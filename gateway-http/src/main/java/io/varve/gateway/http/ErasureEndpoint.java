@@ -108,7 +108,7 @@ final class ErasureEndpoint {
                       } catch (PermissionDeniedException | FailedPreconditionException e) {
                         // An administrator can fix these, so do not mask them as gateway errors.
                         throw Access.denied(
-                            "the cluster refuses this gateway: " + e.getMessage(), "");
+                            "the cluster denied this gateway access: " + e.getMessage(), "");
                       }
                     }));
   }
@@ -121,7 +121,8 @@ final class ErasureEndpoint {
     try {
       return JSON.readTree(text);
     } catch (JsonProcessingException e) {
-      throw ProblemException.invalid(Bodies.BODY, "the body is no JSON: " + e.getOriginalMessage());
+      throw ProblemException.invalid(Bodies.BODY,
+          "the body is not JSON: " + e.getOriginalMessage());
     }
   }
 
@@ -132,14 +133,13 @@ final class ErasureEndpoint {
               if (!SELECTIONS.contains(name) && !name.equals("reason")) {
                 throw ProblemException.invalid(
                     Query.shortened(name),
-                    "the body has a field that is none of reason, "
-                        + String.join(", ", SELECTIONS));
+                    "unknown field; expected one of reason, " + String.join(", ", SELECTIONS));
               }
             });
     List<String> named = SELECTIONS.stream().filter(body::has).toList();
     if (named.size() != 1) {
       throw ProblemException.invalid(
-          Bodies.BODY, "the body names exactly one of " + String.join(", ", SELECTIONS));
+          Bodies.BODY, "the body must have exactly one of " + String.join(", ", SELECTIONS));
     }
     return switch (named.get(0)) {
       case "source" -> new Erasures.Selection.Source(text(body, "source"));
@@ -159,14 +159,14 @@ final class ErasureEndpoint {
         || positions.size() > 4_096
         || positions.stream().anyMatch(one -> one < 1)) {
       throw ProblemException.invalid(
-          "positions", "'positions' is an array of 1 to 4096 whole numbers from 1 on");
+          "positions", "'positions' must be an array of 1 to 4096 positive integers");
     }
     return positions;
   }
 
   private static String text(JsonNode body, String name) {
     if (!body.path(name).isTextual() || body.get(name).asText().isEmpty()) {
-      throw ProblemException.invalid(name, "'" + name + "' must be a string that is not empty");
+      throw ProblemException.invalid(name, "'" + name + "' must be a non-empty string");
     }
     return body.get(name).asText();
   }

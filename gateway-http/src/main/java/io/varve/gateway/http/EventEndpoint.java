@@ -121,7 +121,7 @@ final class EventEndpoint {
             found -> {
               if (!exchange.caller().grants().mayRead(found.event().source())) {
                 throw Access.denied(
-                    "no grant lets this client read the source of that event", "position");
+                    "this client has no grant to read the source of that event", "position");
               }
               return found;
             });

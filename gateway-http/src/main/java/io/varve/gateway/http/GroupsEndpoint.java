@@ -36,7 +36,7 @@ final class GroupsEndpoint {
   }
 
   CompletableFuture<HttpResponse> list(Exchange exchange) {
-    Access.requireReadEverything(exchange.caller(), "to see groups");
+    Access.requireReadEverything(exchange.caller(), "viewing groups");
     return waiting(
         exchange,
         groups -> {
@@ -54,7 +54,7 @@ final class GroupsEndpoint {
   }
 
   CompletableFuture<HttpResponse> describe(Exchange exchange) {
-    Access.requireReadEverything(exchange.caller(), "to see groups");
+    Access.requireReadEverything(exchange.caller(), "viewing groups");
     int offset = (int) exchange.query().number("parkedOffset", 0, Integer.MAX_VALUE).orElse(0);
     return waiting(
         exchange,

@@ -42,7 +42,7 @@ final class IntentEndpoint implements Endpoint {
             Long.MAX_VALUE);
     String id = exchange.query().required("id");
     if (!Intents.isId(id)) {
-      throw ProblemException.invalid("id", "an intent's id has " + Intents.ID_RULE);
+      throw ProblemException.invalid("id", "an intent id must be " + Intents.ID_RULE);
     }
     return ServedLogs.of(exchange)
         .call(

@@ -43,7 +43,7 @@ final class JsonReader implements AutoCloseable {
       reader.next();
       reader.fields("body", field);
       if (reader.next() != null) {
-        throw ProblemException.invalid("body", "something follows the JSON object");
+        throw ProblemException.invalid("body", "unexpected content after the JSON object");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -59,7 +59,7 @@ final class JsonReader implements AutoCloseable {
       String name = text();
       next();
       if (in.currentToken() == JsonToken.VALUE_NULL && !name.equals("data")) {
-        throw ProblemException.invalid(name, "'" + name + "' is null: leave it out instead");
+        throw ProblemException.invalid(name, "'" + name + "' must not be null: omit it instead");
       }
       field.at(name, this);
     }
@@ -127,7 +127,7 @@ final class JsonReader implements AutoCloseable {
 
   void requireTrue(String field) {
     if (in.currentToken() != JsonToken.VALUE_TRUE) {
-      throw ProblemException.invalid(field, "'" + field + "' must be true, or left out");
+      throw ProblemException.invalid(field, "'" + field + "' must be true or omitted");
     }
   }
 
@@ -141,7 +141,7 @@ final class JsonReader implements AutoCloseable {
       String text = in.getText();
       if (surrogates && !wellFormed(text)) {
         throw ProblemException.invalid(
-            "body", "a string holds half of a surrogate pair: it is not Unicode text");
+            "body", "a string is not valid Unicode: it contains an unpaired surrogate");
       }
       return text;
     } catch (JsonProcessingException e) {
@@ -165,7 +165,7 @@ final class JsonReader implements AutoCloseable {
     try {
       JsonToken token = in.nextToken();
       if (token == null && !in.getParsingContext().inRoot()) {
-        throw ProblemException.invalid("body", "the JSON ends too early");
+        throw ProblemException.invalid("body", "unexpected end of JSON input");
       }
       return token;
     } catch (JsonProcessingException e) {

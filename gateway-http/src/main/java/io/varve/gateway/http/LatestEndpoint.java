@@ -57,13 +57,13 @@ final class LatestEndpoint implements Endpoint {
     if (prefix.isEmpty()) {
       String source = query.required("source");
       if (query.has("afterSource")) {
-        throw ProblemException.invalid("afterSource", "'afterSource' goes with 'under' only");
+        throw ProblemException.invalid("afterSource", "'afterSource' requires 'under'");
       }
       Access.requireRead(caller, source, "source");
       return LatestOptions.builder(source);
     }
     if (query.has("source")) {
-      throw ProblemException.invalid("under", "'source' and 'under' exclude each other");
+      throw ProblemException.invalid("under", "'source' and 'under' are mutually exclusive");
     }
     Access.requireReadPrefix(caller, prefix.get(), "under");
     return LatestOptions.under(prefix.get()).afterSource(query.text("afterSource").orElse(""));

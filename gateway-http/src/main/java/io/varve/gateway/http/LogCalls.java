@@ -45,7 +45,8 @@ final class LogCalls {
                       || (cause instanceof FailedPreconditionException
                           && !(cause instanceof LogMovedException
                               || cause instanceof AmbiguousLogException))
-                  ? Access.denied("the cluster refuses this gateway: " + cause.getMessage(), "")
+                  ? Access.denied(
+                      "the cluster denied this gateway access: " + cause.getMessage(), "")
                   : new CompletionException(cause);
             });
   }

@@ -64,7 +64,7 @@ final class LongPolls implements AutoCloseable {
           new ProblemException(
               Problem.of(
                       ProblemCode.OVERLOADED,
-                      "as many requests wait for events as may at a time: " + limit)
+                      "too many requests are waiting for events (limit " + limit + ")")
                   .retryAfter(RETRY)));
     }
     Waiter waiter = new Waiter();

@@ -108,7 +108,7 @@ final class NodeScraper implements AutoCloseable {
 
   private static PrometheusSamples samples(AggregatedHttpResponse answer) {
     if (!answer.status().equals(HttpStatus.OK)) {
-      throw new IllegalStateException("it answered " + answer.status());
+      throw new IllegalStateException("the node responded with " + answer.status());
     }
     return PrometheusSamples.parse(answer.contentUtf8());
   }

@@ -61,7 +61,7 @@ final class PullEndpoint implements Endpoint {
     } else if (query.filter().isPresent()) {
       Access.requireRead(caller, query.filter().get(), "filter");
     } else {
-      Access.requireReadEverything(caller, "to read the whole log");
+      Access.requireReadEverything(caller, "reading the whole log");
     }
   }
 
@@ -115,11 +115,11 @@ final class PullEndpoint implements Endpoint {
                 + field
                 + "' is "
                 + value
-                + ", above "
+                + ", but "
                 + what
-                + ", "
+                + " is "
                 + end
-                + ": it comes from another history",
+                + ": the value comes from a different log history",
             field));
   }
 

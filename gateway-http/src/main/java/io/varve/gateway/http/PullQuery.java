@@ -75,11 +75,11 @@ record PullQuery(
       for (String name : new String[] {"after", "afterVersion", "since", "wait"}) {
         if (query.has(name)) {
           throw ProblemException.invalid(
-              name, "'" + name + "' does not go with order=desc: use 'before'");
+              name, "'" + name + "' cannot be used with order=desc: use 'before'");
         }
       }
     } else if (query.has("before")) {
-      throw ProblemException.invalid("before", "'before' goes with order=desc only: use 'after'");
+      throw ProblemException.invalid("before", "'before' requires order=desc: use 'after'");
     }
     Optional<String> source = query.name("source");
     if (query.has("afterVersion") && source.isEmpty()) {
@@ -89,7 +89,7 @@ record PullQuery(
     if (query.has("wait") && filter.isPresent() && filter.get().anyOf().size() > MAX_WAIT_ITEMS) {
       throw ProblemException.invalid(
           "wait",
-          "'wait' goes with a filter of at most "
+          "'wait' supports a filter of at most "
               + MAX_WAIT_ITEMS
               + " items, not "
               + filter.get().anyOf().size());

@@ -85,7 +85,7 @@ record PushBody(
         return i;
       }
     }
-    throw new IllegalArgumentException("a run without element " + nth);
+    throw new IllegalArgumentException("the run has no element " + nth);
   }
 
   /** Collects the fields of a body. */
@@ -106,7 +106,7 @@ record PushBody(
           run = true;
           value.array(name, index -> element(index, value));
         }
-        default -> throw ProblemException.invalid(name, "a push has no field '" + name + "'");
+        default -> throw ProblemException.invalid(name, "unknown field '" + name + "' in a push");
       }
     }
 
@@ -115,7 +115,8 @@ record PushBody(
         throw ProblemException.invalid("bufferId", "a push needs a 'bufferId'");
       }
       if (!run || elements.isEmpty()) {
-        throw ProblemException.invalid("events", "a push needs 'events', 1 to " + MAX_ELEMENTS);
+        throw ProblemException.invalid("events",
+            "a push needs 'events' with 1 to " + MAX_ELEMENTS + " elements");
       }
       return new PushBody(logIdentity, clientId, bufferId.get(), firstSequence, elements);
     }
@@ -130,7 +131,8 @@ record PushBody(
 
     private void element(int index, JsonReader value) {
       if (index == MAX_ELEMENTS) {
-        throw ProblemException.invalid("events", "a push has at most " + MAX_ELEMENTS + " events");
+        throw ProblemException.invalid("events",
+            "too many events in one push (limit " + MAX_ELEMENTS + ")");
       }
       String path = "events[" + index + "]";
       int begin = value.begin();
@@ -148,11 +150,11 @@ record PushBody(
       } else if (number != firstSequence + index) {
         throw ProblemException.invalid(
             path + ".clientSeq",
-            "the numbers of a run follow each other: after "
+            "sequence numbers must be consecutive: after "
                 + (firstSequence + index - 1)
-                + " comes "
+                + ", expected "
                 + (firstSequence + index)
-                + ", not "
+                + " but got "
                 + number);
       }
       if (problem.isPresent()) {
@@ -192,7 +194,8 @@ record PushBody(
         other = name;
         value.skip();
       } else {
-        throw ProblemException.invalid(path + "." + name, "an event has no field '" + name + "'");
+        throw ProblemException.invalid(path + "." + name,
+            "unknown field '" + name + "' in an event");
       }
     }
 
@@ -205,7 +208,7 @@ record PushBody(
             problem.orElseGet(
                 () ->
                     Problem.invalid(
-                        path + ".clientSeq", "each element needs a 'clientSeq', from 1")));
+                        path + ".clientSeq", "each element needs a 'clientSeq' of 1 or more")));
       }
       return expected;
     }
@@ -213,7 +216,7 @@ record PushBody(
     void checkVoid() {
       if (isVoid && !other.isEmpty()) {
         throw ProblemException.invalid(
-            path + "." + other, "a void has nothing but its 'clientSeq', no '" + other + "'");
+            path + "." + other, "a void may only have 'clientSeq', not '" + other + "'");
       }
     }
   }

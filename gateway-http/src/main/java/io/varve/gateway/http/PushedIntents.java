@@ -21,7 +21,7 @@ final class PushedIntents {
       throw ProblemException.invalid(path + ".id", "an intent needs an id of " + Intents.ID_RULE);
     }
     if (!intent.key().isEmpty()) {
-      throw ProblemException.invalid(path + ".key", "an intent has no key");
+      throw ProblemException.invalid(path + ".key", "an intent must not have a key");
     }
     String field = path + ".metadata";
     try {
@@ -30,16 +30,16 @@ final class PushedIntents {
           (name, value) -> {
             if (name.equals(Intents.ASKER)) {
               throw ProblemException.invalid(
-                  field, "'" + Intents.ASKER + "' is the gateway's to write");
+                  field, "'" + Intents.ASKER + "' is reserved: the gateway sets it");
             } else if (name.equals(Intents.BUILDS_ON) && !Intents.isId(value.text(name))) {
               throw ProblemException.invalid(
-                  field, "'" + Intents.BUILDS_ON + "' is an intent's id");
+                  field, "'" + Intents.BUILDS_ON + "' must be an intent id");
             }
             value.skip();
           });
     } catch (ProblemException e) {
       throw ProblemException.invalid(
-          field, "an intent's metadata is a JSON object, and here: " + e.problem().detail());
+          field, "invalid intent metadata: " + e.problem().detail());
     }
   }
 

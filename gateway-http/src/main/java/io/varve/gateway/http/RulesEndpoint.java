@@ -22,7 +22,7 @@ final class RulesEndpoint implements Endpoint {
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
-    Access.requireReadEverything(exchange.caller(), "to see retention rules");
+    Access.requireReadEverything(exchange.caller(), "viewing retention rules");
     return ServedLogs.of(exchange)
         .call(
             exchange.expectedIdentity(),

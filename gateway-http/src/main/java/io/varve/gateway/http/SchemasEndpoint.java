@@ -43,7 +43,7 @@ final class SchemasEndpoint {
   }
 
   CompletableFuture<HttpResponse> list(Exchange exchange) {
-    Access.requireReadEverything(exchange.caller(), "to see schemas");
+    Access.requireReadEverything(exchange.caller(), "viewing schemas");
     return call(
         exchange,
         schemas -> {

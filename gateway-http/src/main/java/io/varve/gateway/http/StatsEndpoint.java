@@ -59,7 +59,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
-    Access.requireOperator(exchange.caller(), "to see statistics");
+    Access.requireOperator(exchange.caller(), "viewing statistics");
     return cluster
         .call(exchange.expectedIdentity(), client -> taken.get())
         .thenCombine(cluster.identity(), (fields, identity) -> answer(identity, fields));
@@ -67,7 +67,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
 
   /** {@code GET /v1/stats/history}. */
   CompletableFuture<HttpResponse> history(Exchange exchange) {
-    Access.requireOperator(exchange.caller(), "to see statistics");
+    Access.requireOperator(exchange.caller(), "viewing statistics");
     return cluster
         .call(exchange.expectedIdentity(), client -> cluster.identity())
         .thenApply(identity -> answer(identity, history.json(identity)));

@@ -39,7 +39,7 @@ final class TimerElement {
         value.requireTrue(field);
         cancel = true;
       }
-      default -> throw ProblemException.invalid(field, "a timer has no field '" + key + "'");
+      default -> throw ProblemException.invalid(field, "unknown field '" + key + "' in a timer");
     }
   }
 
@@ -61,7 +61,8 @@ final class TimerElement {
     if (!valid) {
       throw ProblemException.invalid(
           path,
-          "a timer has a 'name' and either 'event', which has the source, with one of 'at' and 'afterMillis', or 'source' and 'cancel'");
+          "a timer needs a 'name' and either an 'event' (with its source) and one of 'at' and"
+              + " 'afterMillis', or 'source' and 'cancel'");
     }
     return new Timer(owner, name, at, delay, event);
   }

@@ -27,7 +27,7 @@ final class TimersEndpoint implements Endpoint {
     Optional<String> source = query.name("source");
     source.ifPresentOrElse(
         name -> Access.requireRead(exchange.caller(), name, "source"),
-        () -> Access.requireReadEverything(exchange.caller(), "to list the timers of all sources"));
+        () -> Access.requireReadEverything(exchange.caller(), "listing the timers of all sources"));
     String[] after = query.text("after").orElse("0@" + Instant.EPOCH).split("@", -1);
     if (after.length != 2) {
       throw ProblemException.invalid("after", "'after' must be the previous page's 'next'");

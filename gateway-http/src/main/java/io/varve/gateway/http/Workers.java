@@ -59,7 +59,7 @@ final class Workers implements AutoCloseable {
               threads.isShutdown()
                   ? Problem.of(ProblemCode.UNAVAILABLE, "the gateway is stopping").retryAfter(RETRY)
                   : Problem.of(
-                          ProblemCode.OVERLOADED, "too many requests wait for " + what + " here")
+                          ProblemCode.OVERLOADED, "too many " + what + " are waiting to be read")
                       .retryAfter(RETRY)));
     }
   }

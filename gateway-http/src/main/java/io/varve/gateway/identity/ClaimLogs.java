@@ -28,7 +28,8 @@ public record ClaimLogs(List<String> templates) {
         throw new IllegalArgumentException(
             "'"
                 + template
-                + "' is no log's name or prefix, nor a prefix that ends in '.', '-' or '_' before {sub} or {claim:NAME}, as in tenant-{claim:org}");
+                + "' is not a log name, a prefix, or a prefix ending in '.', '-' or '_' followed"
+                + " by {sub} or {claim:NAME}, as in tenant-{claim:org}");
       }
     }
   }
@@ -53,9 +54,9 @@ public record ClaimLogs(List<String> templates) {
         } else {
           ungranted.accept(
               template
-                  + " gives no log's name: "
+                  + " does not expand to a valid log name: "
                   + LogNames.RULE
-                  + ", with a letter or digit at the end");
+                  + ", ending in a letter or digit");
         }
       }
     }

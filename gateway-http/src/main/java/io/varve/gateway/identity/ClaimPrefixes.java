@@ -31,7 +31,8 @@ public record ClaimPrefixes(List<String> templates) {
         throw new IllegalArgumentException(
             "'"
                 + template
-                + "' may have {client}, and {sub}, {claim:NAME} and {path:NAME} before a separator, as in users/{sub}/");
+                + "' has an invalid placeholder: use {client}, or {sub}, {claim:NAME} or"
+                + " {path:NAME} followed by a separator, as in users/{sub}/");
       }
     }
   }
@@ -84,12 +85,12 @@ public record ClaimPrefixes(List<String> templates) {
         ungranted.accept(
             "the claim '"
                 + name
-                + "' is no text or whole number"
+                + "' is not a string or an integer"
                 + (value instanceof Map
-                    ? ": name a field of it, as in {claim:" + name + ".id}"
+                    ? ": use one of its fields, as in {claim:" + name + ".id}"
                     : ""));
       } else if (text.isEmpty() || text.contains("{")) {
-        ungranted.accept("the claim '" + name + "' has a value that is empty or has a '{'");
+        ungranted.accept("the claim '" + name + "' has a value that is empty or contains '{'");
       } else if (!path && text.contains(separator)) {
         ungranted.accept(
             "the claim '"

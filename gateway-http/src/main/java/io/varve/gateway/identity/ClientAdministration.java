@@ -60,7 +60,8 @@ final class ClientAdministration {
                     if (record.user().isPresent()) {
                       throw ProblemException.invalid(
                           "clientId",
-                          "the grants of a user's device follow from the login's claims");
+                          "cannot set the grants of a user's device: they come from the login's"
+                              + " claims");
                     }
                     return record.withGrants(grants);
                   });
@@ -70,7 +71,7 @@ final class ClientAdministration {
   private CompletableFuture<HttpResponse> revokeUser(Exchange exchange, String by) {
     String user = exchange.query().required("user");
     if (exchange.query().has("clientId")) {
-      throw ProblemException.invalid("user", "'clientId' and 'user' exclude each other");
+      throw ProblemException.invalid("user", "'clientId' and 'user' are mutually exclusive");
     }
     String unused = valid("user", () -> IdentityRecords.userKey(user));
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);

@@ -54,7 +54,7 @@ public final class ClientKey {
       this.key = jwk.toECPublicKey();
       this.clientId = jwk.computeThumbprint().toString();
     } catch (JOSEException e) {
-      throw new IdentityFormatException("", "the key is not one: " + e.getMessage());
+      throw new IdentityFormatException("", "invalid key: " + e.getMessage());
     }
   }
 
@@ -76,7 +76,7 @@ public final class ClientKey {
    */
   static ClientKey of(JsonNode jwk) {
     if (!jwk.isObject()) {
-      throw new IdentityFormatException("", "a key is a JSON object: a JSON Web Key");
+      throw new IdentityFormatException("", "a key must be a JSON object (a JSON Web Key)");
     }
     for (Iterator<String> names = jwk.fieldNames(); names.hasNext(); ) {
       String name = names.next();
@@ -85,7 +85,7 @@ public final class ClientKey {
             name, "'" + name + "' belongs to a private key, which must never leave its owner");
       }
       if (!KNOWN.contains(name)) {
-        throw new IdentityFormatException(name, "a public key has no member '" + name + "'");
+        throw new IdentityFormatException(name, "unknown member '" + name + "' in a public key");
       }
     }
     require(jwk, "kty", "EC");
@@ -148,7 +148,7 @@ public final class ClientKey {
 
   private static ClientKey point(BigInteger x, BigInteger y) {
     if (!ECChecks.isPointOnCurve(x, y, Curve.P_256.toECParameterSpec())) {
-      throw new IdentityFormatException("x", "'x' and 'y' are no point of the curve P-256");
+      throw new IdentityFormatException("x", "'x' and 'y' are not a point on the P-256 curve");
     }
     return new ClientKey(
         new ECKey.Builder(
@@ -170,7 +170,7 @@ public final class ClientKey {
     }
     BigInteger value = new BigInteger(1, bytes);
     if (value.compareTo(FIELD_PRIME) >= 0) {
-      throw new IdentityFormatException(name, "'" + name + "' is no coordinate of the curve P-256");
+      throw new IdentityFormatException(name, "'" + name + "' is not a valid P-256 coordinate");
     }
     return value;
   }
@@ -190,7 +190,7 @@ public final class ClientKey {
   private static String string(JsonNode jwk, String name) {
     JsonNode value = jwk.path(name);
     if (!value.isTextual()) {
-      throw new IdentityFormatException(name, "'" + name + "' must be there, and a string");
+      throw new IdentityFormatException(name, "'" + name + "' is required and must be a string");
     }
     return value.textValue();
   }

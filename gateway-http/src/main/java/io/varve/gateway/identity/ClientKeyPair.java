@@ -65,7 +65,7 @@ public final class ClientKeyPair {
                     + file
                     + " ("
                     + mode
-                    + "), and be this client with it; 'chmod 600' it");
+                    + ") and impersonate this client; run 'chmod 600' on it");
   }
 
   /** Returns the public key, from which the client id is derived. */

@@ -38,13 +38,13 @@ public record ClientRecord(
     Objects.requireNonNull(registered, "registered");
     if (name.length() > MAX_NAME) {
       throw new IdentityFormatException(
-          "name", "a name has at most " + MAX_NAME + " characters: " + name.length());
+          "name", "a name must be at most " + MAX_NAME + " characters, got " + name.length());
     }
     if (generation < 0) {
-      throw new IdentityFormatException("generation", "a generation is never negative");
+      throw new IdentityFormatException("generation", "the generation must not be negative");
     }
     if (key.isPresent() && !key.get().clientId().equals(clientId)) {
-      throw new IdentityFormatException("jwk", "the key is that of " + key.get().clientId());
+      throw new IdentityFormatException("jwk", "the key belongs to client " + key.get().clientId());
     }
   }
 

@@ -46,7 +46,7 @@ final class Credentials {
             ProblemCode.UNAUTHENTICATED,
             "send 'Authorization: Bearer TOKEN'"
                 + (onlyCookie
-                    ? ": the cookie is taken with GET and HEAD only"
+                    ? ": the cookie is only accepted for GET and HEAD"
                     : "; 'varve token get' prints a token"),
             "Authorization"));
   }
@@ -62,7 +62,7 @@ final class Credentials {
     }
     if (values.size() > 1) {
       throw new ProblemException(
-          Problem.invalid("Authorization", "there must be one Authorization header at most"));
+          Problem.invalid("Authorization", "duplicate Authorization header"));
     }
     Matcher matcher = BEARER.matcher(values.get(0));
     if (!matcher.matches()) {
@@ -88,7 +88,8 @@ final class Credentials {
     tokens.remove(""); // A cookie that was cleared.
     if (tokens.size() > 1) {
       throw new ProblemException(
-          Problem.invalid("Cookie", "there are several cookies '" + COOKIE + "' that differ"));
+          Problem.invalid("Cookie",
+              "the request has several '" + COOKIE + "' cookies with different values"));
     }
     return tokens.stream().findFirst();
   }

@@ -48,11 +48,11 @@ public record Grants(
     if (logs.size() > MAX_PREFIXES
         || !logs.stream().allMatch(log -> log.equals(EVERYTHING) || LogNames.isName(log))) {
       throw new IllegalArgumentException(
-          "grants name at most "
+          "grants may name at most "
               + MAX_PREFIXES
-              + " logs, each by "
+              + " logs, each as "
               + LogNames.RULE
-              + ", or by '*' alone; a name that ends in '.', '-' or '_' is a prefix");
+              + ", or as '*' alone; a name that ends in '.', '-' or '_' is a prefix");
     }
     if (appendTypes.size() > MAX_PREFIXES
         || appendTypes.stream()
@@ -61,7 +61,7 @@ public record Grants(
                     type.isEmpty()
                         || type.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
       throw new IllegalArgumentException(
-          "grants name at most "
+          "grants may name at most "
               + MAX_PREFIXES
               + " event types, each of 1 to "
               + MAX_PREFIX_BYTES
@@ -166,7 +166,12 @@ public record Grants(
   private static List<String> checked(List<String> prefixes, String kind) {
     if (prefixes.size() > MAX_PREFIXES) {
       throw new IllegalArgumentException(
-          "grants name at most " + MAX_PREFIXES + " prefixes to " + kind + ": " + prefixes.size());
+          "grants may name at most "
+              + MAX_PREFIXES
+              + " prefixes to "
+              + kind
+              + ", got "
+              + prefixes.size());
     }
     for (String prefix : prefixes) {
       check(prefix, kind);
@@ -177,17 +182,17 @@ public record Grants(
   private static void check(String prefix, String kind) {
     if (prefix.isEmpty()) {
       throw new IllegalArgumentException(
-          "an empty prefix would "
+          "an empty prefix would grant "
               + kind
-              + " everything: write "
+              + " access to everything: write "
               + EVERYTHING
-              + " if that is meant");
+              + " if that is intended");
     }
     if (prefix.endsWith(EVERYTHING) && !prefix.equals(EVERYTHING)) {
       throw new IllegalArgumentException(
           "a prefix to "
               + kind
-              + " covers whatever begins with it: write '"
+              + " needs no wildcard: write '"
               + prefix.substring(0, prefix.length() - EVERYTHING.length())
               + "' rather than '"
               + prefix
@@ -202,11 +207,11 @@ public record Grants(
       throw new IllegalArgumentException(
           "a prefix to "
               + kind
-              + " has at most "
+              + " must be at most "
               + MAX_PREFIX_BYTES
-              + " bytes of UTF-8, with a client's id where it says "
+              + " bytes of UTF-8 with "
               + CLIENT
-              + ": "
+              + " replaced by a client id, got "
               + bytes);
     }
   }

@@ -59,12 +59,12 @@ public record IdentityOptions(
         || audience.length() > MAX_AUDIENCE
         || !audience.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
       throw new IllegalArgumentException(
-          "audience must be 1 to " + MAX_AUDIENCE + " printable ASCII characters without blanks");
+          "audience must be 1 to " + MAX_AUDIENCE + " printable ASCII characters without spaces");
     }
     if (mode == IdentityMode.KEYS && signingKeys.isEmpty()) {
       throw new IllegalArgumentException(
-          "signingKeys must name a file when mode is 'keys': make one with"
-              + " 'varve token keygen --out FILE'");
+          "signingKeys must name a file when mode is 'keys': create one with 'varve token"
+              + " keygen --out FILE'");
     }
     issuers = List.copyOf(issuers);
     administrators = Set.copyOf(administrators);
@@ -202,7 +202,9 @@ public record IdentityOptions(
               .count()
           > 1) {
         throw new IllegalArgumentException(
-            one.url() + " must stand once, with a userPrefix that no other issuer's begins with");
+            one.url() +
+                " must be listed only once, and its userPrefix must not be a prefix of another"
+                    + " issuer's");
       }
     }
   }

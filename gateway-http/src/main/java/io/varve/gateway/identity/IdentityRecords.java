@@ -80,7 +80,7 @@ public final class IdentityRecords {
     }
     throw new IdentityFormatException(
         "clientId",
-        "a client's id is its key's SHA-256 thumbprint (RFC 7638) in base64url, "
+        "a client id must be its key's SHA-256 thumbprint (RFC 7638) in base64url, "
             + ClientKey.ID_CHARACTERS
             + " characters");
   }
@@ -105,7 +105,7 @@ public final class IdentityRecords {
         || user.getBytes(UTF_8).length > Login.MAX_USER_BYTES
         || user.indexOf('\0') >= 0) {
       throw new IdentityFormatException(
-          "user", "a user's id has 1 to " + Login.MAX_USER_BYTES + " bytes, and no NUL");
+          "user", "a user id must be 1 to " + Login.MAX_USER_BYTES + " bytes, without NUL");
     }
     return USER_PREFIX + user;
   }
@@ -194,7 +194,7 @@ public final class IdentityRecords {
               switch (text(json, "status")) {
                 case "active" -> false;
                 case "revoked" -> true;
-                default -> throw new IdentityFormatException("status", "there is no such status");
+                default -> throw new IdentityFormatException("status", "unknown status");
               },
               json.has("jwk") ? Optional.of(ClientKey.of(json.get("jwk"))) : Optional.empty(),
               json.has("grants") ? Optional.of(grants(json.get("grants"))) : Optional.empty(),
@@ -203,7 +203,7 @@ public final class IdentityRecords {
               number(json, "generation"),
               json.has("user") ? Optional.of(text(json, "user")) : Optional.empty());
       if (!event.key().equals(clientKey(record.clientId()))) {
-        throw new IdentityFormatException("clientId", "the record is of another client");
+        throw new IdentityFormatException("clientId", "the record belongs to another client");
       }
       return record;
     } catch (IllegalArgumentException e) {
@@ -301,7 +301,7 @@ public final class IdentityRecords {
   private static String text(JsonNode json, String name) {
     JsonNode value = json.path(name);
     if (!value.isTextual()) {
-      throw new IdentityFormatException(name, "'" + name + "' must be there, and a string");
+      throw new IdentityFormatException(name, "'" + name + "' is required and must be a string");
     }
     return value.textValue();
   }
@@ -309,7 +309,8 @@ public final class IdentityRecords {
   private static long number(JsonNode json, String name) {
     JsonNode value = json.path(name);
     if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw new IdentityFormatException(name, "'" + name + "' must be there, and a whole number");
+      throw new IdentityFormatException(name,
+          "'" + name + "' is required and must be a whole number");
     }
     return value.longValue();
   }

@@ -193,7 +193,7 @@ final class IdentityRoutes {
                                       () ->
                                           ProblemException.invalid(
                                               "Authorization",
-                                              "only its issuer can end a login's token"))));
+                                              "a login token can only be revoked by its issuer"))));
             })
         .thenApply(
             done ->
@@ -210,7 +210,7 @@ final class IdentityRoutes {
       throw new ProblemException(
           Problem.of(
                   ProblemCode.OVERLOADED,
-                  "this gateway makes at most " + MAX_AT_ONCE + " challenges and tokens at once")
+                  "too many concurrent challenge and token requests (limit " + MAX_AT_ONCE + ")")
               .retryAfter(RETRY));
     }
     CompletableFuture<T> answer;
@@ -228,7 +228,7 @@ final class IdentityRoutes {
             new ProblemException(
                 Problem.of(
                     ProblemCode.UNIMPLEMENTED,
-                    "this gateway is open: there are no tokens, everybody may do everything")));
+                    "this gateway is in open mode: it issues no tokens and allows every request")));
   }
 
   private static JsonNode body(String text, Set<String> fields) {
@@ -246,7 +246,7 @@ final class IdentityRoutes {
   private static ClientKey publicKey(JsonNode body) {
     if (!body.path("publicKey").isObject()) {
       throw ProblemException.invalid(
-          "publicKey", "'publicKey' must be there: a JSON Web Key of P-256");
+          "publicKey", "'publicKey' is required and must be a P-256 JSON Web Key");
     }
     try {
       return ClientKey.of(body.get("publicKey"));
@@ -269,7 +269,7 @@ final class IdentityRoutes {
           "signature",
           "'signature' must be "
               + ClientKey.SIGNATURE_BYTES
-              + " bytes, r and s one after the other: "
+              + " bytes (r followed by s), got "
               + signature.length);
     }
     return signature;
@@ -277,7 +277,7 @@ final class IdentityRoutes {
 
   private static String text(JsonNode body, String field) {
     if (!body.path(field).isTextual()) {
-      throw ProblemException.invalid(field, "'" + field + "' must be there, and a string");
+      throw ProblemException.invalid(field, "'" + field + "' is required and must be a string");
     }
     return body.get(field).textValue();
   }

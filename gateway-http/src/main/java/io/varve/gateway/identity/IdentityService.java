@@ -117,7 +117,7 @@ public final class IdentityService implements Authenticator, AutoCloseable {
 
   private static void warn() {
     LOG.warn(
-        "THIS GATEWAY IS OPEN: whoever reaches it may read and append everything, as any client."
-            + " That is for trials only; set the identity mode to 'keys' for anything else");
+        "THIS GATEWAY IS OPEN: anyone who can reach it can read and append everything, as any"
+            + " client. Use this only for trials; otherwise set the identity mode to 'keys'");
   }
 }

@@ -43,7 +43,8 @@ sealed interface IdentityState {
       if (event.key().startsWith(IdentityRecords.TOKEN_PREFIX)) {
         return new RevokedToken(IdentityRecords.tokenRevocation(event));
       }
-      return new Unreadable("the event at position " + event.position() + " has no key of ours");
+      return new Unreadable(
+          "the event at position " + event.position() + " has an unrecognized key");
     } catch (IdentityFormatException e) {
       return new Unreadable(String.valueOf(e.getMessage()));
     }

@@ -94,7 +94,7 @@ final class JwtCodec {
   /** Verifies everything except the validity period. */
   Claims verifySignature(Kind kind, String text) {
     if (text.length() > MAX_CHARACTERS) {
-      throw kind.refused("has more than " + MAX_CHARACTERS + " characters");
+      throw kind.refused("is longer than " + MAX_CHARACTERS + " characters");
     }
     JWSObject signed;
     try {
@@ -111,18 +111,18 @@ final class JwtCodec {
     }
     if (!HEADER.equals(header.getIncludedParams())
         || !new JOSEObjectType(kind.type).equals(header.getType())) {
-      throw kind.refused("is not of this kind");
+      throw kind.refused("has an unexpected type or header");
     }
     String keyId = header.getKeyID();
     JWSVerifier verifier =
         keys.verifier(keyId)
-            .orElseThrow(() -> kind.refused("was signed with a key that is not known here"));
+            .orElseThrow(() -> kind.refused("was signed with an unknown key"));
     try {
       if (!signed.verify(verifier)) {
-        throw kind.refused("has a signature that is not right");
+        throw kind.refused("has an invalid signature");
       }
     } catch (JOSEException e) {
-      throw kind.refused("has a signature that is not right");
+      throw kind.refused("has an invalid signature");
     }
     return claims(kind, keyId, signed.getPayload().toBytes());
   }
@@ -136,15 +136,15 @@ final class JwtCodec {
       throw kind.refused("has no claims");
     }
     if (!json.path("iss").asText().equals(kind.issuer)) {
-      throw kind.refused("has another issuer than '" + kind.issuer + "'");
+      throw kind.refused("was not issued by '" + kind.issuer + "'");
     }
     if (!json.path("aud").isTextual() || !json.path("aud").textValue().equals(audience)) {
-      throw kind.refused("is for another audience than '" + audience + "'");
+      throw kind.refused("is not for the audience '" + audience + "'");
     }
     JsonNode issued = json.path("iat");
     JsonNode expires = json.path("exp");
     if (!issued.isIntegralNumber() || !expires.isIntegralNumber()) {
-      throw kind.refused("does not say when it was issued and when it ends");
+      throw kind.refused("lacks a valid issue or expiry time");
     }
     Claims claims;
     try {
@@ -166,17 +166,17 @@ final class JwtCodec {
   void requireTime(Kind kind, Claims claims) {
     Instant now = clock.instant();
     if (!now.isBefore(claims.expires().plusSeconds(SKEW_SECONDS))) {
-      throw kind.refused("ended at " + claims.expires());
+      throw kind.refused("expired at " + claims.expires());
     }
     if (now.plusSeconds(SKEW_SECONDS).isBefore(claims.issued())) {
-      throw kind.refused("was issued at " + claims.issued() + ", which is yet to come");
+      throw kind.refused("was issued at " + claims.issued() + ", which is in the future");
     }
   }
 
   /** Rejects claims whose signing key has been removed. */
   void requireKey(Kind kind, Claims claims) {
     if (keys.verifier(claims.keyId()).isEmpty()) {
-      throw kind.refused("was signed with a key that is not known here");
+      throw kind.refused("was signed with an unknown key");
     }
   }
 

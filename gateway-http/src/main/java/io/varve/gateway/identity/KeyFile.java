@@ -39,7 +39,7 @@ final class KeyFile {
         Files.createDirectories(directory);
       }
     } catch (IOException e) {
-      throw new IdentityFormatException("", "cannot make " + directory + ": " + reason(e));
+      throw new IdentityFormatException("", "cannot create " + directory + ": " + reason(e));
     }
   }
 
@@ -61,7 +61,7 @@ final class KeyFile {
       }
       DurableFiles.syncName(file);
     } catch (FileAlreadyExistsException e) {
-      throw new IdentityFormatException("", file + " exists: it is left as it is");
+      throw new IdentityFormatException("", file + " already exists and was not overwritten");
     } catch (IOException e) {
       throw new IdentityFormatException("", "cannot write " + file + ": " + reason(e));
     }
@@ -91,7 +91,8 @@ final class KeyFile {
       return SavedText.read(in, MAX_BYTES)
           .orElseThrow(
               () ->
-                  new IdentityFormatException("", file + " has more than " + MAX_BYTES + " bytes"));
+                  new IdentityFormatException("", file +
+                      " is larger than " + MAX_BYTES + " bytes"));
     } catch (NoSuchFileException e) {
       throw new IdentityFormatException("", "there is no " + file + ": " + remedy);
     } catch (IOException e) {

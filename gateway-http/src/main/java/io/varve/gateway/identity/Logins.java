@@ -124,14 +124,15 @@ final class Logins implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(
           new ProblemException(
-              Problem.of(ProblemCode.OVERLOADED, WAITING + " logins wait to be checked already")
+              Problem.of(ProblemCode.OVERLOADED, WAITING +
+                  " logins are already waiting to be verified")
                   .retryAfter(RETRY)));
     }
   }
 
   private Login unexpired(Login login) {
     if (!clock.instant().isBefore(login.expires())) {
-      throw refused("ended at " + login.expires());
+      throw refused("expired at " + login.expires());
     }
     return login;
   }
@@ -141,7 +142,8 @@ final class Logins implements AutoCloseable {
         issuerOf(token)
             .map(byUrl::get)
             .orElseThrow(
-                () -> refused("is no signed JSON Web Token of an issuer that this gateway trusts"));
+                () -> refused(
+                    "is not a signed JSON Web Token from an issuer that this gateway trusts"));
     Issuer issuer = trusted.issuer();
     try {
       JWTClaimsSet claims = trusted.verifier().process(token, null);
@@ -201,7 +203,7 @@ final class Logins implements AutoCloseable {
               + (found == null ? "missing" : Query.shortened(found.toString()))
               + ", not "
               + issuer.audience()
-              + " (the issuer's audienceClaim names another claim)");
+              + " (to check another claim, set the issuer's audienceClaim)");
     }
   }
 

@@ -35,7 +35,7 @@ final class PrivateKeys {
     try {
       return new ECKeyGenerator(Curve.P_256).keyIDFromThumbprint(true).generate();
     } catch (JOSEException e) {
-      throw new IllegalStateException("this Java has no P-256", e);
+      throw new IllegalStateException("this JVM does not support P-256", e);
     }
   }
 
@@ -48,7 +48,7 @@ final class PrivateKeys {
   static ECKey parse(JsonNode node, String what) {
     StrictJson.requireOnly(node, what, FIELDS);
     if (!node.path("d").isTextual()) {
-      throw new IdentityFormatException("d", "'d' is missing: " + what + " is a private key");
+      throw new IdentityFormatException("d", "'d' is missing: " + what + " must be a private key");
     }
     byte[] d;
     try {
@@ -97,6 +97,6 @@ final class PrivateKeys {
     } catch (JOSEException | RuntimeException e) {
       LOG.debug("the key failed its test signature", e);
     }
-    throw new IdentityFormatException("d", "'d' does not belong to 'x' and 'y'");
+    throw new IdentityFormatException("d", "'d' does not match 'x' and 'y'");
   }
 }

@@ -150,7 +150,7 @@ public final class SigningKeys {
   }
 
   private static String read(Path file) {
-    return KeyFile.read(file, "make one with 'varve token keygen --out " + file + "'");
+    return KeyFile.read(file, "create one with 'varve token keygen --out " + file + "'");
   }
 
   private static Keys parse(Path file, String text) {
@@ -192,8 +192,8 @@ public final class SigningKeys {
         .ifPresent(
             mode ->
                 LOG.warn(
-                    "every user of this machine can read the signing keys in {} ({}): whoever does"
-                        + " can be any client; 'chmod 600' it",
+                    "every user of this machine can read the signing keys in {} ({}) and"
+                        + " impersonate any client; run 'chmod 600' on the file",
                     file,
                     mode));
   }

@@ -33,7 +33,7 @@ final class StrictJson {
     try (JsonParser parser = MAPPER.createParser(text)) {
       return parse(parser);
     } catch (IOException e) {
-      throw new UncheckedIOException("a text in memory", e);
+      throw new UncheckedIOException("cannot read JSON from a string", e);
     }
   }
 
@@ -59,12 +59,12 @@ final class StrictJson {
    */
   static void requireOnly(JsonNode object, String what, Set<String> fields) {
     if (!object.isObject()) {
-      throw new IdentityFormatException("", what + " is a JSON object");
+      throw new IdentityFormatException("", what + " must be a JSON object");
     }
     for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!fields.contains(name)) {
-        throw new IdentityFormatException(name, what + " has no field '" + name + "'");
+        throw new IdentityFormatException(name, "unknown field '" + name + "' in " + what);
       }
     }
   }

@@ -190,14 +190,14 @@ final class TokenAuthenticator implements Authenticator {
     }
     if (!(client instanceof IdentityState.Client known)) {
       // The log was replaced after the token was issued; the client may get a new token.
-      throw Kind.TOKEN.refused("is of a client that is not registered in this log");
+      throw Kind.TOKEN.refused("belongs to a client that is not registered in this log");
     }
     ClientRecord record = known.record();
     if (record.revoked()) {
       throw revoked(record.clientId());
     }
     if (claims.all().path("gen").asLong(-1) != record.generation()) {
-      throw Kind.TOKEN.refused("is from before its client was revoked");
+      throw Kind.TOKEN.refused("was issued before its client was revoked");
     }
     if (token != IdentityState.Nothing.INSTANCE) {
       throw Kind.TOKEN.refused("was revoked");

@@ -112,7 +112,7 @@ final class TokenIssuer {
       ClientKey key, String challenge, byte[] signature, Optional<Login> login) {
     Claims claims = texts.verify(Kind.CHALLENGE, challenge);
     if (!claims.clientId().equals(key.clientId())) {
-      throw Kind.CHALLENGE.refused("was made for another key");
+      throw Kind.CHALLENGE.refused("was issued for another key");
     }
     if (!key.verifies(toSign(options.audience(), challenge), signature)) {
       throw new ProblemException(
@@ -313,7 +313,8 @@ final class TokenIssuer {
       throw new ProblemException(
           Problem.of(
                   ProblemCode.OVERLOADED,
-                  "the client's record changes all the time; the challenge is still good")
+                  "too many concurrent changes to the client's record; retry with the same"
+                      + " challenge")
               .retryAfter(Duration.ofSeconds(1)));
     }
     return attempt(exchange, left - 1);
@@ -340,7 +341,7 @@ final class TokenIssuer {
               ProblemCode.CLIENT_UNKNOWN,
               "client '"
                   + key.clientId()
-                  + "' is not registered, and keys may not register themselves here"));
+                  + "' is not registered, and self-registration is disabled"));
     }
     return ClientRecord.registered(key, now);
   }
@@ -352,7 +353,8 @@ final class TokenIssuer {
             ProblemCode.CLIENT_UNKNOWN,
             "client '"
                 + clientId
-                + "' belongs to a user whose login did not come with it: log in as that user, or sign out"));
+                + "' belongs to a user, but the request lacks that user's login: log in as that"
+                + " user, or sign out"));
   }
 
   private Token token(Exchange exchange, ClientRecord record, Instant now, Instant maxExpiry) {
@@ -406,7 +408,7 @@ final class TokenIssuer {
             || failure instanceof OutOfRangeException
             || (failure instanceof ProblemException problem
                 && problem.problem().code() == ProblemCode.LOG_IDENTITY_MISMATCH);
-    return mismatch ? Kind.CHALLENGE.refused("was made with another log") : failure;
+    return mismatch ? Kind.CHALLENGE.refused("was issued for another log") : failure;
   }
 
   /** Returns tombstones for the obsolete revocations in one page, starting at a random key. */

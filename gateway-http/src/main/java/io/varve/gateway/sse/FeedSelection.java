@@ -60,7 +60,7 @@ sealed interface FeedSelection {
 
     @Override
     public void requireRead(Caller caller) {
-      Access.requireReadEverything(caller, "to read the whole log");
+      Access.requireReadEverything(caller, "reading the whole log");
     }
   }
 

@@ -62,9 +62,9 @@ record Omissions(List<Part> parts, Optional<Own> own) {
     if (names.size() != keyPrefixes.size() || names.size() > StreamQuery.MAX_SOURCES) {
       throw ProblemException.invalid(
           "keyPrefix",
-          "'partOf' and 'keyPrefix' come in pairs, at most "
+          "'partOf' and 'keyPrefix' must come in pairs (limit "
               + StreamQuery.MAX_SOURCES
-              + ": "
+              + "), got "
               + names.size()
               + " and "
               + keyPrefixes.size());

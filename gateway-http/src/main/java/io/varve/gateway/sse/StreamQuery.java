@@ -75,15 +75,16 @@ record StreamQuery(
     SortedSet<String> sources = names(query, "source", 0);
     SortedSet<String> prefixes = names(query, "under", sources.size());
     if (!prefixes.isEmpty() && (query.has("filter") || query.has("prefix"))) {
-      throw ProblemException.invalid("under", "'under' goes with neither 'filter' nor 'prefix'");
+      throw ProblemException.invalid("under",
+          "'under' cannot be combined with 'filter' or 'prefix'");
     }
     if (!sources.isEmpty() && query.has("filter")) {
-      throw ProblemException.invalid("filter", "name sources or a filter, not both");
+      throw ProblemException.invalid("filter", "specify sources or a filter, not both");
     }
     Optional<Filter> filter = query.filterAndPrefix();
     if (headers.getAll(LAST_EVENT_ID).size() > 1) {
       throw ProblemException.invalid(
-          "Last-Event-ID", "the header Last-Event-ID stands more than once");
+          "Last-Event-ID", "duplicate Last-Event-ID header");
     }
     // Validated even when a last event id overrides it.
     OptionalLong after =
@@ -125,7 +126,7 @@ record StreamQuery(
     String query = path.substring(path.indexOf('?') + 1);
     boolean gaps = query.startsWith("&") || query.endsWith("&") || query.contains("&&");
     if (gaps && !isOfEventSource(path)) {
-      throw ProblemException.invalid("query", "the query has an '&' without a parameter behind it");
+      throw ProblemException.invalid("query", "the query has a stray '&'");
     }
   }
 
@@ -135,7 +136,7 @@ record StreamQuery(
     int all = names.size() + others;
     if (all > MAX_SOURCES) {
       throw ProblemException.invalid(
-          field, "a stream names at most " + MAX_SOURCES + " sources: " + all);
+          field, "a stream can follow at most " + MAX_SOURCES + " sources, got " + all);
     }
     return names;
   }
@@ -157,7 +158,7 @@ record StreamQuery(
     int bytes = value.getBytes(StandardCharsets.UTF_8).length;
     if (bytes < 1 || bytes > MAX_SOURCE_BYTES) {
       throw ProblemException.invalid(
-          field, "a source is 1 to " + MAX_SOURCE_BYTES + " bytes of UTF-8: " + bytes);
+          field, "a source must be 1 to " + MAX_SOURCE_BYTES + " bytes of UTF-8, got " + bytes);
     }
     return value;
   }

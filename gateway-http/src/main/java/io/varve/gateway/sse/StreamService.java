@@ -102,7 +102,7 @@ public final class StreamService implements Endpoint {
     exchange.context().clearRequestTimeout();
     if (streams.isClosing()) {
       throw new ProblemException(
-          Problem.of(ProblemCode.UNAVAILABLE, "this gateway is shutting down; there may be others")
+          Problem.of(ProblemCode.UNAVAILABLE, "this gateway is shutting down; try another one")
               .retryAfter(Duration.ofSeconds(1)));
     }
     Cluster log = ServedLogs.of(exchange);

@@ -37,7 +37,7 @@ final class StreamSlots {
   Runnable take(Caller caller) {
     if (taken.incrementAndGet() > limit) {
       taken.decrementAndGet();
-      throw full("this gateway has its " + limit + " streams open");
+      throw full("this gateway has too many open streams (limit " + limit + ")");
     }
     if (caller.clientId().isPresent()) {
       String client = caller.clientId().get();
@@ -45,9 +45,9 @@ final class StreamSlots {
         giveBack(client);
         taken.decrementAndGet();
         throw full(
-            "this client has its "
+            "this client has too many open streams (limit "
                 + limitPerClient
-                + " streams open; one stream can follow many sources");
+                + "); one stream can follow many sources");
       }
     }
     return () -> {

@@ -85,7 +85,7 @@ record StreamStart(
                   + after
                   + " is above the head "
                   + head
-                  + ": it comes from another history");
+                  + ": it comes from a different log history");
     }
     return new StreamStart(history, identity, head, after, reset);
   }

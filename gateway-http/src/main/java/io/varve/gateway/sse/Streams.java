@@ -134,9 +134,9 @@ final class Streams {
       throw new ProblemException(
           Problem.of(
                   ProblemCode.OVERLOADED,
-                  "this gateway has streams of "
+                  "this gateway is streaming too many logs (limit "
                       + MAX_FOLLOWED
-                      + " logs already; there may be others")
+                      + "); try another one")
               .retryAfter(context.options().linger()));
     }
   }
@@ -235,7 +235,7 @@ final class Streams {
                       List.of(
                           Frame.reset(
                               known,
-                              "the log has another identity: the cluster was restored or"
+                              "the log's identity has changed: the cluster was restored or"
                                   + " replaced"));
                   ended.forEach(stream -> stream.end(last));
                   return null;

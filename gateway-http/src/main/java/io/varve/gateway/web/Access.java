@@ -28,7 +28,7 @@ public final class Access {
   /** Requires access to a log. The error reveals the log's name, so it must not be secret. */
   public static void requireLog(Caller caller, String log) {
     if (!caller.grants().mayUse(log)) {
-      throw ungranted(caller, "no grant lets this client use the log '" + log + "'", "log");
+      throw ungranted(caller, "this client has no grant for the log '" + log + "'", "log");
     }
   }
 
@@ -70,9 +70,9 @@ public final class Access {
     }
     if (SystemSource.isReserved(source)) {
       requireReadEverything(
-          caller, "to read a source that begins with '" + SystemSource.PREFIX + "'");
+          caller, "reading a source that begins with '" + SystemSource.PREFIX + "'");
     } else if (!caller.grants().mayRead(source)) {
-      throw ungranted(caller, "no grant lets this client read source '" + source + "'", field);
+      throw ungranted(caller, "this client has no grant to read source '" + source + "'", field);
     }
   }
 
@@ -103,7 +103,8 @@ public final class Access {
 
   private static ProblemException sourcesMissing(String field) {
     return denied(
-        "without the grant to read every source ('*') each item of a filter must name a source, or the filter a prefix",
+        "without the grant to read every source ('*'), a filter needs a prefix, or a source in"
+            + " each item",
         field);
   }
 
@@ -112,7 +113,7 @@ public final class Access {
     if (!caller.grants().mayReadPrefix(prefix)) {
       throw ungranted(
           caller,
-          "no grant lets this client read all sources that begin with '" + prefix + "'",
+          "this client has no grant to read all sources that begin with '" + prefix + "'",
           field);
     }
   }
@@ -127,15 +128,12 @@ public final class Access {
     String field = path + ".source";
     if (SystemSource.isReserved(source)) {
       throw denied(
-          "sources that begin with '"
-              + SystemSource.PREFIX
-              + "' are the gateway's own: '"
-              + source
-              + "'",
+          "sources that begin with '" + SystemSource.PREFIX + "' are reserved: '" + source + "'",
           field);
     }
     if (!caller.grants().mayAppend(source)) {
-      throw ungranted(caller, "no grant lets this client append to source '" + source + "'", field);
+      throw ungranted(caller,
+          "this client has no grant to append to source '" + source + "'", field);
     }
     requireType(caller, event, path);
   }
@@ -153,7 +151,7 @@ public final class Access {
   public static void requireIntent(Caller caller, String client, NewEvent intent, String path) {
     if (!intent.source().equals(Intents.SOURCES + client)) {
       throw denied(
-          "this client's source of intents is '" + Intents.SOURCES + client + "'",
+          "this client's intents must use the source '" + Intents.SOURCES + client + "'",
           path + ".source");
     }
     if (!caller.grants().mayIntend(client)) {
@@ -168,7 +166,9 @@ public final class Access {
   private static void requireType(Caller caller, NewEvent event, String path) {
     if (!caller.grants().mayAppendType(event.type())) {
       throw denied(
-          "no grant lets this client append events of type '" + event.type() + "'", path + ".type");
+          "this client has no grant to append events of type '"
+              + event.type()
+              + "'", path + ".type");
     }
   }
 
@@ -176,7 +176,7 @@ public final class Access {
   public static void requireCondition(Caller caller, String source, String field) {
     if (!mayReadOrAppend(caller, source)) {
       throw ungranted(
-          caller, "no grant lets this client read or append to source '" + source + "'", field);
+          caller, "this client has no grant to read or append to source '" + source + "'", field);
     }
   }
 

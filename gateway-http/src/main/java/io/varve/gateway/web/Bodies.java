@@ -28,11 +28,11 @@ public final class Bodies {
     List<String> all = headers.getAll(HttpHeaderNames.CONTENT_TYPE);
     if (all.isEmpty()) {
       throw unsupported(
-          CONTENT_TYPE, "the request does not say what its body is: send a Content-Type");
+          CONTENT_TYPE, "the Content-Type header is missing");
     }
     if (all.size() > 1) {
       throw ProblemException.invalid(
-          CONTENT_TYPE, "header 'Content-Type' stands " + all.size() + " times");
+          CONTENT_TYPE, "header 'Content-Type' appears " + all.size() + " times");
     }
     try {
       return MediaType.parse(all.get(0).strip());
@@ -55,7 +55,7 @@ public final class Bodies {
     if (!isJson(type)) {
       throw unsupported(
           CONTENT_TYPE,
-          "the body must be application/json, and Content-Type says '"
+          "the body must be application/json, but Content-Type is '"
               + type
               + "': send 'Content-Type: application/json'");
     }
@@ -72,9 +72,9 @@ public final class Bodies {
     if (!encoding.isEmpty() && !encoding.equalsIgnoreCase("identity")) {
       throw unsupported(
           Problem.CONTENT_ENCODING,
-          "the body is compressed (Content-Encoding: "
+          "compressed bodies are not supported (Content-Encoding: "
               + encoding
-              + "), which no route takes: send it as it is, without that header");
+              + "): send the body uncompressed, without that header");
     }
   }
 
@@ -88,7 +88,7 @@ public final class Bodies {
       int first = Byte.toUnsignedInt(body[0]) << 8 | Byte.toUnsignedInt(body[1]);
       if (first == BYTE_ORDER_MARK || first == Character.reverseBytes((char) BYTE_ORDER_MARK)) {
         throw ProblemException.invalid(
-            BODY, "the body is UTF-16, as its byte-order mark says: send it in UTF-8");
+            BODY, "the body has a UTF-16 byte-order mark: send it in UTF-8");
       }
     }
     ByteBuffer bytes = ByteBuffer.wrap(body);
@@ -97,7 +97,7 @@ public final class Bodies {
       text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException e) {
       throw ProblemException.invalid(
-          BODY, "the body is not UTF-8 from byte " + bytes.position() + " on");
+          BODY, "the body is not valid UTF-8 at byte " + bytes.position());
     }
     if (!text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK) {
       throw ProblemException.invalid(

@@ -34,7 +34,7 @@ public final class ByteBudget {
       throw new ProblemException(
           Problem.of(
                   ProblemCode.OVERLOADED,
-                  "the gateway holds as many bytes of " + what + " as it may: " + limit)
+                  "the gateway is buffering too many " + what + " (limit " + limit + " bytes)")
               .retryAfter(RETRY));
     }
     AtomicBoolean released = new AtomicBoolean();

@@ -66,7 +66,7 @@ public record Caller(
     }
     if (named.isPresent() && !named.equals(clientId)) {
       throw Access.denied(
-          "the token is of client '" + clientId.get() + "', not of '" + named.get() + "'",
+          "the token belongs to client '" + clientId.get() + "', not '" + named.get() + "'",
           "clientId");
     }
     return clientId.get();

@@ -58,7 +58,7 @@ final class Cors implements DecoratingHttpServiceFunction {
       return delegate.serve(context, request);
     }
     if (!allowed) {
-      return Access.denied("pages of this origin may not use the gateway", "Origin")
+      return Access.denied("this origin is not allowed to use the gateway", "Origin")
           .problem()
           .toResponse();
     }

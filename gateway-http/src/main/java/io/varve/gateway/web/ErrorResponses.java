@@ -33,7 +33,7 @@ final class ErrorResponses implements ServerErrorHandler {
     if (cause instanceof RequestTimeoutException) {
       return Problem.of(
               ProblemCode.DEADLINE_EXCEEDED,
-              "the request was not whole, or not answered, within "
+              "the request was not fully received and answered within "
                   + context.requestTimeoutMillis()
                   + " ms")
           .toResponse()
@@ -84,9 +84,9 @@ final class ErrorResponses implements ServerErrorHandler {
         };
     String detail =
         switch (status.code()) {
-          case 413 -> "the body is larger than the gateway takes";
-          case 414 -> "the address is longer than the gateway takes";
-          case 431 -> "the headers are larger than the gateway takes";
+          case 413 -> "the request body is too large";
+          case 414 -> "the URL is too long";
+          case 431 -> "the request headers are too large";
           default ->
               description.isEmpty() || status.code() >= 500 ? status.reasonPhrase() : description;
         };

@@ -58,7 +58,8 @@ public final class Exchange {
    * @throws IllegalStateException on a public route
    */
   public Caller caller() {
-    return caller.orElseThrow(() -> new IllegalStateException("nobody was asked who they are"));
+    return caller.orElseThrow(() -> new IllegalStateException(
+        "the caller has not been authenticated"));
   }
 
   /** The log identity the query expects. */
@@ -70,7 +71,8 @@ public final class Exchange {
   public Optional<UUID> expectedIdentity(Optional<UUID> ofBody) {
     Optional<UUID> expected = expectedIdentity();
     if (expected.isPresent() && ofBody.isPresent() && !expected.equals(ofBody)) {
-      throw ProblemException.invalid("logIdentity", "the query and the body expect different logs");
+      throw ProblemException.invalid("logIdentity",
+          "the query and the body specify different log identities");
     }
     return expected.or(() -> ofBody);
   }
@@ -79,7 +81,8 @@ public final class Exchange {
   public Optional<String> header(String name) {
     List<String> all = request.headers().getAll(name);
     if (all.size() > 1) {
-      throw ProblemException.invalid(name, "header '" + name + "' stands " + all.size() + " times");
+      throw ProblemException.invalid(name,
+          "header '" + name + "' appears " + all.size() + " times");
     }
     return all.stream().findFirst().map(String::strip);
   }
@@ -101,7 +104,7 @@ public final class Exchange {
       throw new ProblemException(
           Problem.of(
               ProblemCode.UNSUPPORTED_MEDIA_TYPE,
-              "the body must be in UTF-8, and Content-Type says '" + charset + "'",
+              "the body must be in UTF-8, but Content-Type is '" + charset + "'",
               "Content-Type"));
     }
     return bytes().thenApply(Bodies::text);
@@ -128,12 +131,13 @@ public final class Exchange {
               if (Problems.unwrap(failure) instanceof ContentTooLargeException) {
                 throw new ProblemException(tooLarge(max));
               }
-              throw ProblemException.invalid("", "the body did not arrive whole");
+              throw ProblemException.invalid("", "the request body is incomplete");
             });
   }
 
   static Problem tooLarge(long max) {
     return Problem.of(
-        ProblemCode.PAYLOAD_TOO_LARGE, "a body here has at most " + max + " bytes", Bodies.BODY);
+        ProblemCode.PAYLOAD_TOO_LARGE,
+            "the request body is too large (limit " + max + " bytes)", Bodies.BODY);
   }
 }

@@ -54,10 +54,11 @@ public final class Nesting {
 
   /** Returns the error message for excessive nesting at a path. */
   public static String tooDeep(String path) {
-    return "'"
-        + path
-        + "' is nested too deep: at most "
-        + MAX_DEPTH
-        + " objects and arrays may lie within each other";
+    return
+        "'"
+            + path
+            + "' is nested too deeply (limit "
+            + MAX_DEPTH
+            + " levels of objects and arrays)";
   }
 }

@@ -9,7 +9,7 @@ public enum ProblemCode {
   /** A position above the head: it comes from another history. */
   OUT_OF_RANGE(400, "The position is above the head"),
   /** The token is missing, invalid or expired. */
-  UNAUTHENTICATED(401, "Show who you are"),
+  UNAUTHENTICATED(401, "Authentication required"),
   /** The challenge was already used, has expired, or was issued elsewhere. */
   CHALLENGE_REFUSED(401, "The challenge cannot be used"),
   /** The caller may not do this. */
@@ -26,15 +26,15 @@ public enum ProblemCode {
   /** The path does not support this method. */
   METHOD_NOT_ALLOWED(405, "The method is not allowed"),
   /** The log identity differs from the expected one: the cluster was restored or replaced. */
-  LOG_IDENTITY_MISMATCH(409, "This is another log"),
+  LOG_IDENTITY_MISMATCH(409, "Log identity mismatch"),
   /** The buffer already used this sequence number for a different event. */
-  ORIGIN_DIVERGED(409, "The buffer's history is another one"),
+  ORIGIN_DIVERGED(409, "The buffer has diverged from the log"),
   /** Sequence numbers are missing before this run. */
-  SEQUENCE_GAP(409, "Numbers are missing"),
+  SEQUENCE_GAP(409, "Sequence numbers are missing"),
   /** The idempotency key is too old to check for earlier use. */
-  FATE_UNKNOWN(409, "Too late to tell"),
+  FATE_UNKNOWN(409, "The idempotency key is too old to check"),
   /** The cluster's state forbids the request, such as changing a registered schema. */
-  FAILED_PRECONDITION(409, "The cluster cannot do this"),
+  FAILED_PRECONDITION(409, "The cluster's state does not allow this"),
   /** Requested events have expired, and the request did not set {@code missing=true}. */
   EVENTS_MISSING(410, "Events have expired"),
   /** A condition did not hold. */
@@ -48,7 +48,7 @@ public enum ProblemCode {
   /** Evaluating a concurrency scope exceeds the step limit. */
   SCOPE_TOO_WIDE(422, "The scope is too wide"),
   /** The gateway or cluster is shedding load; retry later. */
-  OVERLOADED(429, "Too much at once"),
+  OVERLOADED(429, "Too many requests"),
   /** No majority was reached in time; certainly nothing was appended. */
   UNAVAILABLE(503, "The cluster cannot be reached"),
   /**
@@ -59,13 +59,13 @@ public enum ProblemCode {
   /** The append may have landed or may still land. Retry with the same key, or look it up. */
   OUTCOME_UNKNOWN(504, "The outcome is unknown"),
   /** The deadline passed before anything was appended. */
-  DEADLINE_EXCEEDED(504, "The time was up"),
+  DEADLINE_EXCEEDED(504, "The request timed out"),
   /** Too few nodes have disk space for a majority; nothing was appended. */
-  STORAGE_FULL(507, "The cluster has no room"),
+  STORAGE_FULL(507, "The cluster is out of disk space"),
   /** The operation is not supported. */
-  UNIMPLEMENTED(501, "Not offered"),
+  UNIMPLEMENTED(501, "Not supported"),
   /** An internal error. */
-  INTERNAL(500, "A fault of the gateway");
+  INTERNAL(500, "Internal gateway error");
 
   private final int status;
   private final String title;

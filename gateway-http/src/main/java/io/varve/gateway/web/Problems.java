@@ -50,7 +50,7 @@ public final class Problems {
       return Problem.conflict(conflict.conflict());
     }
     if (cause instanceof PermissionDeniedException || cause instanceof UnauthenticatedException) {
-      return internal("the cluster refuses this gateway; it may lack its cluster.token", cause);
+      return internal("the cluster denied this gateway access; check its cluster.token", cause);
     }
     if (cause instanceof EventsGoneException gone) {
       return Problem.of(ProblemCode.EVENTS_MISSING, gone.getMessage() + ": missing=true");
@@ -77,7 +77,7 @@ public final class Problems {
       return Problem.of(ProblemCode.INVALID_ARGUMENT, String.valueOf(syntax.getMessage()));
     }
     if (cause instanceof ShuttingDownException) {
-      return Problem.of(ProblemCode.UNAVAILABLE, "the gateway is stopping: ask another one")
+      return Problem.of(ProblemCode.UNAVAILABLE, "the gateway is stopping: try another one")
           .retryAfter(ELECTION);
     }
     return internal("unexpected error while handling a request", cause);
@@ -85,7 +85,7 @@ public final class Problems {
 
   private static Problem internal(String what, Throwable cause) {
     LOG.error(what, cause);
-    return Problem.of(ProblemCode.INTERNAL, "the gateway's log says what happened");
+    return Problem.of(ProblemCode.INTERNAL, "internal error; see the gateway's log");
   }
 
   /**
@@ -140,7 +140,7 @@ public final class Problems {
           case OUTCOME_UNKNOWN ->
               "the cluster did not confirm the request, which may have taken effect";
           case STORAGE_FULL -> "the cluster has no disk space";
-          case INTERNAL -> "the gateway's log says what happened";
+          case INTERNAL -> "internal error; see the gateway's log";
           default -> null;
         });
   }

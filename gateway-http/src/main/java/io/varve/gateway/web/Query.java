@@ -54,26 +54,26 @@ public final class Query {
       }
       if (++count > MAX_PARAMETERS) {
         throw ProblemException.invalid(
-            "query", "a query has at most " + MAX_PARAMETERS + " parameters");
+            "query", "too many query parameters (limit " + MAX_PARAMETERS + ")");
       }
       int equals = pair.indexOf('=');
       String name = decode(equals < 0 ? pair : pair.substring(0, equals), "query");
       if (!known.contains(name)) {
         throw ProblemException.invalid(
             name,
-            "there is no query parameter '"
+            "unknown query parameter '"
                 + name
-                + "' here"
+                + "'"
                 + (known.isEmpty()
                     ? ""
-                    : "; there are " + String.join(", ", new TreeSet<>(known))));
+                    : "; expected one of " + String.join(", ", new TreeSet<>(known))));
       }
       if (equals < 0) {
         throw ProblemException.invalid(name, "query parameter '" + name + "' has no value");
       }
       List<String> same = values.computeIfAbsent(name, key -> new ArrayList<>());
       if (!same.isEmpty() && !repeatable.contains(name)) {
-        throw ProblemException.invalid(name, "query parameter '" + name + "' stands twice");
+        throw ProblemException.invalid(name, "duplicate query parameter '" + name + "'");
       }
       same.add(decode(pair.substring(equals + 1), name));
     }
@@ -113,7 +113,8 @@ public final class Query {
   /** Rejects a query that has both parameters. */
   public void exclude(String one, String other) {
     if (has(one) && has(other)) {
-      throw ProblemException.invalid(other, "'" + one + "' and '" + other + "' exclude each other");
+      throw ProblemException.invalid(other,
+          "'" + one + "' and '" + other + "' are mutually exclusive");
     }
   }
 
@@ -260,7 +261,7 @@ public final class Query {
         int low = i + 2 < raw.length ? Character.digit(raw[i + 2], 16) : -1;
         if (high < 0 || low < 0) {
           throw ProblemException.invalid(
-              field, "'" + field + "' has a '%' that two hexadecimal digits do not follow");
+              field, "'" + field + "' has a '%' that is not followed by two hexadecimal digits");
         }
         bytes.put((byte) (high << 4 | low));
         i += 2;

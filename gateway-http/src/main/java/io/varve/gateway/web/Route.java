@@ -73,7 +73,7 @@ final class Route implements HttpService {
       context.setAdditionalResponseHeader(HttpHeaderNames.ALLOW, allowed);
       return Problem.of(
               ProblemCode.METHOD_NOT_ALLOWED,
-              request.method() + " is not for this address; " + allowed + " are")
+              request.method() + " is not allowed for this path; use " + allowed)
           .toResponse();
     }
     requests.count(context.log(), operation);

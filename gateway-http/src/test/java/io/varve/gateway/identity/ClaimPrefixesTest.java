@@ -27,6 +27,6 @@ class ClaimPrefixesTest {
   @ValueSource(strings = {"users/{sub}", "users/{sub}x", "{sub}{claim:a}/", "users/{user}/"})
   void aClaimNeedsASeparator(String template) {
     assertThatThrownBy(() -> new ClaimPrefixes(List.of(template)))
-        .hasMessageContaining("before a separator");
+        .hasMessageContaining("followed by a separator");
   }
 }

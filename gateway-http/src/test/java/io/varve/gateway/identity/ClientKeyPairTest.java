@@ -72,6 +72,6 @@ class ClientKeyPairTest {
     assertThat(Files.readString(file)).isEqualTo(before);
     assertThatThrownBy(() -> ClientKeyPair.open(file.resolve("below/a/file")))
         .isInstanceOf(IdentityFormatException.class)
-        .hasMessageContaining("cannot make");
+        .hasMessageContaining("cannot create");
   }
 }

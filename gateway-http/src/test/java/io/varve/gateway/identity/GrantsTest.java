@@ -127,7 +127,7 @@ class GrantsTest {
             e -> {
               assertThat(e.problem().code()).isEqualTo(ProblemCode.PERMISSION_DENIED);
               assertThat(e.problem().field()).isEqualTo("events[0].source");
-              assertThat(e.problem().detail()).contains("the gateway's own");
+              assertThat(e.problem().detail()).contains("are reserved");
             });
     Access.requireRead(everybody, "_varve/identity", "source");
     assertThatThrownBy(() -> Access.requireRead(client, "_varve/tokens", "source"))
@@ -137,17 +137,17 @@ class GrantsTest {
             () ->
                 Access.requireAppend(
                     client, NewEvent.builder("canvas/other", "T").build(), "events[0]"))
-        .hasMessageContaining("no grant lets this client append to source 'canvas/other'");
+        .hasMessageContaining("this client has no grant to append to source 'canvas/other'");
   }
 
   @Test
   void prefixesThatCannotBeMeantAreRefused() {
     assertThatThrownBy(() -> new Grants(List.of(""), List.of()))
-        .hasMessageContaining("an empty prefix would read everything: write *");
+        .hasMessageContaining("an empty prefix would grant read access to everything: write *");
     assertThatThrownBy(() -> new Grants(List.of(), List.of("canvas/*")))
         .hasMessageContaining("write 'canvas/' rather than 'canvas/*'");
     assertThatThrownBy(() -> new Grants(Collections.nCopies(1001, "x"), List.of()))
-        .hasMessageContaining("at most 1000 prefixes to read: 1001");
+        .hasMessageContaining("at most 1000 prefixes to read, got 1001");
     assertThatThrownBy(() -> new Grants(List.of(), List.of("\u00e4".repeat(256) + "x")))
         .hasMessageContaining("at most 512 bytes");
     String longest = "x".repeat(512 - 43) + "{client}";

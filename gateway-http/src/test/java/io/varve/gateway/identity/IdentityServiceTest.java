@@ -343,7 +343,7 @@ class IdentityServiceTest {
     CLOCK.advance(Duration.ofSeconds(1));
 
     assertThat(one.who(token).problem()).isEqualTo("401 UNAUTHENTICATED");
-    assertThat(one.who(token).detail()).contains("ended at");
+    assertThat(one.who(token).detail()).contains("expired at");
     assertThat(one.who(token).response().headers().get("www-authenticate"))
         .isEqualTo("Bearer realm=\"varve\"");
     assertThat(gateway(IdentityOptions.keys(keys)).who(token).problem())
@@ -428,7 +428,7 @@ class IdentityServiceTest {
     IdentityFixture.Answer unknown =
         one.who(signed(new JWSHeader.Builder(header).keyID("nobody").build(), claims, stranger));
     assertThat(unknown.problem()).isEqualTo("401 UNAUTHENTICATED");
-    assertThat(unknown.detail()).contains("a key that is not known here");
+    assertThat(unknown.detail()).contains("an unknown key");
 
     for (JWSHeader strange :
         List.of(
@@ -476,7 +476,7 @@ class IdentityServiceTest {
 
     assertThat(staging.who(token).status()).isEqualTo(200);
     assertThat(one.who(token).problem()).isEqualTo("401 UNAUTHENTICATED");
-    assertThat(one.who(token).detail()).contains("another audience");
+    assertThat(one.who(token).detail()).contains("is not for the audience");
     String unused = staging.challenge(device);
     nothingIsAppendedBy(() -> one.exchange(device, unused), "401 CHALLENGE_REFUSED", "challenge");
   }
@@ -537,7 +537,7 @@ class IdentityServiceTest {
       IdentityFixture.Answer refused =
           one.send(method, "/who", "", "cookie", "varve_token=" + token);
       assertThat(refused.problem()).isEqualTo("401 UNAUTHENTICATED");
-      assertThat(refused.detail()).contains("GET and HEAD only");
+      assertThat(refused.detail()).contains("only accepted for GET and HEAD");
     }
     nothingIsAppendedBy(
         () -> one.send(HttpMethod.DELETE, TOKEN, "", "cookie", "varve_token=" + token),

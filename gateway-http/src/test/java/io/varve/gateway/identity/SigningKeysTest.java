@@ -88,7 +88,7 @@ class SigningKeysTest {
     verify(one, next);
     assertThatThrownBy(() -> verify(one, old))
         .isInstanceOf(ProblemException.class)
-        .hasMessageContaining("a key that is not known here");
+        .hasMessageContaining("an unknown key");
   }
 
   @Test
@@ -121,7 +121,7 @@ class SigningKeysTest {
     refused("", "this is not JSON", "nonsense");
     refused("keys", "an array of 1 to 16 keys", "{\"keys\":[]}");
     refused("keys", "an array of 1 to 16 keys", "{}");
-    refused("kids", "has no field 'kids'", "{\"kids\":[]}");
+    refused("kids", "unknown field 'kids'", "{\"kids\":[]}");
     refused(
         "keys",
         "1 to 16 keys",
@@ -129,19 +129,19 @@ class SigningKeysTest {
     refused("kid", "two keys have the id", "{\"keys\":[" + line + "," + line + "]}");
     refused(
         "d",
-        "keys[0]: 'd' is missing: a signing key is a private key",
+        "keys[0]: 'd' is missing: a signing key must be a private key",
         "{\"keys\":[" + key.toPublicJWK().toJSONString() + "]}");
     refused(
         "d",
-        "'d' does not belong to 'x' and 'y'",
+        "'d' does not match 'x' and 'y'",
         "{\"keys\":[" + line.replace(key.getD().toString(), stranger.getD().toString()) + "]}");
     refused("d", "32 bytes", "{\"keys\":[" + line.replace(key.getD().toString(), "AAAA") + "]}");
     refused("crv", "'crv' must be 'P-256'", "{\"keys\":[" + line.replace("P-256", "P-384") + "]}");
     refused(
         "x",
-        "no point of the curve",
+        "not a point on the P-256 curve",
         "{\"keys\":[" + line.replace(key.getX().toString(), stranger.getX().toString()) + "]}");
-    refused("", "more than 65536 bytes", " ".repeat(70_000));
+    refused("", "larger than 65536 bytes", " ".repeat(70_000));
   }
 
   @Test

@@ -291,7 +291,7 @@ class StreamAuthorizationTest {
         Http1Sse four = follow("?source=mine/a")) {
       assertThat(List.of(one.status(), two.status(), three.status(), four.status()))
           .containsExactly(200, 200, 200, 429);
-      assertThat(four.body()).contains("this client has its 3 streams");
+      assertThat(four.body()).contains("this client has too many open streams (limit 3)");
       one.close();
       Eventually.holds(
           "a place is free",

@@ -103,6 +103,6 @@ class StreamQueryTest {
         .isInstanceOf(FeedSelection.Sources.class);
     assertThatExceptionOfType(ProblemException.class)
         .isThrownBy(() -> query("source=" + "x".repeat(513), NONE))
-        .withMessageContaining("1 to 512 bytes of UTF-8: 513");
+        .withMessageContaining("1 to 512 bytes of UTF-8, got 513");
   }
 }

@@ -364,9 +364,9 @@ class StreamServiceTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "?sources=a|sources|no query parameter 'sources'",
+        "?sources=a|sources|unknown query parameter 'sources'",
         "?source=|source|1 to 512 bytes",
-        "?after=1&after=2|after|stands twice",
+        "?after=1&after=2|after|duplicate query parameter",
         "?after=-1|after|0 or more",
         "?after=9223372036854775808|after|0 or more",
         "?after=|after|0 or more",
@@ -406,7 +406,7 @@ class StreamServiceTest {
             .collect(Collectors.joining("&", "?", ""));
     try (Http1Sse client = new Http1Sse(defaults.port(), query)) {
       assertThat(client.status()).isEqualTo(400);
-      assertThat(client.body()).contains("at most 64 sources: 65");
+      assertThat(client.body()).contains("at most 64 sources, got 65");
     }
   }
 
@@ -512,7 +512,7 @@ class StreamServiceTest {
         assertThat(late.header("retry-after")).isNotEmpty();
       }
       try (Http1Sse late = new Http1Sse(gateway.port(), "?source=" + source)) {
-        assertToldToComeBack(late, 1_000, "this gateway is shutting down; there may be others");
+        assertToldToComeBack(late, 1_000, "this gateway is shutting down; try another one");
       }
     }
   }
@@ -544,7 +544,7 @@ class StreamServiceTest {
         assertThat(third.status()).isEqualTo(429);
         assertThat(third.header("retry-after")).isEqualTo("5");
         assertThat(third.body()).contains("\"code\":\"OVERLOADED\"");
-        assertToldToComeBack(eventSource, 5_000, "this gateway has its 2 streams open");
+        assertToldToComeBack(eventSource, 5_000, "this gateway has too many open streams (limit 2)");
         first.close();
         Eventually.holds(
             "a place is free",

@@ -27,11 +27,11 @@ class StreamSlotsTest {
   void oneClientTakesNoMoreThanItsOwn() {
     Runnable first = places.take(client("a"));
     places.take(client("a"));
-    assertFull(client("a"), "this client has its 2 streams open");
+    assertFull(client("a"), "this client has too many open streams (limit 2)");
 
     // The refusal has taken nothing.
     places.take(client("b"));
-    assertFull(client("b"), "this gateway has its 3 streams open");
+    assertFull(client("b"), "this gateway has too many open streams (limit 3)");
     first.run();
     places.take(client("a"));
   }
@@ -42,6 +42,6 @@ class StreamSlotsTest {
     for (int i = 0; i < 3; i++) {
       places.take(anybody);
     }
-    assertFull(anybody, "this gateway has its 3 streams open");
+    assertFull(anybody, "this gateway has too many open streams (limit 3)");
   }
 }

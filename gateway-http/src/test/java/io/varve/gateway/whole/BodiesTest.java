@@ -63,7 +63,7 @@ class BodiesTest {
     byte[] json = "{}".getBytes(StandardCharsets.UTF_8);
 
     assertProblem(
-        http.postAs(route, json), "415 UNSUPPORTED_MEDIA_TYPE Content-Type", "send a Content-Type");
+        http.postAs(route, json), "415 UNSUPPORTED_MEDIA_TYPE Content-Type", "header is missing");
     assertProblem(
         http.postAs(route, json, "Content-Type", "nonsense"),
         "415 UNSUPPORTED_MEDIA_TYPE Content-Type",
@@ -71,7 +71,7 @@ class BodiesTest {
     assertProblem(
         http.postAs(route, gzip(json), "Content-Type", JSON, "Content-Encoding", "gzip"),
         "415 UNSUPPORTED_MEDIA_TYPE Content-Encoding",
-        "compressed (Content-Encoding: gzip)");
+        "compressed bodies are not supported (Content-Encoding: gzip)");
     assertProblem(
         http.post(route, "\ufeff{}"), "400 INVALID_ARGUMENT body", "byte-order mark", "EF BB BF");
     assertProblem(
@@ -105,11 +105,11 @@ class BodiesTest {
         http.postAs(APPEND, json, "Content-Type", form),
         "400 INVALID_ARGUMENT type",
         form,
-        "say 'Content-Type: application/json'");
+        "use 'Content-Type: application/json'");
     assertProblem(
         http.postAs("/v1/events", json, "Content-Type", form),
         "400 INVALID_ARGUMENT source",
-        "say 'Content-Type: application/json'");
+        "use 'Content-Type: application/json'");
   }
 
   /** Kept packed, it would be given to readers who know nothing of it. */
@@ -124,7 +124,7 @@ class BodiesTest {
             "Content-Encoding",
             "gzip");
 
-    assertProblem(answer, "415 UNSUPPORTED_MEDIA_TYPE Content-Encoding", "send it as it is");
+    assertProblem(answer, "415 UNSUPPORTED_MEDIA_TYPE Content-Encoding", "send the body uncompressed");
     assertThat(answer.header("accept-encoding")).isEqualTo("identity");
     assertThat(http.postAs(APPEND, new byte[0]).header("accept-encoding")).isEmpty();
     assertThat(varve.client().version("packed")).isZero();
@@ -143,18 +143,18 @@ class BodiesTest {
         http.post(APPEND, append.formatted(more)),
         "400 INVALID_ARGUMENT events[1].data",
         "nested too deep",
-        "at most 1000 ");
+        "limit 1000 ");
     Http.Answer pushed = http.post("/v1/push", push.formatted(more));
-    assertProblem(pushed, "400 INVALID_ARGUMENT events[0].data", "at most 1000 ");
+    assertProblem(pushed, "400 INVALID_ARGUMENT events[0].data", "limit 1000 ");
     assertThat(pushed.json().path("clientSeq").asLong()).isEqualTo(1);
     assertProblem(
         http.post("/v1/identity/challenge", "{\"publicKey\":{\"x\":" + nested(MAX_DEPTH) + "}}"),
         "400 INVALID_ARGUMENT publicKey.x[0]",
-        "at most 1000 ");
+        "limit 1000 ");
     assertProblem(
         http.post("/v1/identity/token", nested(MAX_DEPTH + 1)),
         "400 INVALID_ARGUMENT body",
-        "at most 1000 ");
+        "limit 1000 ");
 
     Http.Answer landed = http.post("/v1/events?source=deep", append.formatted(most));
     assertThat(landed.status()).as(landed.toString()).isEqualTo(200);

@@ -106,7 +106,7 @@ class ClusterTokenTest {
       assertThat(token.status()).as(token.toString()).isEqualTo(500);
       assertThat(token.json().path("code").asText()).isEqualTo("INTERNAL");
       assertThat(token.json().path("detail").asText())
-          .isEqualTo("the gateway's log says what happened");
+          .isEqualTo("internal error; see the gateway's log");
     }
     assertThat(service.head().position()).isZero();
   }

@@ -143,7 +143,7 @@ class LoginTest extends WholeGatewayTest {
             login("eve", "https://other.example.com"),
             "aud",
             brief,
-            "ended at",
+            "expired at",
             good[0] + "." + Base64URL.encode(claims.replace("\"eve\"", "\"ann\"")) + "." + good[2],
             "Invalid signature",
             good[0]

@@ -217,7 +217,7 @@ class ProvidersTest extends WholeGatewayTest {
           """
       'groups':['/acme']                 | write {path:groups}
       'roles':[]                         | the claim 'groups' is missing or empty
-      'groups':{'acme':{}}               | name a field of it
+      'groups':{'acme':{}}               | use one of its fields
       '_claim_names':{'groups':'src1'}   | too many values for the issuer
       """)
   void aClaimThatGrantsNothingSaysWhy(String claims, String why) {

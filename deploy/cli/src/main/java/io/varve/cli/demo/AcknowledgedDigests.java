@@ -39,7 +39,7 @@ final class AcknowledgedDigests {
   void landed(Appended appended, List<byte[]> events) {
     check(
         appended.lastPosition() - appended.firstPosition() + 1 == events.size(),
-        "an append of " + events.size() + " events was answered with " + appended);
+        "an append of " + events.size() + " events returned " + appended);
     for (int i = 0; i < events.size(); i++) {
       long position = appended.firstPosition() + i;
       check(
@@ -59,7 +59,7 @@ final class AcknowledgedDigests {
     long last = before + digests.size();
     for (long position = before + 1; position <= last; position++) {
       byte[] digest = digests.get(position);
-      check(digest != null, "nobody was told of the event at position " + position);
+      check(digest != null, "the event at position " + position + " was never acknowledged");
       all.update(digest);
     }
     return new Content(digests.size(), HexFormat.of().formatHex(all.digest()));
@@ -75,7 +75,7 @@ final class AcknowledgedDigests {
       position++;
       check(
           event.position() == position,
-          "position " + position + " was expected and " + event.position() + " was read");
+          "expected position " + position + " but read " + event.position());
       Long version = versions.put(event.source(), event.version());
       check(
           version == null ? before > 0 || event.version() == 1 : event.version() == version + 1,

@@ -85,10 +85,10 @@ public final class DemoCluster implements AutoCloseable {
         throw new DemoException(
             "port "
                 + used.getAsInt()
-                + " is in use; stop who listens there, or choose other ports with --port-base"
-                + " (ten are used, from "
+                + " is in use; stop the process that uses it, or choose other ports with"
+                + " --port-base (the demo needs ten, starting at "
                 + ports.base()
-                + " on)");
+                + ")");
       }
       DemoCluster cluster = new DemoCluster(directory, ports, drain);
       try {

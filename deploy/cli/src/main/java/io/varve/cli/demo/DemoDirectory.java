@@ -113,7 +113,7 @@ final class DemoDirectory implements AutoCloseable {
                   + path
                   + " belongs to a demo with --port-base "
                   + founded.base()
-                  + "; use that, or another --data directory, or --fresh to begin anew");
+                  + "; use that, or another --data directory, or --fresh to start over");
         }
         return founded;
       }

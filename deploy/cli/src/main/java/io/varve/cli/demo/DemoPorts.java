@@ -63,7 +63,7 @@ public record DemoPorts(int base) {
         return ports;
       }
     }
-    throw new IllegalStateException("found no " + COUNT + " free ports in a row");
+    throw new IllegalStateException("cannot find " + COUNT + " consecutive free ports");
   }
 
   public OptionalInt firstInUse() {

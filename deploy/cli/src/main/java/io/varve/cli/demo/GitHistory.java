@@ -76,7 +76,7 @@ final class GitHistory implements Iterator<List<NewEvent>>, AutoCloseable {
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start());
     } catch (IOException e) {
-      throw new UnavailableException("git does not run: " + e.getMessage());
+      throw new UnavailableException("cannot run git: " + e.getMessage());
     }
   }
 
@@ -193,11 +193,11 @@ final class GitHistory implements Iterator<List<NewEvent>>, AutoCloseable {
         throw new UnavailableException(
             why.isEmpty()
                 ? directory + " is not in a Git repository with commits"
-                : "git says: " + why);
+                : "git failed: " + why);
       }
       return output;
     } catch (IOException e) {
-      throw new UnavailableException("git does not run: " + e.getMessage());
+      throw new UnavailableException("cannot run git: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted");

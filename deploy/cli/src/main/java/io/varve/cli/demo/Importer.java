@@ -76,7 +76,7 @@ final class Importer {
     Throwable error = failure.get();
     if (error != null) {
       throw new StepFailedException(
-          "an append of the import failed: "
+          "an append failed during the import: "
               + (error instanceof CompletionException ? error.getCause() : error));
     }
     return new Tally(count, events, (System.nanoTime() - begin) / 1e9);
@@ -101,7 +101,7 @@ final class Importer {
   }
 
   private static Appended landed(AppendResult result) {
-    check(result instanceof Appended, "an append of the import met a conflict: " + result);
+    check(result instanceof Appended, "an append conflicted during the import: " + result);
     return (Appended) result;
   }
 }

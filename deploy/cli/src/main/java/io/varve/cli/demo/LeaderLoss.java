@@ -71,7 +71,7 @@ final class LeaderLoss {
     CompletableFuture<Void> following = started("subscriber", () -> follow(writing));
     List<CompletableFuture<Void>> parts = List.of(writing, following);
     try {
-      await("heartbeats to land", parts, () -> landed.get() >= BEATS);
+      await("heartbeats to be committed", parts, () -> landed.get() >= BEATS);
       cluster.stop(leader);
       whenStopped.run();
       long atLoss = landed.get();
@@ -79,8 +79,8 @@ final class LeaderLoss {
       final int newLeader =
           cluster
               .awaitLeader(LIMIT)
-              .orElseThrow(() -> new StepFailedException("no other node leads"));
-      check(newLeader != leader, "the node that was stopped leads");
+              .orElseThrow(() -> new StepFailedException("no new leader was elected"));
+      check(newLeader != leader, "the stopped node is still the leader");
       cluster.start(leader);
       cluster.awaitReady(LIMIT);
       whenBack.run();
@@ -114,7 +114,7 @@ final class LeaderLoss {
                   .expectVersion(SOURCE, versionBefore + landed.get())
                   .deadline(LIMIT)
                   .build());
-      check(result instanceof Appended, "a heartbeat met a conflict: " + result);
+      check(result instanceof Appended, "a heartbeat append conflicted: " + result);
       ledger.landed((Appended) result, AcknowledgedDigests.digests(events));
       long now = System.nanoTime();
       longestGapNanos.accumulateAndGet(now - last, Math::max);
@@ -148,12 +148,12 @@ final class LeaderLoss {
   private void checkDelivered() {
     check(
         delivered.size() == landed.get(),
-        landed.get() + " heartbeats landed and " + delivered.size() + " were delivered");
+        landed.get() + " heartbeats were committed but " + delivered.size() + " were delivered");
     for (int i = 0; i < delivered.size(); i++) {
       long version = versionBefore + i + 1;
       check(
           delivered.get(i).version() == version,
-          "heartbeat " + version + " was due and " + delivered.get(i).version() + " was delivered");
+          "expected heartbeat " + version + " but received " + delivered.get(i).version());
     }
   }
 
@@ -177,7 +177,7 @@ final class LeaderLoss {
           join(part);
         }
       }
-      check(System.nanoTime() - end < 0, "waited in vain for " + what);
+      check(System.nanoTime() - end < 0, "timed out waiting for " + what);
       TimeUnit.MILLISECONDS.sleep(5);
     }
   }

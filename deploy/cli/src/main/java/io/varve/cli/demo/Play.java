@@ -135,9 +135,9 @@ public final class Play {
       Setting setting, Path directory, DemoPrinter stage, Consumer<Runnable> onStop)
       throws InterruptedException {
     stage.open(
-        "A log in Varve is a sequence of events in one order, kept on several nodes at once.",
-        "Whoever writes may say what must still be true. This shows it on three real nodes.");
-    stage.step("Three nodes start and agree on a leader");
+        "A Varve log is an ordered sequence of events, replicated across several nodes.",
+        "Writers can attach conditions to their appends. This tour runs on three real nodes.");
+    stage.step("Start three nodes and elect a leader");
     long begin = System.nanoTime();
     try (DemoCluster cluster =
         DemoCluster.start(
@@ -184,8 +184,9 @@ public final class Play {
     TimerStory.play(client, stage);
     SeatStory.play(cluster, client, stage);
     stage.close(
-        "All of it held. `./varve demo` starts it all, with a canvas and a theatre that work offline;"
-            + " `./varve --help` says how.");
+        "All checks passed.",
+        "Next, run `./varve demo` for a cluster with two sample apps that work offline:",
+        "a canvas and a theatre. `./varve --help` lists all commands.");
   }
 
   private void ready(double seconds) throws InterruptedException {
@@ -194,36 +195,37 @@ public final class Play {
             + cluster.ports().clientAddresses()
             + "; "
             + DemoDirectory.nodeId(leader())
-            + " leads ("
+            + " is the leader ("
             + decimal(seconds)
             + " s)");
     if (headBefore > 0) {
-      stage.held(number(headBefore) + " events from earlier are still there");
+      stage.held(number(headBefore) + " events from an earlier run are still there");
     }
   }
 
   private void importGit() {
-    stage.step("This repository's own history goes in");
+    stage.step("Import this repository's Git history");
     try (GitHistory history = GitHistory.of(home)) {
       Importer.Tally tally = new Importer(client, ledger, headBefore == 0).run(history);
-      stage.held("one event for every commit and one for every file it changed: " + rates(tally));
+      stage.held("one event per commit and one per changed file: " + rates(tally));
     } catch (GitHistory.UnavailableException e) {
-      stage.say("There is none here (" + e.getMessage() + "), so the log holds less.");
+      stage.say("Skipped: " + e.getMessage() + ".");
     }
   }
 
   private void importShop() {
-    stage.step("A half year of a shop goes in: orders, payments, shipments");
+    stage.step("Import six months of a shop's orders, payments and shipments");
     ShopHistory history = new ShopHistory(ShopHistory.DEMO_SEED, orders);
     Importer.Tally tally = new Importer(client, ledger, headBefore == 0).run(history);
     stage.held(rates(tally));
     stage.say(
-        "Each append was atomic, expected its sources' exact versions, and was acknowledged once it");
-    stage.say("lay on the disks of a majority. The history is made up: see docs/demo-history.md.");
+        "Each append was atomic, checked its sources' versions, and was acknowledged only after");
+    stage.say(
+        "a majority of nodes had it on disk. The data is synthetic: see docs/demo-history.md.");
   }
 
   private void story() throws InterruptedException {
-    stage.step("One order's story is read by its tag, across its sources, from any node");
+    stage.step("Read one order's events by tag, across sources, from any node");
     int node = follower();
     String tag = "order:" + STORY_ORDER;
     List<Event> events = new ArrayList<>();
@@ -253,19 +255,20 @@ public final class Play {
       stage.say("      …  and " + (events.size() - STORY_LINES) + " more");
     }
     stage.held(
-        events.size() + " events of " + tag + ", in order, from " + DemoDirectory.nodeId(node));
+        events.size() +
+            " events tagged " + tag + ", read in order from " + DemoDirectory.nodeId(node));
   }
 
   /** Returns the source of the seat that was booked. */
   private String book() {
-    stage.step("Two people want seat 12A; a condition decides");
+    stage.step("Two people try to book seat 12A with a conditional append");
     String flight = "flight-VR" + (headBefore + 100);
     String seat = flight + "/seat-12A";
     Filter taken =
         Filter.anyOf(
             FilterItem.builder().types("SeatBooked").tags("flight:" + flight, "seat:12A").build());
     long known = client.head().position();
-    stage.say("Both look at the log at position " + known + ": the seat is free.");
+    stage.say("Both read the log at position " + known + " and see that the seat is free.");
     Appended ada =
         landed(
             append(
@@ -274,7 +277,7 @@ public final class Play {
                     .scope(taken, known)
                     .build()));
     stage.held(
-        "Ada books it, on the condition that nobody has since: it lands at position "
+        "Ada books it, on condition that nobody has booked it since: committed at position "
             + ada.firstPosition());
 
     long headNow = client.head().position();
@@ -285,21 +288,22 @@ public final class Play {
                 .scope(taken, known)
                 .condition(ExpectedVersion.notExists(seat))
                 .build());
-    check(grace instanceof Conflict, "Grace's booking was not refused: " + grace);
+    check(grace instanceof Conflict, "Grace's booking was not rejected: " + grace);
     Conflict conflict = (Conflict) grace;
-    check(conflict.failed().size() == 2, "not both of Grace's conditions failed: " + conflict);
+    check(conflict.failed().size() == 2,
+        "expected both of Grace's conditions to fail: " + conflict);
     check(
         conflict.failed().get(0).newest().orElseThrow().position() == ada.firstPosition(),
         "the conflict does not name Ada's booking: " + conflict);
-    stage.held("Grace asks for the same, a moment later, and is refused. Why:");
+    stage.held("Grace tries the same a moment later and gets a conflict:");
     conflict.failed().forEach(failed -> stage.say("– " + ResultText.reason(failed)));
-    check(client.head().position() == headNow, "a refused append changed the log");
-    stage.held("nothing of hers is in the log");
+    check(client.head().position() == headNow, "a rejected append changed the log");
+    stage.held("her append wrote nothing to the log");
     return seat;
   }
 
   private void repeat(String seat) {
-    stage.step("An answer is lost, so the append is sent again, with the same append id");
+    stage.step("Retry an append with the same append id, as if its response were lost");
     AppendId id = client.newAppendId();
     AppendRequest upgrade =
         AppendRequest.builder()
@@ -322,17 +326,16 @@ public final class Play {
               && repeated.firstPosition() == first.firstPosition()
               && repeated.versions().equals(first.versions())
               && repeated.recorded().equals(first.recorded()),
-          "the repeated append was answered with " + again + " instead of " + first);
+          "the retried append returned " + again + " instead of " + first);
     }
-    check(client.head().position() == headNow, "a repeated append changed the log");
+    check(client.head().position() == headNow, "a retried append changed the log");
     stage.held(
-        "sent once more to each node, it is answered each time with the original answer: position "
-            + first.firstPosition());
-    stage.held("it stands in the log once");
+        "a retry on each node returns the original result: position " + first.firstPosition());
+    stage.held("the event is in the log exactly once");
   }
 
   private void race() {
-    stage.step("Two writers, on two nodes, race for one source");
+    stage.step("Two writers on different nodes race to append to one source");
     String source = "counter";
     int wins = 0;
     for (int round = 0; round < RACE_ROUNDS; round++) {
@@ -347,7 +350,8 @@ public final class Play {
       boolean rightWon = rightResult.join() instanceof Appended;
       check(
           leftWon != rightWon,
-          (leftWon ? "both" : "none") + " of two appends expecting version " + version + " landed");
+          (leftWon ? "both" : "none") +
+              " of two appends expecting version " + version + " succeeded");
       ledger.landed(
           (Appended) (leftWon ? leftResult : rightResult).join(),
           AcknowledgedDigests.digests(leftWon ? left : right));
@@ -356,46 +360,46 @@ public final class Play {
     }
     stage.held(
         RACE_ROUNDS
-            + " times both expect the version they saw: one lands, the other is refused, every time");
-    stage.held("the left one won " + wins + ", the right one " + (RACE_ROUNDS - wins));
+            + " rounds with the same expected version: each time, one commits and one"
+            + " conflicts");
+    stage.held("the first writer won " + wins + " rounds, the second " + (RACE_ROUNDS - wins));
   }
 
   private void loseLeader() throws InterruptedException {
-    stage.step("The leader is lost while one writes and another follows, and comes back");
+    stage.step("Stop and restart the leader while clients write and subscribe");
     int leader = leader();
     int follower = follower();
     LeaderLoss loss = new LeaderLoss(cluster, client, pinned.get(follower), ledger);
     stage.say(
-        "A heartbeat is appended again and again; a subscriber on "
+        "One client keeps appending heartbeats; another subscribes to them on "
             + DemoDirectory.nodeId(follower)
-            + " follows.");
+            + ".");
     LeaderLoss.Seen seen =
         loss.run(
             leader,
-            () -> stage.say(DemoDirectory.nodeId(leader) + " leads, and is stopped in mid-flow …"),
-            () -> stage.say("… and is started again, on its old data."));
+            () -> stage.say(DemoDirectory.nodeId(leader) +
+                ", the leader, is stopped while appends continue …"),
+            () -> stage.say("… and restarted with its existing data."));
     stage.held(
         DemoDirectory.nodeId(seen.newLeader())
             + " took over; the longest wait for an acknowledgement was "
             + decimal(seen.longestGapMillis() / 1e3)
             + " s");
     stage.held(
-        "all "
-            + seen.beats()
-            + " heartbeats landed once and reached the subscriber once, in order");
+        "all " + seen.beats() + " heartbeats were committed and delivered exactly once, in order");
   }
 
   private void readBack() {
-    stage.step("What is read back equals what was written, on every node");
+    stage.step("Verify that every node returns exactly what was written");
     AcknowledgedDigests.Content written = ledger.written();
     long head = client.head().position();
     check(
         head == headBefore + written.count(),
         "the head is "
             + head
-            + ", and "
+            + ", but "
             + written.count()
-            + " events were acknowledged behind position "
+            + " events were acknowledged after position "
             + headBefore);
     for (int node = 0; node < DemoPorts.NODES; node++) {
       long begin = System.nanoTime();
@@ -413,7 +417,7 @@ public final class Play {
       double seconds = (System.nanoTime() - begin) / 1e9;
       check(
           read.equals(written),
-          DemoDirectory.nodeId(node) + " holds " + read + " and " + written + " was written");
+          DemoDirectory.nodeId(node) + " has " + read + ", but " + written + " was written");
       stage.held(
           String.format(
               Locale.ROOT,
@@ -433,7 +437,7 @@ public final class Play {
 
   private void syncOffline() {
     stage.step(
-        "A device writes without a network, and syncs later; a service writes to the same source");
+        "A device writes offline and syncs later, while a service writes to the same source");
     String source = "cart-" + (headBefore + 1);
     try (LocalBuffer device =
         LocalBuffer.builder()
@@ -445,7 +449,7 @@ public final class Play {
         cart.append(cart.event("ItemPut").key(item).data("{\"count\":1}").build());
       }
       check(cart.pending() == 3, "the device shows " + cart.pending() + " pending events");
-      stage.held("no gateway runs yet: three events are on the device's disk, and it shows them");
+      stage.held("with no gateway running, the device saves three events to disk and shows them");
       long seen = client.version(source);
       check(seen == 0, "the log has " + seen + " events of " + source + " already");
 
@@ -455,14 +459,14 @@ public final class Play {
       stage.held(
           "a gateway starts at "
               + cluster.ports().httpAddress()
-              + ": they land, once and in order");
+              + ": the events are committed once, in order");
 
       AppendResult late =
           client.append(
               NewEvent.builder(source, "CartOrdered").build(),
               ExpectedVersion.exactly(source, seen));
-      check(late instanceof Conflict, "a decision on an old version was not refused: " + late);
-      stage.held("a service that had seen the empty cart is refused, naming the device's event:");
+      check(late instanceof Conflict, "an append with a stale version was not rejected: " + late);
+      stage.held("a service that saw the empty cart gets a conflict naming the device's event:");
       ((Conflict) late).failed().forEach(failed -> stage.say("– " + ResultText.reason(failed)));
 
       client
@@ -477,9 +481,9 @@ public final class Play {
         latest.forEach(event -> counts.add(event.key() + " " + event.data().toUtf8()));
         check(
             counts.contains("wine {\"count\":6}") && counts.size() == 3,
-            "the newest of each key are " + counts);
+            "the latest events by key are " + counts);
       }
-      stage.held("both write on; the newest position of each key wins, on every device");
+      stage.held("both keep writing; for each key, the latest event wins on every device");
     } finally {
       cluster.stopGateway();
     }
@@ -495,7 +499,7 @@ public final class Play {
   }
 
   private static Appended landed(AppendResult result) {
-    check(result instanceof Appended, "the append did not land: " + result);
+    check(result instanceof Appended, "the append was not committed: " + result);
     return (Appended) result;
   }
 
@@ -521,7 +525,7 @@ public final class Play {
   private int leader() throws InterruptedException {
     return cluster
         .awaitLeader(READY_LIMIT)
-        .orElseThrow(() -> new StepFailedException("no node leads"));
+        .orElseThrow(() -> new StepFailedException("there is no leader"));
   }
 
   private int follower() throws InterruptedException {

@@ -26,14 +26,14 @@ final class SeatStory {
 
   static void play(DemoCluster cluster, VarveClient client, DemoPrinter stage)
       throws InterruptedException {
-    stage.step("Two visitors of a theatre are offline, and both take seat " + SEAT);
+    stage.step("Two theatre visitors both request seat " + SEAT + " while offline");
     client.logs().create(THEATRE);
     cluster.openTheatres();
     try (LocalBuffer ada = device(cluster, "ada");
         LocalBuffer grace = device(cluster, "grace")) {
       LocalIntent hers = ada.intend(wish("Ada"));
       LocalIntent theOthers = grace.intend(wish("Grace"));
-      stage.held("each wish is on its device's disk, as an intent");
+      stage.held("each request is saved on its device's disk as an intent");
 
       cluster.startGateway(config -> Diagnosis.NONE);
       hers = verdict(ada, hers);
@@ -45,14 +45,16 @@ final class SeatStory {
           won.state() == State.ACCEPTED && lost.reason().equals("AlreadyTaken"),
           "the verdicts are " + hers + " and " + theOthers);
       String winner = adaWon ? "Ada" : "Grace";
-      stage.held("the network returns, and the box office gives the seat to " + winner);
-      stage.held("the other is told why not: " + lost.reason() + " " + lost.details().orElse(""));
+      stage.held("once they are back online, the box office gives the seat to " + winner);
+      stage.held(
+          "the other request is rejected: " + lost.reason() + " " + lost.details().orElse(""));
 
       LocalBuffer leaving = adaWon ? ada : grace;
       verdict(
           leaving, leaving.intend(NewEvent.builder("seats", "ErasureWanted").data("{}").build()));
       awaitErased(client.log(THEATRE), won.positions().get(0));
-      stage.held(winner + " asks to be erased: the seat is free, and its event has lost the name");
+      stage.held(winner +
+          " requests erasure: the seat is freed and the name is erased from the log");
     } finally {
       cluster.stopGateway();
     }

@@ -60,7 +60,7 @@ public final class Tenants {
   }
 
   static void play(VarveClient client, DemoPrinter stage) {
-    stage.step("Two customers get a log each, on the same nodes");
+    stage.step("Give two customers a log each, on the same nodes");
     for (String name : settle(client)) {
       List<Event> events = new ArrayList<>();
       try (EventStream stream =
@@ -71,10 +71,10 @@ public final class Tenants {
           events.size() == 1
               && events.get(0).position() == 1
               && events.get(0).toNewEvent().data().equals(invoice(name).data()),
-          name + " holds " + events);
-      stage.held(name + " has its own " + INVOICE + ", at its own position 1");
+          name + " contains " + events);
+      stage.held(name + " has its own " + INVOICE + ", at position 1 of its log");
     }
     check(client.version(INVOICE) == 0, "the default log has " + INVOICE);
-    stage.held("the log default knows of neither");
+    stage.held("the default log contains neither invoice");
   }
 }

@@ -23,14 +23,14 @@ final class TimerStory {
   private TimerStory() {}
 
   static void play(VarveClient client, DemoPrinter stage) throws InterruptedException {
-    stage.step("Two orders get a payment timeout, in the append that places them");
+    stage.step("Place two orders, each with a payment timeout set in the same append");
     String paid = "checkout-" + client.head().position();
     place(client, paid, Duration.ofMinutes(15));
     pay(client, paid).orThrow();
     try (Paged<PendingTimer> pending = client.listTimers(paid)) {
       check(!pending.iterator().hasNext(), "the timer of " + paid + " is still pending");
     }
-    stage.held("one is paid, and the payment's append cancels its timer");
+    stage.held("one is paid in time, and the payment's append cancels its timer");
 
     String unpaid = "checkout-" + client.head().position();
     place(client, unpaid, Duration.ofSeconds(1));
@@ -42,7 +42,7 @@ final class TimerStory {
     check(pay(client, unpaid) instanceof AppendResult.Conflict, "the late payment was accepted");
     try (EventStream events = client.read(ReadOptions.ofSource(unpaid))) {
       List<String> types = events.stream().map(Event::type).toList();
-      check(types.equals(List.of("OrderPlaced", "PaymentTimedOut")), unpaid + " holds " + types);
+      check(types.equals(List.of("OrderPlaced", "PaymentTimedOut")), unpaid + " contains " + types);
     }
     stage.held("the other gets PaymentTimedOut after a second, and its late payment conflicts");
   }

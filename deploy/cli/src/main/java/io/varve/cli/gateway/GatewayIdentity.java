@@ -46,7 +46,7 @@ public final class GatewayIdentity {
       answer = http.send(request, HttpResponse.BodyHandlers.ofString());
     } catch (IOException e) {
       throw GatewayCallException.unavailable(
-          "no gateway answers at " + gateway + ": " + GatewayResponses.said(e));
+          "cannot reach a gateway at " + gateway + ": " + GatewayResponses.said(e));
     }
     String mode =
         answer.statusCode() == 200 ? GatewayResponses.json(answer).path("mode").asText() : "";
@@ -54,7 +54,8 @@ public final class GatewayIdentity {
       case "keys" -> true;
       case "open" -> false;
       default ->
-          throw GatewayResponses.refused("what answers at " + gateway + " is no gateway", answer);
+          throw GatewayResponses.refused(
+              "the server at " + gateway + " is not a Varve gateway", answer);
     };
   }
 
@@ -103,7 +104,8 @@ public final class GatewayIdentity {
         .thenApply(
             answer -> {
               if (answer.statusCode() != 200) {
-                throw GatewayResponses.refused("the gateway gives this client no token", answer);
+                throw GatewayResponses.refused(
+                    "the gateway refused to issue a token to this client", answer);
               }
               return GatewayResponses.json(answer);
             });

@@ -21,7 +21,7 @@ public final class GatewayResponses {
     try {
       return JSON.readTree(answer.body());
     } catch (IOException e) {
-      throw refused("the gateway's answer is not JSON", answer);
+      throw refused("the gateway's response is not JSON", answer);
     }
   }
 

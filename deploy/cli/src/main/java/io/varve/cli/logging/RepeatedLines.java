@@ -94,7 +94,7 @@ public final class RepeatedLines extends TurboFilter {
       logger
           .getLoggerContext()
           .getLogger(RepeatedLines.class)
-          .warn("{} lines like the next one were left out", leftOut);
+          .warn("suppressed {} lines like the next one", leftOut);
     }
     return FilterReply.NEUTRAL;
   }

@@ -88,7 +88,10 @@ public final class DemoCommand implements Callable<Integer> {
       String http = "http://" + cluster.ports().httpAddress();
       console
           .err()
-          .println("three nodes and a gateway run on " + directory + "; Ctrl-C stops them");
+          .println(
+              "three nodes and a gateway are running, with data in "
+                  + directory
+                  + "; Ctrl-C stops them");
       console.err().println("the canvas:  " + http + "/canvas/");
       console.err().println("the theatre: " + http + "/theatre/");
       console.err().println("the console: " + http + "/console/");
