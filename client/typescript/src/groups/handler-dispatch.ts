@@ -1,4 +1,4 @@
-import { format } from 'node:util';
+import { withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
@@ -8,8 +8,6 @@ import type { ConsumeOptions, Handler } from './types.js';
 
 /** Nodes keep 400 bytes of an error. */
 const MAX_ERROR_LENGTH = 400;
-/** Causes can form a cycle. */
-const MAX_CAUSES = 8;
 
 /** Passes each event to the application's handler for it, and reports failures. */
 export class HandlerDispatch {
@@ -76,13 +74,4 @@ export class HandlerDispatch {
     const { source = '', version = 0n } = events[handled] ?? {};
     return `the handler of the group ${this.group} for version ${version} of ${source} in the log ${log || 'default'}`;
   }
-}
-
-export function withCauses(error: unknown, depth = 0): string {
-  if (!(error instanceof Error)) return format('%s', error);
-  const message = format('%s', error.message || error.name);
-  // Node.js reports a failed connection to a host with several addresses as an AggregateError without a message.
-  const cause: unknown = error.cause ?? (error instanceof AggregateError ? error.errors[0] : undefined);
-  const causes = cause === undefined || depth === MAX_CAUSES ? '' : withCauses(cause, depth + 1);
-  return message.includes(causes) ? message : `${message}: ${causes}`;
 }

@@ -1,10 +1,10 @@
+import { withCauses } from '../causes.js';
 import { atMostOne, invalid, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
 import { toSelection } from '../filter-messages.js';
 import type { LogInfo } from '../generated/varve/v1/log_service.js';
-import { withCauses } from '../groups/handler-dispatch.js';
 import type { CallOptions } from '../options.js';
 import { Read } from '../read/read.js';
 import { watchLogs } from '../read/watch.js';
