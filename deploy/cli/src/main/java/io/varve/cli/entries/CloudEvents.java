@@ -28,8 +28,8 @@ final class CloudEvents implements ForeignEventFormat {
   public Optional<NewEvent> read(Map<String, Cell> fields, JsonRows rows, Columns said) {
     String version = fields.get("specversion").text();
     if (!version.equals("1.0")) {
-      throw new EntryException("only CloudEvents 1.0 is supported,"
-          + " not " + EntryException.quote(version));
+      throw new EntryException(
+          "only CloudEvents 1.0 is supported," + " not " + EntryException.quote(version));
     }
     PLACED.forEach(name -> fields.putIfAbsent(name, Cell.ABSENT));
     fields.putIfAbsent("subject", Cell.ABSENT);

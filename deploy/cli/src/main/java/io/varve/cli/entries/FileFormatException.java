@@ -3,7 +3,7 @@ package io.varve.cli.entries;
 import java.io.IOException;
 
 /** A file is malformed or in an unexpected format. The message suggests a fix. */
-public final class FileFormatException extends IOException {
+public class FileFormatException extends IOException {
   private static final long serialVersionUID = 1L;
 
   public FileFormatException(String message) {

@@ -100,8 +100,7 @@ final class JsonEvents {
       if (store.recognises(fields)) {
         if (!columns.payload().equals(Columns.Payload.NONE)) {
           throw EntryException.ambiguous(
-              store.name()
-                  + " already have a payload and metadata: omit the flags that set them");
+              store.name() + " already have a payload and metadata: omit the flags that set them");
         }
         return store.read(fields, rows(), columns);
       }

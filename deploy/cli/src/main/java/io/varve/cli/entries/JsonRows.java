@@ -35,7 +35,7 @@ final class JsonRows {
     try {
       Header header = new Header(row.keySet());
       RowLabels labels = new RowLabels(header, columns);
-      RowPayloads payloads = new RowPayloads(header, columns, labels.taken(), holdsJson);
+      RowPayloads payloads = new RowPayloads(header, columns, labels, holdsJson);
       if (hasNewNames(row)) {
         onMapping.accept(ColumnMapping.of(header, labels, payloads));
       }

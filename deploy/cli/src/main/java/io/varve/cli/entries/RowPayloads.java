@@ -39,11 +39,11 @@ final class RowPayloads {
   /**
    * Resolves the payload and metadata columns.
    *
-   * @param taken columns used for other event fields
+   * @param labels the mapping of the other event fields
    * @param holdsJson whether each column's first value looked like JSON; shared across the file
    * @throws FileFormatException if columns are missing
    */
-  RowPayloads(Header header, Columns columns, Set<Integer> taken, Map<String, Boolean> holdsJson)
+  RowPayloads(Header header, Columns columns, RowLabels labels, Map<String, Boolean> holdsJson)
       throws FileFormatException {
     Columns.Payload said = columns.payload();
     this.header = header;
@@ -53,7 +53,7 @@ final class RowPayloads {
     } else {
       this.metadata = isBesideData(header, columns) ? header.find("metadata") : OptionalInt.empty();
     }
-    this.payload = said.data().isEmpty() ? others(taken) : named(said.data(), "--data");
+    this.payload = said.data().isEmpty() ? others(labels) : named(said.data(), "--data");
     this.numbers = named(said.numbers(), "--numbers");
     this.json = named(said.json(), "--json-columns");
     this.texts = named(said.texts(), "--text-columns");
@@ -133,7 +133,8 @@ final class RowPayloads {
       throw new EntryException(
           "the column '"
               + header.name(column)
-              + "' must be JSON, unless it is in --text-columns: "
+              + "' must be JSON"
+              + (column == metadata.orElse(-1) ? ": " : ", unless it is in --text-columns: ")
               + e.getMessage());
     }
   }
@@ -193,7 +194,8 @@ final class RowPayloads {
   }
 
   /** Returns the columns not used for other event fields. */
-  private List<Integer> others(Set<Integer> taken) throws FileFormatException {
+  private List<Integer> others(RowLabels labels) throws FileFormatException {
+    Set<Integer> taken = labels.taken();
     List<Integer> others =
         IntStream.range(0, header.size())
             .filter(column -> !taken.contains(column) && column != metadata.orElse(-1))
@@ -206,7 +208,10 @@ final class RowPayloads {
                   .map(header::name)
                   .filter(name -> !name.equalsIgnoreCase(DATA))
                   .collect(Collectors.joining(", "))
-              + "; choose the payload columns with --data");
+              + "; choose the payload columns with --data"
+              + labels.literalWarnings().stream()
+                  .map(warning -> ". Also check " + warning)
+                  .collect(Collectors.joining()));
     }
     return others;
   }

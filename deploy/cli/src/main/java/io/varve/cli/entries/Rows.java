@@ -41,7 +41,7 @@ final class Rows implements Entries {
       this.header = new Header(first.isPresent() ? names(first.get()) : layout.names());
       this.columns = header.size();
       this.labels = new RowLabels(header, columns);
-      this.payloads = new RowPayloads(header, columns, labels.taken(), new HashMap<>());
+      this.payloads = new RowPayloads(header, columns, labels, new HashMap<>());
     } catch (FileFormatException e) {
       throw new FileFormatException(
           first.map(row -> "line " + row.line() + " is the header: ").orElse("--columns: ")
@@ -130,8 +130,7 @@ final class Rows implements Entries {
   /** Rejects rows whose cells would be misaligned by truncation or unquoted separators. */
   private void requireWhole(TableRow row) {
     if (row.count() == 1 && columns > 1 && DECORATION.matcher(row.cells().get(0)).matches()) {
-      throw EntryException.ambiguous(
-          "this is psql's aligned output: export it with psql --csv");
+      throw EntryException.ambiguous("this is psql's aligned output: export it with psql --csv");
     }
     String has = "it has " + row.count() + " cells, but the header has " + columns;
     if (row.count() < columns) {

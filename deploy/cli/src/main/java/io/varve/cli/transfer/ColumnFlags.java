@@ -142,8 +142,8 @@ final class ColumnFlags {
     try {
       return Optional.ofNullable(zone).map(ZoneId::of);
     } catch (DateTimeException e) {
-      throw new UsageException("--zone must be a time zone such as UTC, +01:00 or"
-          + " Europe/Oslo: " + zone);
+      throw new UsageException(
+          "--zone must be a time zone such as UTC, +01:00 or" + " Europe/Oslo: " + zone);
     }
   }
 }

@@ -89,8 +89,8 @@ public final class ExportCommand extends EventsCommand {
       throw new UsageException("--from: the first position is 1: " + from);
     }
     if (append && from != null) {
-      throw new UsageException("--append and --from exclude each other: --append resumes at the"
-          + " file's end");
+      throw new UsageException(
+          "--append and --from exclude each other: --append resumes at the" + " file's end");
     }
     if (append && file.equals("-")) {
       throw new UsageException("--append needs an output file");

@@ -53,8 +53,8 @@ final class ExportFile implements Closeable {
       if (end > 0) {
         long begin = newlineBefore(file, end - 1) + 1;
         if (end - begin > MAX_LINE_BYTES) {
-          throw CommandException.refused("the last line of " + path + " is too long to be an"
-              + " event");
+          throw CommandException.refused(
+              "the last line of " + path + " is too long to be an" + " event");
         }
         line = read(file, begin, (int) (end - 1 - begin));
         try {

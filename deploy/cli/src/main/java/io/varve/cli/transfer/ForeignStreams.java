@@ -6,10 +6,12 @@ import io.varve.cli.entries.EntryException;
 import io.varve.cli.entries.FileFormatException;
 import io.varve.cli.entries.ForeignRecord;
 import io.varve.cli.text.Counts;
+import io.varve.client.NewEvent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Checks that another store's export has each stream's events once and in order, and leaves out
@@ -26,16 +28,24 @@ final class ForeignStreams {
   private static final String MAX_COUNT = "c";
 
   private final MappedCounters counters = new MappedCounters();
+  private final Predicate<NewEvent> isInLog;
+  private Optional<Entry> lastEvent = Optional.empty();
   private boolean scanned;
   private boolean foreign;
   private boolean hasDeletions;
   private long deleted;
   private String withMaxAge = "";
+  private String withoutEvents = "";
+
+  /** {@code isInLog} tests whether another import has already stored an event. */
+  ForeignStreams(Predicate<NewEvent> isInLog) {
+    this.isInLog = isInLog;
+  }
 
   /**
    * Reads a file ahead of its import.
    *
-   * @throws IOException if it is unreadable or out of order
+   * @throws IOException if it is unreadable, out of order or overlaps another import
    */
   void scan(Entries entries) throws IOException {
     scanned = true;
@@ -44,6 +54,13 @@ final class ForeignStreams {
       check(entry.get());
       entry = next(entries);
     }
+    if (lastEvent.isPresent()) {
+      refuseIfInLog(lastEvent.get());
+    }
+  }
+
+  boolean hasDeletions() {
+    return hasDeletions;
   }
 
   /** For other files the import reports this itself, after the earlier entries have committed. */
@@ -95,6 +112,12 @@ final class ForeignStreams {
               + withMaxAge
               + "' have a $maxAge, which is not applied: their expired events are included.");
     }
+    if (!withoutEvents.isEmpty()) {
+      remarks.add(
+          "Warning: the file deletes streams such as '"
+              + withoutEvents
+              + "' without having their events. What other imports have stored is not deleted.");
+    }
     return remarks;
   }
 
@@ -108,25 +131,50 @@ final class ForeignStreams {
     if (record instanceof ForeignRecord.Version version) {
       long last = counters.getOrDefault(LAST_VERSION + version.stream(), -1);
       if (version.number() <= last) {
-        throw refused(
-            entry,
-            "event %d of '%s' follows event %d: export each event once, oldest first"
-                .formatted(version.number(), version.stream(), last));
+        throw new InconsistentExportException(
+            "%s: event %d of '%s' follows event %d: export each event once, oldest first"
+                .formatted(entry.place(), version.number(), version.stream(), last));
       }
+      if (lastEvent.isEmpty()) {
+        refuseIfInLog(entry);
+      }
+      lastEvent = Optional.of(entry);
       counters.put(LAST_VERSION + version.stream(), version.number());
     } else if (record instanceof ForeignRecord.Retention retention) {
       boolean deletes = retention.firstKept() > 0 || retention.maxCount() > 0;
       if (deletes && !scanned) {
-        throw refused(
-            entry,
-            ("this deletes events of '%s', which is only supported for a regular file: save"
-                    + " the export, and import it into a new log")
-                .formatted(retention.stream()));
+        throw new InconsistentExportException(
+            "%s: this deletes events of '%s', which is only supported for a regular file"
+                .formatted(entry.place(), retention.stream()));
       }
       hasDeletions |= deletes;
       withMaxAge = retention.hasMaxAge() ? retention.stream() : withMaxAge;
-      counters.put(FIRST_KEPT + retention.stream(), retention.firstKept());
+      long last = counters.getOrDefault(LAST_VERSION + retention.stream(), -1);
+      withoutEvents = retention.firstKept() > 0 && last < 0 ? retention.stream() : withoutEvents;
+      // An append revives a soft-deleted stream before its metadata says so.
+      boolean soft = retention.firstKept() == Long.MAX_VALUE && last >= 0;
+      counters.put(FIRST_KEPT + retention.stream(), soft ? last + 1 : retention.firstKept());
       counters.put(MAX_COUNT + retention.stream(), retention.maxCount());
+    }
+  }
+
+  /** An export that overlaps an imported one begins or ends within it, unless it contains it. */
+  private void refuseIfInLog(Entry entry) throws IOException {
+    Optional<NewEvent> event;
+    try {
+      event = entry.content().event();
+    } catch (EntryException e) {
+      return;
+    }
+    // Without an id or a time, different events can be equal.
+    if (event
+        .filter(it -> !it.id().isEmpty() || it.occurred().isPresent())
+        .filter(isInLog)
+        .isPresent()) {
+      throw refused(
+          entry,
+          "this event is already in the log: export only newer events, or extend the earlier file"
+              + " and import it with its --as");
     }
   }
 

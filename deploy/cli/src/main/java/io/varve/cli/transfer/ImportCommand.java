@@ -12,6 +12,9 @@ import io.varve.cli.entries.ColumnMapping;
 import io.varve.cli.entries.Entries;
 import io.varve.cli.entries.EventFile;
 import io.varve.cli.entries.Format;
+import io.varve.client.EventStream;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.config.ConfigException;
 import io.varve.node.NodeConfig;
@@ -151,8 +154,7 @@ public final class ImportCommand extends EventsCommand {
       throw new UsageException("--keep-recorded and --recorded-as-occurred exclude each other");
     }
     if (limitsOf != null && !dryRun) {
-      throw new UsageException(
-          "--limits-of needs --dry-run: a real import uses the nodes' limits");
+      throw new UsageException("--limits-of needs --dry-run: a real import uses the nodes' limits");
     }
     EventFile unused = eventFile();
   }
@@ -208,7 +210,9 @@ public final class ImportCommand extends EventsCommand {
   }
 
   private ExitCode run(VarveClient client, Output output, InputStream in, DoubleSupplier done) {
-    ForeignStreams streams = new ForeignStreams();
+    String buffer = dryRun ? "" : buffer();
+    ForeignStreams streams =
+        new ForeignStreams(event -> !dryRun && isFromAnotherImport(client, event, buffer));
     Set<String> printed = new HashSet<>();
     Entries entries;
     try {
@@ -233,10 +237,20 @@ public final class ImportCommand extends EventsCommand {
           .show(entries);
     } else {
       new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
-          .append(entries, buffer(), done);
+          .recheckingAll(streams.hasDeletions())
+          .append(entries, buffer, done);
     }
     streams.remarks().forEach(output::remark);
     return ExitCode.DONE;
+  }
+
+  private static boolean isFromAnotherImport(VarveClient client, NewEvent event, String buffer) {
+    ReadOptions source = ReadOptions.builder().source(event.source()).tellMissing().build();
+    try (EventStream events = client.read(source)) {
+      return events.stream()
+          .anyMatch(
+              stored -> stored.toNewEvent().equals(event) && !stored.bufferId().equals(buffer));
+    }
   }
 
   private Stream<String> lines(ColumnMapping mapping) {

@@ -28,6 +28,8 @@ final class ImportRun {
   private final boolean voidInvalid;
   private final boolean keepRecorded;
   private boolean isCopy;
+  private boolean recheckAll;
+  private boolean inconsistent;
   private Json.Writing moreFields = out -> {};
   private String moreText = "";
 
@@ -52,6 +54,12 @@ final class ImportRun {
     return this;
   }
 
+  /** Whether to have the log compare all committed entries, because later ones may delete them. */
+  ImportRun recheckingAll(boolean recheckAll) {
+    this.recheckAll = recheckAll;
+    return this;
+  }
+
   /**
    * Appends the entries that have not landed yet.
    *
@@ -67,7 +75,7 @@ final class ImportRun {
     ProgressBar progress = new ProgressBar(output);
     // Resend the last landed entry: the log compares it, and so detects a different file imported
     // under the same name.
-    long known = Math.max(0, before.lastSequence() - 1);
+    long known = recheckAll ? 0 : Math.max(0, before.lastSequence() - 1);
     OriginImport importing = new OriginImport(client, buffer, voidInvalid, keepRecorded, known);
     long count = 0;
     try {
@@ -114,6 +122,9 @@ final class ImportRun {
   private Optional<Entry> next(Entries entries, OriginImport importing) {
     try {
       return entries.next();
+    } catch (InconsistentExportException e) {
+      inconsistent = true;
+      throw problems.unreadable(e);
     } catch (IOException e) {
       // Let the preceding entries land.
       importing.finish();
@@ -135,6 +146,14 @@ final class ImportRun {
           + (refused.code().equals(ErrorCode.INVALID_ARGUMENT.name())
               ? ". If a schema refuses old events, relax that log's 'varve schema mode' meanwhile"
               : "");
+    }
+    if (inconsistent && importing.landed() > 0) {
+      return landed + "; import a corrected file into a new log";
+    }
+    if (recheckAll && refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
+      return "this file deletes or changes events that were already imported as "
+          + buffer
+          + "; import it into a new log";
     }
     if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
       return "a different file, or this one with other options, was already imported as "

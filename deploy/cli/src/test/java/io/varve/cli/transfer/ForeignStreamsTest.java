@@ -3,6 +3,7 @@ package io.varve.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
+import io.varve.cli.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Versions and deletions in other stores' exports. */
+@ExtendWith(SharedCluster.class)
 class ForeignStreamsTest {
   @TempDir Path directory;
 
@@ -75,6 +80,8 @@ class ForeignStreamsTest {
     }
     all.append(kurrent("hard", Long.MAX_VALUE, "$streamDeleted", "{}"))
         .append(kurrent("$$soft", 0, "$metadata", "{\"$tb\":9223372036854776000}"))
+        .append(kurrent("soft", 2, "T", "{}"))
+        .append(kurrent("$$absent", 0, "$metadata", "{\"$tb\":1}"))
         .append(kurrent("$$cut", 0, "$metadata", "{\"$tb\":1}"))
         .append(kurrent("$$undone", 0, "$metadata", "{\"$tb\":2}"))
         .append(kurrent("$$undone", 1, "$metadata", "{\"$maxAge\":60}"));
@@ -83,10 +90,69 @@ class ForeignStreamsTest {
 
     assertThat(result.lines())
         .map(line -> Cli.json(line).path("id").asText())
-        .containsExactly("undone0", "cut1", "last1", "undone1", "");
-    assertThat(result.err()).contains("Skipped 6 events", "'undone' have a $maxAge");
+        .containsExactly("undone0", "cut1", "last1", "undone1", "soft2", "");
+    assertThat(result.err())
+        .contains("Skipped 6 events", "'undone' have a $maxAge", "'absent' without having");
     assertThat(fromPipe(all.toString(), "").err())
         .contains("line 1: this deletes events of 'last'");
+  }
+
+  private static String events(String stream, int... revisions) {
+    return IntStream.of(revisions)
+        .mapToObj(revision -> kurrent(stream, revision, "T", "{}"))
+        .collect(Collectors.joining());
+  }
+
+  private Cli.Result importFile(Cli cli, String text, String name) throws IOException {
+    Path file = Files.writeString(directory.resolve("export"), text);
+    return cli.run("import", file.toString(), "--as", name);
+  }
+
+  private static List<String> storedIds(Cli cli, String source) {
+    return cli.run("read", "--json", "--source", source).lines().stream()
+        .map(line -> Cli.json(line).path("id").asText())
+        .toList();
+  }
+
+  @Test
+  void exportThatOverlapsAnImportedOneIsRefused(Cli cli) throws IOException {
+    assertThat(importFile(cli, events("o", 2, 3), "overlap").exit()).isZero();
+
+    assertThat(importFile(cli, events("o", 3, 4), "later").err())
+        .contains("line 1: this event is already in the log");
+    assertThat(importFile(cli, events("o", 1, 2), "earlier").err())
+        .contains("line 2: this event is already in the log");
+    assertThat(importFile(cli, events("o", 2, 3, 4), "overlap").exit()).isZero();
+    assertThat(importFile(cli, events("o", 5), "adjacent").exit()).isZero();
+    assertThat(storedIds(cli, "o")).containsExactly("o2", "o3", "o4", "o5");
+  }
+
+  @Test
+  void grownExportCannotDeleteImportedEvents(Cli cli) throws IOException {
+    String first =
+        events("g", 0, 1) + events("h", 0, 1) + kurrent("$$h", 0, "$metadata", "{\"$tb\":1}");
+    assertThat(importFile(cli, first, "grown").exit()).isZero();
+    String second = first + events("g", 2);
+    assertThat(importFile(cli, second, "grown").exit()).isZero();
+
+    Cli.Result result =
+        importFile(cli, second + kurrent("$$g", 0, "$metadata", "{\"$tb\":1}"), "grown");
+
+    assertThat(result.exit()).isEqualTo(1);
+    assertThat(result.err()).contains("deletes or changes events that were already imported");
+    assertThat(storedIds(cli, "g")).containsExactly("g0", "g1", "g2");
+    assertThat(storedIds(cli, "h")).containsExactly("h1");
+  }
+
+  @Test
+  void pipeThatIsOutOfOrderIsNotResumed(Cli cli) {
+    assertThat(cli.input(events("r", 2, 1, 0)).run("import", "--as", "reversed").err())
+        .contains("nothing was imported");
+    assertThat(storedIds(cli, "r")).isEmpty();
+
+    String late = events("l", IntStream.range(1, 600).toArray()) + events("l", 0);
+    assertThat(cli.input(late).run("import", "--as", "late").err())
+        .contains("import a corrected file into a new log");
   }
 
   @Test
