@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** This node's identity and formation stage, and what it is waiting for. Thread-safe. */
 final class FormationState {
@@ -40,9 +41,13 @@ final class FormationState {
   }
 
   /** Records what the node is waiting for. Logs it unless it is one of the last two messages. */
-  synchronized void report(String what) {
+  void report(String what) {
+    report(Level.WARN, what);
+  }
+
+  synchronized void report(Level level, String what) {
     if (!what.equals(reported) && !what.equals(reportedBefore)) {
-      LOG.warn("{}", what);
+      LOG.atLevel(level).log("{}", what);
     }
     if (!what.equals(reported)) {
       reportedBefore = reported;

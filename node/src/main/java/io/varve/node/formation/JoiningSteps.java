@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Joins an existing cluster as a new node or after a lost disk. The leader drops the node's old
@@ -62,7 +63,12 @@ public final class JoiningSteps {
   boolean beForgotten(UUID clusterId, Map<String, ProbeResponse> answers) {
     Optional<String> leader = leaderOf(answers, NodeIdentity.bytes(clusterId));
     if (leader.isEmpty()) {
+      // During a bootstrap, the founder has a cluster before it has called the other members.
+      boolean bootstrapping =
+          progress.identity().isEmpty()
+              && answers.values().stream().allMatch(answer -> answer.getTerm() == 0);
       progress.report(
+          bootstrapping ? Level.INFO : Level.WARN,
           "waiting for a leader of cluster " + clusterId + " to admit this node");
       return false;
     }
