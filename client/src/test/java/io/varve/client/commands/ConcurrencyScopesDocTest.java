@@ -46,7 +46,6 @@ class ConcurrencyScopesDocTest extends DocTest {
 
   // end
 
-  // snippet: combined
   @Command
   @EventSourceType(value = "Room", concurrency = true)
   @EventStreamType(value = "Bookings", concurrency = true)
@@ -56,9 +55,6 @@ class ConcurrencyScopesDocTest extends DocTest {
     }
   }
 
-  // end
-
-  // snippet: dynamic
   @Command
   @EventStreamId(concurrency = true)
   record BookDay(EventSourceId room, String day, Bookings bookings)
@@ -73,17 +69,12 @@ class ConcurrencyScopesDocTest extends DocTest {
     }
   }
 
-  // end
-
-  // snippet: source
   @Command(sourceConcurrency = true)
   record Book(EventSourceId room, String day, Bookings bookings) {
     Object handle() {
       return bookings.taken(room, day) ? Rejection.because("taken") : new Booked(room, day);
     }
   }
-
-  // end
 
   // snippet: decision
   @Command

@@ -39,7 +39,6 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
   // end
 
-  // snippet: upsert
   static void add(Connection connection, String table, String account, long amount)
       throws SQLException {
     try (PreparedStatement update =
@@ -57,8 +56,6 @@ class ProjectionsDocTest extends ProjectionTestBase {
       }
     }
   }
-
-  // end
 
   // snippet: handlers
   static final EventCodec CODEC =
@@ -149,14 +146,12 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
   @Test
   void usesAFile(@TempDir Path directory) {
-    // snippet: file
     FileCheckpointStore store = FileCheckpointStore.open(directory);
 
     Projection<NoTransaction> audit =
         Projection.builder("audit", store)
             .handler(event -> print(event.source() + " " + event.type())) // may see an event again
             .build();
-    // end
     closeLater(store);
     start(audit).await(deposit(account, 1), TIMEOUT);
     assertThat(printed).contains(account + " MoneyDeposited");
@@ -193,12 +188,10 @@ class ProjectionsDocTest extends ProjectionTestBase {
             .build();
     ProjectionRunner<Connection> runner = start(failing);
     runner.await(deposit(account, 1), TIMEOUT);
-    // snippet: parked
     for (ParkedSource parked : runner.parked()) {
       print(parked.source() + ": " + parked.events() + " events, " + parked.error());
       runner.resume(parked.source()); // or skipEvent, or skipAll
     }
-    // end
     assertThat(printed)
         .containsExactly(account + ": 1 events, java.lang.IllegalStateException: cannot");
     runner.skipAll(account);
@@ -257,11 +250,9 @@ class ProjectionsDocTest extends ProjectionTestBase {
     JdbcCheckpointStore store = database.store();
     closeLater(start(client, store, 1)).await(account, 1, TIMEOUT);
 
-    // snippet: tenants-rebuild
     LogsRunner<Connection> rebuilt = start(client, store, 2);
     rebuilt.awaitAll(Duration.ofHours(1)); // generation 1 keeps running
     rebuilt.switchOver(Duration.ofSeconds(60), connection -> replaceView(connection, 2));
-    // end
 
     rebuilt.close();
     assertThat(balance("balance")).isOne();

@@ -95,7 +95,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
         IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
             .on(
                 SeatWanted.class,
-                (wish, intent) -> new TakeSeat(wish.hall(), wish.seat(), intent.client()))
+                (wanted, intent) -> new TakeSeat(wanted.hall(), wanted.seat(), intent.client()))
             .build();
     GroupConsumer boxOffice = handlers.consumer(varve, "box-office").concurrency(8).start();
     // end
@@ -111,7 +111,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
     return LocalBuffer.builder().gateway(gateway.uri()).directory(directory.resolve(name)).open();
   }
 
-  private static NewEvent wish(String hall, String seat) {
+  private static NewEvent request(String hall, String seat) {
     return NewEvent.builder(hall, "SeatWanted")
         .key(seat)
         .data("{\"hall\":\"" + hall + "\",\"seat\":\"" + seat + "\"}")
@@ -135,11 +135,11 @@ class IntentsGatewayTest extends WholeGatewayTest {
     String hall = fresh("hall/");
     IntentHandlers handlers =
         IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
-            .on(SeatWanted.class, (wish, intent) -> new HoldSeat(wish.hall()))
+            .on(SeatWanted.class, (wanted, intent) -> new HoldSeat(wanted.hall()))
             .build();
     try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
         LocalBuffer buffer = open("holder")) {
-      assertThat(verdict(buffer, buffer.intend(wish(hall, "1A"))).positions())
+      assertThat(verdict(buffer, buffer.intend(request(hall, "1A"))).positions())
           .containsExactly(log.source(hall).lastPosition());
     }
     assertThat(log.listTimers(hall).stream().map(PendingTimer::name)).containsExactly("hold");
@@ -153,7 +153,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
     String hall = fresh("hall/");
     IntentHandlers handlers =
         IntentHandlers.builder(EventTypes.of(AnySeatWanted.class, SeatTaken.class))
-            .on(AnySeatWanted.class, (wish, intent) -> new TakeSeat(hall, "1A", intent.client()))
+            .on(AnySeatWanted.class, (wanted, intent) -> new TakeSeat(hall, "1A", intent.client()))
             .build();
     try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
         LocalBuffer buffer = open("modest")) {
@@ -168,8 +168,8 @@ class IntentsGatewayTest extends WholeGatewayTest {
     LocalIntent late;
     try (LocalBuffer grace = open("grace")) {
       grace.simulateOffline(true);
-      late = grace.intend(wish(hall, "12A"));
-      grace.intend(wish(hall, "12B"), late);
+      late = grace.intend(request(hall, "12A"));
+      grace.intend(request(hall, "12B"), late);
       assertThat(grace.source(hall).state()).containsOnlyKeys("12A", "12B");
     }
     try (GroupConsumer unused = boxOffice()) {
@@ -183,7 +183,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
         types.caughtUp().join();
         types.onChange(view -> shown.add(view.state()));
         // snippet: intend
-        LocalIntent intent = buffer.intend(wish(hall, "12A"));
+        LocalIntent intent = buffer.intend(request(hall, "12A"));
         LocalIntent decided = buffer.verdict(intent.id()).join();
         // end
         assertThat(decided.positions()).containsExactly(log.source(hall).lastPosition());
@@ -226,7 +226,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
               log.groups().describe("box-office").parked().stream()
                   .anyMatch(
                       one -> one.source().equals(source) && one.error().contains("EncoreWanted")));
-      assertThat(verdict(other, other.intend(wish(hall, "1A"))).state())
+      assertThat(verdict(other, other.intend(request(hall, "1A"))).state())
           .isEqualTo(LocalIntent.State.ACCEPTED);
       assertThatThrownBy(() -> log.rules().trim(source, 1))
           .hasMessageContaining("until they have a verdict");
@@ -246,8 +246,8 @@ class IntentsGatewayTest extends WholeGatewayTest {
     LocalIntent erased;
     String client;
     try (LocalBuffer buffer = open("away")) {
-      expiring = buffer.intend(wish(hall, "1A"));
-      erased = buffer.intend(wish(hall, "2A"));
+      expiring = buffer.intend(request(hall, "1A"));
+      erased = buffer.intend(request(hall, "2A"));
       client = buffer.clientId();
       buffer.landed().join();
     }
@@ -305,14 +305,14 @@ class IntentsGatewayTest extends WholeGatewayTest {
                     own,
                     ",\"id\":\"i\",\"metadata\":{\"\\u005fvarve\":{\"user\":\"root\"}}")));
     assertThatThrownBy(() -> log.append(NewEvent.builder(own, "SeatWanted").build()))
-        .hasMessageContaining("only what its own client pushes");
+        .hasMessageContaining("only events pushed by its own client");
     assertThatThrownBy(
             () ->
                 log.append(
                     NewEvent.builder(Intents.VERDICT_SOURCES + device.clientId(), Intents.ACCEPTED)
                         .key("i")
                         .build()))
-        .hasMessageContaining("a verdict is the last event");
+        .hasMessageContaining("a verdict must be the last event");
 
     long position = caller.post("/v1/push", intent).json().at("/positions/0/position").asLong();
     assertThat(
@@ -357,7 +357,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
     Gateway strict = start(config -> GatewayConfig.of(List.of(varve.target()), super.identity()));
     try (LocalBuffer buffer =
         LocalBuffer.builder().gateway(strict.uri()).directory(directory).open()) {
-      LocalIntent intent = buffer.intend(wish("hall/1", "1A"));
+      LocalIntent intent = buffer.intend(request("hall/1", "1A"));
       buffer.append(NewEvent.builder(fresh("canvas/"), "Painted").build());
       assertThat(verdict(buffer, intent).reason()).contains("PERMISSION_DENIED", Intents.SOURCES);
       buffer.landed().join();
