@@ -80,7 +80,8 @@ public record Filter(
    */
   public Filter under(String prefix, String... more) {
     if (!sourcePrefixes.isEmpty()) {
-      throw new IllegalArgumentException("the filter already has source prefixes: " + sourcePrefixes);
+      throw new IllegalArgumentException(
+          "the filter already has source prefixes: " + sourcePrefixes);
     }
     return new Filter(
         anyOf, exceptTypes, Stream.concat(Stream.of(prefix), Stream.of(more)).toList());

@@ -61,7 +61,8 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default VarveClient log(String name) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support multiple logs");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support multiple logs");
   }
 
   /** Returns the name of this client's log. The default implementation returns "default". */
@@ -75,7 +76,8 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default Logs logs() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support multiple logs");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support multiple logs");
   }
 
   /**
@@ -250,7 +252,8 @@ public interface VarveClient extends AutoCloseable {
    * @throws UnsupportedOperationException in the default implementation
    */
   default CompletableFuture<EventsPage> readPageAsync(ReadOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support readPageAsync");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support readPageAsync");
   }
 
   /**

@@ -33,8 +33,8 @@ final class SecuritySettings {
     List<String> given = FILES.stream().filter(key -> !section.text(key, "").isEmpty()).toList();
     List<String> names = section.texts("nodeNames", List.of(NodeTls.NODE_NAME));
     if (!names.stream().allMatch(name -> name.matches("[A-Za-z0-9*][A-Za-z0-9.-]*"))) {
-      throw section.refused("nodeNames",
-          "must be DNS names, as they appear in certificates: " + names);
+      throw section.refused(
+          "nodeNames", "must be DNS names, as they appear in certificates: " + names);
     }
     String clients = section.text("clientCertificates", "required");
     if (!List.of("required", "optional").contains(clients)) {

@@ -74,7 +74,7 @@ class MembershipApiTest {
     invalid("id", "an id must have 1 to 64 characters", add(""));
     invalid("id", "is 'a b'", add("a b"));
     invalid("peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
-    invalid("client_address", "the port is not", add("n4").setClientAddress("127.0.0.1:0"));
+    invalid("client_address", "the port must be", add("n4").setClientAddress("127.0.0.1:0"));
     invalid(
         "client_address",
         "is the same as peer_address",

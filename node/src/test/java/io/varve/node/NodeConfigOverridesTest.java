@@ -118,11 +118,11 @@ class NodeConfigOverridesTest {
           VARVE_LIMITS_APPEND_BYTES     | 5MiB | VARVE_LIMITS_APPEND_BYTES: 'limits.appendBytes' must be from 1 to 4MiB, not '5MiB'
           VARVE_MEMBERS                 | n1   | VARVE_MEMBERS: 'members' must be a list, such as [{id: n1, peer
           VARVE_MEMBERS                 | [{id: n1}] | VARVE_MEMBERS: 'members[0].peerAddress' is required
-          VARVE_MEMBERS                 | [{id: n1,  | VARVE_MEMBERS: not YAML:
+          VARVE_MEMBERS                 | [{id: n1,  | VARVE_MEMBERS: invalid YAML:
           VARVE_NODE_ID                 | n9   | VARVE_NODE_ID: 'nodeId': 'n9' is not a member; the members are n1, n2
-          VARVE_TUNING_READWORKERS      | 4    | VARVE_TUNING_READWORKERS: no key has this environment variable; did you mean VARVE_TUNING_READ_WORKERS?
-          VARVE_NODEID                  | n1   | VARVE_NODEID: no key has this environment variable; did you mean VARVE_NODE_ID?
-          VARVE_COMPLETELY_ELSEWHERE    | 4    | VARVE_COMPLETELY_ELSEWHERE: no key has this environment variable; docs/configuration.md
+          VARVE_TUNING_READWORKERS      | 4    | VARVE_TUNING_READWORKERS: unknown environment variable; did you mean VARVE_TUNING_READ_WORKERS?
+          VARVE_NODEID                  | n1   | VARVE_NODEID: unknown environment variable; did you mean VARVE_NODE_ID?
+          VARVE_COMPLETELY_ELSEWHERE    | 4    | VARVE_COMPLETELY_ELSEWHERE: unknown environment variable; docs/configuration.md
           """)
   void whatAVariableSaysWronglyIsRefusedWithItsName(String name, String value, String message) {
     assertThatThrownBy(() -> parse(Map.of(name, value)))
@@ -192,6 +192,6 @@ class NodeConfigOverridesTest {
                     Map.of("VARVE_TUNING_READ_WORKERS", "9")))
         .hasMessageStartingWith("line 6: 'tuning' must be a section");
     assertThatThrownBy(() -> parse(FILE + "---\nnodeId: n2\n", Map.of()))
-        .hasMessage("line 10: a second document begins; one is read");
+        .hasMessage("line 10: found a second YAML document; only one is allowed");
   }
 }

@@ -175,7 +175,7 @@ class NodeConfigTest {
       delimiter = '|',
       textBlock =
           """
-          limts: {}                        | line 7: unknown key 'limts'; did you mean 'limits'? Known here: adminListen, clientAddress, clientDomain
+          limts: {}                        | line 7: unknown key 'limts'; did you mean 'limits'? Valid keys: adminListen, clientAddress, clientDomain
           limits: {events: 0}              | line 7: 'limits.events' must be from 1 to 4096, not '0'
           limits: {events: many}           | line 7: 'limits.events' must be a whole number from 1 to 4096, not 'many'
           limits: {payloadBytes: 1MB}      | line 7: 'limits.payloadBytes' must be a number of bytes, such as
@@ -187,12 +187,12 @@ class NodeConfigTest {
           tuning: {electionTimeoutMin: 2s, electionTimeoutMax: 1s} | line 7: 'tuning.electionTimeoutMax': must not be less
           listen: here                     | line 7: 'listen': not HOST:PORT: 'here'
           peerListen: ':4521'              | line 7: 'peerListen': not HOST:PORT: ':4521'
-          peerListen: here:0               | line 7: 'peerListen': the port is not 1 to 65535: 'here:0'
+          peerListen: here:0               | line 7: 'peerListen': the port must be 1 to 65535: 'here:0'
           adminListen: 4522                | line 7: 'adminListen': not HOST:PORT: '4522'
           adminListen: '[node-1]:4522'     | line 7: 'adminListen': not HOST:PORT, nor [IPv6 address]:PORT: '[node-1]:4522'
           listen: [a, b]                   | line 7: 'listen' must be a value, not a list
           nodeId: n1                       | line 7: 'nodeId' is set twice
-          '"unclosed'                      | not YAML: while scanning a quoted scalar in
+          '"unclosed'                      | invalid YAML: while scanning a quoted scalar in
           """)
   void whatCannotBeIsRefusedWithItsPlace(String line, String message) {
     assertThatThrownBy(() -> NodeConfigFile.parse(MINIMAL + line + "\n"))
@@ -227,7 +227,7 @@ class NodeConfigTest {
     String member = MINIMAL + "  - {id: n2, peerAddress: '::1:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(member))
         .hasMessage(
-            "line 7: 'members[1].peerAddress': an IPv6 address stands in brackets: '[::1]:1', not"
+            "line 7: 'members[1].peerAddress': an IPv6 address must be in brackets: '[::1]:1', not"
                 + " '::1:1'");
   }
 
@@ -293,7 +293,7 @@ class NodeConfigTest {
         .hasMessage("line 7: 'members[1].id': 'n1' occurs twice");
     String port = MINIMAL + "  - {id: n2, peerAddress: 'h:70000', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(port))
-        .hasMessageStartingWith("line 7: 'members[1].peerAddress': the port is not 1 to 65535");
+        .hasMessageStartingWith("line 7: 'members[1].peerAddress': the port must be 1 to 65535");
     String id = MINIMAL + "  - {id: 'n 2', peerAddress: 'h:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(id))
         .hasMessageStartingWith("line 7: 'members[1].id': an id must have 1 to 64 characters");
@@ -322,7 +322,9 @@ class NodeConfigTest {
   void whatIsMissingMayBeThereUnderAnotherName(String key) {
     assertThatThrownBy(() -> NodeConfigFile.parse("nodeId: n1\n" + key + ": /d\n"))
         .hasMessage(
-            "line 2: unknown key '" + key + "'; did you mean 'dataDirectory'? That is required");
+            "line 2: unknown key '"
+                + key
+                + "'; did you mean 'dataDirectory'? That key is required");
   }
 
   /** As editors and shells on Windows save it. */

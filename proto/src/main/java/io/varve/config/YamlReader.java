@@ -50,7 +50,8 @@ final class YamlReader {
             value.origin() + ": expected keys, found " + value.kind() + cause);
       }
       if (parser.nextToken() != null) {
-        throw new ConfigException(line.get() + ": found a second YAML document; only one is allowed");
+        throw new ConfigException(
+            line.get() + ": found a second YAML document; only one is allowed");
       }
       return section;
     } catch (JsonProcessingException e) {

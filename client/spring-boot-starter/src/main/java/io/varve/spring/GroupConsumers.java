@@ -83,7 +83,8 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
       }
     }
     if (options.log() != null && options.logPrefix() != null) {
-      throw new IllegalStateException("varve.groups." + group + " has both log and log-prefix: set only one");
+      throw new IllegalStateException(
+          "varve.groups." + group + " has both log and log-prefix: set only one");
     }
     VarveClient log = options.log() == null ? client : client.log(options.log());
     String prefix = options.logPrefix();

@@ -94,7 +94,8 @@ class VarveStarterTest {
             context ->
                 assertThat(context)
                     .getFailure()
-                    .hasStackTraceContaining("a certificate and its private key must be set together"));
+                    .hasStackTraceContaining(
+                        "a certificate and its private key must be set together"));
     application
         .withBean(VarveClientCustomizer.class, () -> builder -> builder.target("nowhere"))
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining("nowhere"));

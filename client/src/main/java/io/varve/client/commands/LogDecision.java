@@ -185,9 +185,7 @@ final class LogDecision implements Decision {
   private void requireActive() {
     if (over.get()) {
       throw new IllegalStateException(
-          "command "
-              + command.getName()
-              + ": its Decision was used after handle() had returned");
+          "command " + command.getName() + ": its Decision was used after handle() had returned");
     }
     if (Thread.currentThread() != thread) {
       throw new IllegalStateException(

@@ -70,8 +70,7 @@ final class DefaultGroups implements Groups {
   @Override
   public Groups inLog(String log) {
     if (logs.getLogPrefix().isEmpty()) {
-      throw new IllegalStateException(
-          "inLog requires a log prefix: use client.log(name).groups()");
+      throw new IllegalStateException("inLog requires a log prefix: use client.log(name).groups()");
     }
     return new DefaultGroups(calls.ofLog(log), logs.toBuilder().setLog(log).build());
   }

@@ -106,7 +106,7 @@ final class IntentTracker implements Fold<Boolean> {
             ? JSON.createObjectNode()
             : parse(wish.metadata().toUtf8(), JsonNode.class);
     if (!(metadata instanceof ObjectNode object)) {
-      throw new IllegalArgumentException("wish.metadata: must be a JSON object");
+      throw new IllegalArgumentException("an intent's metadata must be a JSON object");
     }
     if (!intent.buildsOn.isEmpty()) {
       object.put(Intents.BUILDS_ON, intent.buildsOn);

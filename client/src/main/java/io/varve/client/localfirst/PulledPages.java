@@ -60,7 +60,8 @@ final class PulledPages {
       long next = page.fields().number("next");
       more = page.fields().truth("more");
       if (next < after || (more && next == after)) {
-        throw GatewayException.invalidAnswer("the page after " + after + " has an invalid 'next': " + next);
+        throw GatewayException.invalidAnswer(
+            "the page after " + after + " has an invalid 'next': " + next);
       }
       List<Pulled> items = new ArrayList<>(page.events());
       items.add(new Pulled.UpTo(next, false));

@@ -190,7 +190,8 @@ final class PulledStream {
     }
     long at = head.number("head");
     if (open.values().stream().allMatch(followed -> followed.position() <= at)) {
-      throw GatewayException.of(0, "RESET", "the gateway's head is behind the events already pulled");
+      throw GatewayException.of(
+          0, "RESET", "the gateway's head is behind the events already pulled");
     }
     sync.change(
         ledger -> {

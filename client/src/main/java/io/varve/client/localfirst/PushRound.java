@@ -52,7 +52,8 @@ final class PushRound implements SyncLoop.Round {
     long through = answer.number("landedThrough");
     for (long number = run.first(); number <= run.last(); number++) {
       if (!positions.containsKey(number) || through < run.last()) {
-        throw GatewayException.invalidAnswer("the push response does not confirm sequence number " + number);
+        throw GatewayException.invalidAnswer(
+            "the push response does not confirm sequence number " + number);
       }
     }
     if (!sync.requireSameLog(answer.logIdentity())) {

@@ -15,7 +15,8 @@ public record Checkpoint(
   public Checkpoint {
     parked = List.copyOf(parked);
     if (token < 0 || position < 0) {
-      throw new IllegalArgumentException("token and position must not be negative: token " + token + ", position " + position);
+      throw new IllegalArgumentException(
+          "token and position must not be negative: token " + token + ", position " + position);
     }
   }
 }

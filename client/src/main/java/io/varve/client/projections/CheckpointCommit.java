@@ -25,7 +25,10 @@ public record CheckpointCommit(
     changes = List.copyOf(changes);
     if (fromPosition < 0 || toPosition < fromPosition) {
       throw new IllegalArgumentException(
-          "a checkpoint cannot be negative or move backwards: " + fromPosition + " to " + toPosition);
+          "a checkpoint cannot be negative or move backwards: "
+              + fromPosition
+              + " to "
+              + toPosition);
     }
   }
 

@@ -106,7 +106,9 @@ public final class Projection<T> {
             () ->
                 new EventsGoneException(
                     missing,
-                    "projection " + this + " would be incomplete without them; set onMissing to handle gaps"))
+                    "projection "
+                        + this
+                        + " would be incomplete without them; set onMissing to handle gaps"))
         .accept(missing);
   }
 

@@ -145,7 +145,8 @@ final class EventSourceIdJson {
         return by instanceof Method method ? method.invoke(null, value) : EventSourceId.of(value);
       } catch (InvocationTargetException refused) {
         throw new IllegalArgumentException(
-            type.getName() + " rejected '" + value + "': " + refused.getCause(), refused.getCause());
+            type.getName() + " rejected '" + value + "': " + refused.getCause(),
+            refused.getCause());
       } catch (ReflectiveOperationException e) {
         throw new IllegalArgumentException(type.getName() + ": " + e.getMessage(), e);
       }

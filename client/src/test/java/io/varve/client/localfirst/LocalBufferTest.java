@@ -713,7 +713,8 @@ class LocalBufferTest {
         .hasMessageContaining("gateway: must be http://");
     assertThatThrownBy(() -> LocalBuffer.builder().name(""))
         .hasMessageContaining("name: must be non-empty");
-    assertThatThrownBy(() -> LocalBuffer.builder().open()).hasMessageContaining("gateway: at least one");
+    assertThatThrownBy(() -> LocalBuffer.builder().open())
+        .hasMessageContaining("gateway: at least one");
     KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
     rsa.initialize(1024);
     assertThatThrownBy(() -> open(builder("b").gateway(NOWHERE).keyPair(rsa.generateKeyPair())))

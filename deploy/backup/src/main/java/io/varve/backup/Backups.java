@@ -182,7 +182,8 @@ public final class Backups {
       }
       Optional<UUID> identity = store.settings().map(founded -> Ids.of(founded.logIdentity()));
       if (!identity.equals(Optional.of(backup.logIdentity()))) {
-        throw broken(backup, "its store belongs to the log " + identity.map(UUID::toString).orElse("-"));
+        throw broken(
+            backup, "its store belongs to the log " + identity.map(UUID::toString).orElse("-"));
       }
       if (backup
           .summary()

@@ -87,7 +87,8 @@ final class TargetLease implements AutoCloseable {
         marks.stream()
             .filter(mark -> mark.name().equals(name))
             .findFirst()
-            .orElseThrow(() -> new IOException(target + " does not list a file that was just written to it"))
+            .orElseThrow(
+                () -> new IOException(target + " does not list a file that was just written to it"))
             .modified();
     return marks.stream()
         .filter(mark -> mark.name().startsWith(kind) && !mark.name().equals(name))

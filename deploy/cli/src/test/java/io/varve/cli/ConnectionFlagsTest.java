@@ -115,7 +115,7 @@ class ConnectionFlagsTest {
 
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.err())
-        .startsWith("varve: cannot encrypt with " + path("client.key") + ", which must be PEM")
+        .startsWith("varve: cannot use " + path("client.key") + " for TLS: it must be a PEM")
         .doesNotContain("\tat ");
   }
 

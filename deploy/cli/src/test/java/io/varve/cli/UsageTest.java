@@ -73,7 +73,7 @@ class UsageTest {
         mistake("a command is missing", "token"),
         mistake("Missing required option: '--out=FILE'", "token", "keygen"),
         mistake("give exactly one of --client, --jti and --user", "token", "revoke"),
-        mistake("--client: a client's id is", "token", "revoke", "--client", "x"),
+        mistake("--client: a client id must be", "token", "revoke", "--client", "x"),
         mistake("Invalid value for option '--jti'", "token", "revoke", "--jti", "x"),
         mistake(
             "name at least one of --read, --append, --name",
@@ -82,7 +82,7 @@ class UsageTest {
             "--client",
             "NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs"),
         mistake(
-            "--read, --append, --log: a prefix to append covers whatever begins with it: write 'a/'",
+            "--read, --append, --log: a prefix to append needs no wildcard: write 'a/'",
             "token",
             "register",
             "--public-key",

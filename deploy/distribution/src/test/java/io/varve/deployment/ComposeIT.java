@@ -102,7 +102,7 @@ class ComposeIT {
       assertThat(
               place.run(
                   ". deploy/secrets/administrator.sh; ! VARVE_TOKEN= ./varve head --target localhost:4520"))
-          .contains("asks for an access token");
+          .contains("requires an access token");
       // The dashboard's panels of groups are empty until there is one.
       varve("group", "create", "watched");
       String token = varve("access", "create", "service", "--rights", "read,append");

@@ -279,7 +279,7 @@ class TimersTest {
             AppendRequest.builder().origin(Origin.of("device", "buffer", 1)),
             AppendRequest.builder().recorded(Instant.now()))) {
       assertThatThrownBy(() -> log.append(request.timer(inAnHour("a")).build()))
-          .hasMessageContaining("has no timers");
+          .hasMessageContaining("cannot have timers");
     }
     assertThatThrownBy(() -> append(Timer.after(HOUR, "t", new Reminded(""))))
         .hasMessageContaining("pass a NewEvent");

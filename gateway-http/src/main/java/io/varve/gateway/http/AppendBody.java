@@ -72,8 +72,8 @@ record AppendBody(
         case "events" -> value.array(name, index -> events.add(event(entry(name, index), value)));
         case "timers" -> value.array(name, index -> timers.add(timer(entry(name, index), value)));
         case "conditions" -> value.array(name, index -> condition(index, value));
-        default -> throw ProblemException.invalid(name,
-            "unknown field '" + name + "' in an append");
+        default ->
+            throw ProblemException.invalid(name, "unknown field '" + name + "' in an append");
       }
     }
 
@@ -187,8 +187,8 @@ record AppendBody(
           scope = true;
           value.skip();
         }
-        default -> throw ProblemException.invalid(field,
-            "unknown field '" + name + "' in a condition");
+        default ->
+            throw ProblemException.invalid(field, "unknown field '" + name + "' in a condition");
       }
     }
 
@@ -208,8 +208,7 @@ record AppendBody(
 
     Condition condition() {
       if (source.isEmpty()) {
-        throw ProblemException.invalid(
-            path + ".source", "a version condition needs a 'source'");
+        throw ProblemException.invalid(path + ".source", "a version condition needs a 'source'");
       }
       return new ExpectedVersion(
           source,

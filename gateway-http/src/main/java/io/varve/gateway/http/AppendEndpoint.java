@@ -272,8 +272,7 @@ final class AppendEndpoint implements Endpoint {
   private static String conditionSource(String header, Optional<String> source) {
     return source.orElseThrow(
         () ->
-            ProblemException.invalid(
-                header, "'" + header + "' requires a source: add ?source=…"));
+            ProblemException.invalid(header, "'" + header + "' requires a source: add ?source=…"));
   }
 
   private static UUID key(String header) {

@@ -121,8 +121,8 @@ final class ErasureEndpoint {
     try {
       return JSON.readTree(text);
     } catch (JsonProcessingException e) {
-      throw ProblemException.invalid(Bodies.BODY,
-          "the body is not JSON: " + e.getOriginalMessage());
+      throw ProblemException.invalid(
+          Bodies.BODY, "the body is not JSON: " + e.getOriginalMessage());
     }
   }
 

@@ -115,8 +115,8 @@ record PushBody(
         throw ProblemException.invalid("bufferId", "a push needs a 'bufferId'");
       }
       if (!run || elements.isEmpty()) {
-        throw ProblemException.invalid("events",
-            "a push needs 'events' with 1 to " + MAX_ELEMENTS + " elements");
+        throw ProblemException.invalid(
+            "events", "a push needs 'events' with 1 to " + MAX_ELEMENTS + " elements");
       }
       return new PushBody(logIdentity, clientId, bufferId.get(), firstSequence, elements);
     }
@@ -131,8 +131,8 @@ record PushBody(
 
     private void element(int index, JsonReader value) {
       if (index == MAX_ELEMENTS) {
-        throw ProblemException.invalid("events",
-            "too many events in one push (limit " + MAX_ELEMENTS + ")");
+        throw ProblemException.invalid(
+            "events", "too many events in one push (limit " + MAX_ELEMENTS + ")");
       }
       String path = "events[" + index + "]";
       int begin = value.begin();
@@ -194,8 +194,8 @@ record PushBody(
         other = name;
         value.skip();
       } else {
-        throw ProblemException.invalid(path + "." + name,
-            "unknown field '" + name + "' in an event");
+        throw ProblemException.invalid(
+            path + "." + name, "unknown field '" + name + "' in an event");
       }
     }
 

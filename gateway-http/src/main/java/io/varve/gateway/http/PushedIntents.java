@@ -38,8 +38,7 @@ final class PushedIntents {
             value.skip();
           });
     } catch (ProblemException e) {
-      throw ProblemException.invalid(
-          field, "invalid intent metadata: " + e.problem().detail());
+      throw ProblemException.invalid(field, "invalid intent metadata: " + e.problem().detail());
     }
   }
 

@@ -68,8 +68,7 @@ public final class Routes implements AutoCloseable {
     this.router = router;
     this.limits = limits;
     this.appends = new AppendMetrics(registry);
-    this.parsing =
-        new Workers("varve-gateway-parse", "request bodies", PARSERS, QUEUED_PARSES);
+    this.parsing = new Workers("varve-gateway-parse", "request bodies", PARSERS, QUEUED_PARSES);
     this.reading =
         new Workers("varve-gateway-read", "pages", limits.readers(), limits.queuedReads());
     this.erasures = new ErasureEndpoint(administrators, reading);

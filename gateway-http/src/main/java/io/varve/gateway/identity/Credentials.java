@@ -88,8 +88,8 @@ final class Credentials {
     tokens.remove(""); // A cookie that was cleared.
     if (tokens.size() > 1) {
       throw new ProblemException(
-          Problem.invalid("Cookie",
-              "the request has several '" + COOKIE + "' cookies with different values"));
+          Problem.invalid(
+              "Cookie", "the request has several '" + COOKIE + "' cookies with different values"));
     }
     return tokens.stream().findFirst();
   }

@@ -202,9 +202,9 @@ public record IdentityOptions(
               .count()
           > 1) {
         throw new IllegalArgumentException(
-            one.url() +
-                " must be listed only once, and its userPrefix must not be a prefix of another"
-                    + " issuer's");
+            one.url()
+                + " must be listed only once, and its userPrefix must not be a prefix of another"
+                + " issuer's");
       }
     }
   }

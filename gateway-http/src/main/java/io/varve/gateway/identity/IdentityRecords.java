@@ -309,8 +309,8 @@ public final class IdentityRecords {
   private static long number(JsonNode json, String name) {
     JsonNode value = json.path(name);
     if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw new IdentityFormatException(name,
-          "'" + name + "' is required and must be a whole number");
+      throw new IdentityFormatException(
+          name, "'" + name + "' is required and must be a whole number");
     }
     return value.longValue();
   }

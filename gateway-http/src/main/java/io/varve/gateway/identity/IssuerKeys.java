@@ -72,8 +72,8 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
       Map<String, Object> said =
           JSONObjectUtils.parse(http.retrieveResource(discovery).getContent());
       if (!issuer.url().equals(said.get("issuer"))) {
-        throw new IOException(discovery +
-            " belongs to a different issuer, '" + said.get("issuer") + "'");
+        throw new IOException(
+            discovery + " belongs to a different issuer, '" + said.get("issuer") + "'");
       }
       return url(String.valueOf(said.get("jwks_uri")));
     } catch (ParseException | IllegalArgumentException e) {

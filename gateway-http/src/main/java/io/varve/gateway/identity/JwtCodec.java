@@ -115,8 +115,7 @@ final class JwtCodec {
     }
     String keyId = header.getKeyID();
     JWSVerifier verifier =
-        keys.verifier(keyId)
-            .orElseThrow(() -> kind.refused("was signed with an unknown key"));
+        keys.verifier(keyId).orElseThrow(() -> kind.refused("was signed with an unknown key"));
     try {
       if (!signed.verify(verifier)) {
         throw kind.refused("has an invalid signature");

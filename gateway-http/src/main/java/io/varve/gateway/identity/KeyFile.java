@@ -91,8 +91,8 @@ final class KeyFile {
       return SavedText.read(in, MAX_BYTES)
           .orElseThrow(
               () ->
-                  new IdentityFormatException("", file +
-                      " is larger than " + MAX_BYTES + " bytes"));
+                  new IdentityFormatException(
+                      "", file + " is larger than " + MAX_BYTES + " bytes"));
     } catch (NoSuchFileException e) {
       throw new IdentityFormatException("", "there is no " + file + ": " + remedy);
     } catch (IOException e) {

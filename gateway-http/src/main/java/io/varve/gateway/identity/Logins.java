@@ -124,8 +124,9 @@ final class Logins implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(
           new ProblemException(
-              Problem.of(ProblemCode.OVERLOADED, WAITING +
-                  " logins are already waiting to be verified")
+              Problem.of(
+                      ProblemCode.OVERLOADED,
+                      WAITING + " logins are already waiting to be verified")
                   .retryAfter(RETRY)));
     }
   }
@@ -142,8 +143,9 @@ final class Logins implements AutoCloseable {
         issuerOf(token)
             .map(byUrl::get)
             .orElseThrow(
-                () -> refused(
-                    "is not a signed JSON Web Token from an issuer that this gateway trusts"));
+                () ->
+                    refused(
+                        "is not a signed JSON Web Token from an issuer that this gateway trusts"));
     Issuer issuer = trusted.issuer();
     try {
       JWTClaimsSet claims = trusted.verifier().process(token, null);

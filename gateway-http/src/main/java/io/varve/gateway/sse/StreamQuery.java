@@ -75,16 +75,15 @@ record StreamQuery(
     SortedSet<String> sources = names(query, "source", 0);
     SortedSet<String> prefixes = names(query, "under", sources.size());
     if (!prefixes.isEmpty() && (query.has("filter") || query.has("prefix"))) {
-      throw ProblemException.invalid("under",
-          "'under' cannot be combined with 'filter' or 'prefix'");
+      throw ProblemException.invalid(
+          "under", "'under' cannot be combined with 'filter' or 'prefix'");
     }
     if (!sources.isEmpty() && query.has("filter")) {
       throw ProblemException.invalid("filter", "specify sources or a filter, not both");
     }
     Optional<Filter> filter = query.filterAndPrefix();
     if (headers.getAll(LAST_EVENT_ID).size() > 1) {
-      throw ProblemException.invalid(
-          "Last-Event-ID", "duplicate Last-Event-ID header");
+      throw ProblemException.invalid("Last-Event-ID", "duplicate Last-Event-ID header");
     }
     // Validated even when a last event id overrides it.
     OptionalLong after =

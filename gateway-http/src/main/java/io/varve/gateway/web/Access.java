@@ -132,8 +132,8 @@ public final class Access {
           field);
     }
     if (!caller.grants().mayAppend(source)) {
-      throw ungranted(caller,
-          "this client has no grant to append to source '" + source + "'", field);
+      throw ungranted(
+          caller, "this client has no grant to append to source '" + source + "'", field);
     }
     requireType(caller, event, path);
   }
@@ -166,9 +166,8 @@ public final class Access {
   private static void requireType(Caller caller, NewEvent event, String path) {
     if (!caller.grants().mayAppendType(event.type())) {
       throw denied(
-          "this client has no grant to append events of type '"
-              + event.type()
-              + "'", path + ".type");
+          "this client has no grant to append events of type '" + event.type() + "'",
+          path + ".type");
     }
   }
 

@@ -27,8 +27,7 @@ public final class Bodies {
   public static MediaType type(RequestHeaders headers) {
     List<String> all = headers.getAll(HttpHeaderNames.CONTENT_TYPE);
     if (all.isEmpty()) {
-      throw unsupported(
-          CONTENT_TYPE, "the Content-Type header is missing");
+      throw unsupported(CONTENT_TYPE, "the Content-Type header is missing");
     }
     if (all.size() > 1) {
       throw ProblemException.invalid(

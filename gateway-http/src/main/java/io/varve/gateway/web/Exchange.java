@@ -58,8 +58,8 @@ public final class Exchange {
    * @throws IllegalStateException on a public route
    */
   public Caller caller() {
-    return caller.orElseThrow(() -> new IllegalStateException(
-        "the caller has not been authenticated"));
+    return caller.orElseThrow(
+        () -> new IllegalStateException("the caller has not been authenticated"));
   }
 
   /** The log identity the query expects. */
@@ -71,8 +71,8 @@ public final class Exchange {
   public Optional<UUID> expectedIdentity(Optional<UUID> ofBody) {
     Optional<UUID> expected = expectedIdentity();
     if (expected.isPresent() && ofBody.isPresent() && !expected.equals(ofBody)) {
-      throw ProblemException.invalid("logIdentity",
-          "the query and the body specify different log identities");
+      throw ProblemException.invalid(
+          "logIdentity", "the query and the body specify different log identities");
     }
     return expected.or(() -> ofBody);
   }
@@ -81,8 +81,8 @@ public final class Exchange {
   public Optional<String> header(String name) {
     List<String> all = request.headers().getAll(name);
     if (all.size() > 1) {
-      throw ProblemException.invalid(name,
-          "header '" + name + "' appears " + all.size() + " times");
+      throw ProblemException.invalid(
+          name, "header '" + name + "' appears " + all.size() + " times");
     }
     return all.stream().findFirst().map(String::strip);
   }
@@ -138,6 +138,7 @@ public final class Exchange {
   static Problem tooLarge(long max) {
     return Problem.of(
         ProblemCode.PAYLOAD_TOO_LARGE,
-            "the request body is too large (limit " + max + " bytes)", Bodies.BODY);
+        "the request body is too large (limit " + max + " bytes)",
+        Bodies.BODY);
   }
 }

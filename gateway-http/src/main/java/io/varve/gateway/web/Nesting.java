@@ -54,11 +54,10 @@ public final class Nesting {
 
   /** Returns the error message for excessive nesting at a path. */
   public static String tooDeep(String path) {
-    return
-        "'"
-            + path
-            + "' is nested too deeply (limit "
-            + MAX_DEPTH
-            + " levels of objects and arrays)";
+    return "'"
+        + path
+        + "' is nested too deeply (limit "
+        + MAX_DEPTH
+        + " levels of objects and arrays)";
   }
 }

@@ -113,8 +113,8 @@ public final class Query {
   /** Rejects a query that has both parameters. */
   public void exclude(String one, String other) {
     if (has(one) && has(other)) {
-      throw ProblemException.invalid(other,
-          "'" + one + "' and '" + other + "' are mutually exclusive");
+      throw ProblemException.invalid(
+          other, "'" + one + "' and '" + other + "' are mutually exclusive");
     }
   }
 

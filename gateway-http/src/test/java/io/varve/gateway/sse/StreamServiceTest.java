@@ -544,7 +544,8 @@ class StreamServiceTest {
         assertThat(third.status()).isEqualTo(429);
         assertThat(third.header("retry-after")).isEqualTo("5");
         assertThat(third.body()).contains("\"code\":\"OVERLOADED\"");
-        assertToldToComeBack(eventSource, 5_000, "this gateway has too many open streams (limit 2)");
+        assertToldToComeBack(
+            eventSource, 5_000, "this gateway has too many open streams (limit 2)");
         first.close();
         Eventually.holds(
             "a place is free",

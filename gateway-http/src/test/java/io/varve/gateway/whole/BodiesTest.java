@@ -124,7 +124,8 @@ class BodiesTest {
             "Content-Encoding",
             "gzip");
 
-    assertProblem(answer, "415 UNSUPPORTED_MEDIA_TYPE Content-Encoding", "send the body uncompressed");
+    assertProblem(
+        answer, "415 UNSUPPORTED_MEDIA_TYPE Content-Encoding", "send the body uncompressed");
     assertThat(answer.header("accept-encoding")).isEqualTo("identity");
     assertThat(http.postAs(APPEND, new byte[0]).header("accept-encoding")).isEmpty();
     assertThat(varve.client().version("packed")).isZero();

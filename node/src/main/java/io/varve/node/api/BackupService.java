@@ -100,8 +100,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     }
     return request.hasTaken() && Timestamps.isValid(request.getTaken())
         ? Optional.empty()
-        : Optional.of(
-            Errors.invalid("taken", "taken is missing, or outside the years 1 to 9999"));
+        : Optional.of(Errors.invalid("taken", "taken is missing, or outside the years 1 to 9999"));
   }
 
   private static Optional<Error> checkRights() {

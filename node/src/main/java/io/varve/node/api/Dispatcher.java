@@ -84,7 +84,7 @@ final class Dispatcher implements AutoCloseable {
     if (Context.current().isCancelled()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
-              "the call was cancelled or timed out while queued");
+          "the call was cancelled or timed out while queued");
     }
     if (rpc.isPrivileged() && !CallContext.isGateway()) {
       throw new ErrorException(

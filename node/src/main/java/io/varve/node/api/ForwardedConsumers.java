@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Proxies consumer calls to the leader. Thread-safe; never blocks. */
 final class ForwardedConsumers implements AutoCloseable {
-  private static final Error STOPS = Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE,
-      "this node is shutting down");
+  private static final Error STOPS =
+      Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is shutting down");
 
   private final Set<Relay<?, ?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;

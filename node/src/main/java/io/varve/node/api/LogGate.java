@@ -122,7 +122,7 @@ final class LogGate {
       return Optional.of(
           denied(
               "append.origin",
-                  "append.origin is set; with gateway tokens on, only gateways may set it"));
+              "append.origin is set; with gateway tokens on, only gateways may set it"));
     }
     for (int i = 0; i < append.getEventsCount(); i++) {
       if (SystemSource.hasRecords(append.getEvents(i).getSource())) {

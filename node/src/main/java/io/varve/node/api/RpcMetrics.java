@@ -32,8 +32,7 @@ final class RpcMetrics implements ServerInterceptor {
   private static final String OPEN = "varve_grpc_calls_open";
   private static final String OPEN_HELP = "Calls in progress, including streams.";
   private static final String SECONDS = "varve_grpc_call_seconds";
-  private static final String SECONDS_HELP =
-      "Duration of unary calls.";
+  private static final String SECONDS_HELP = "Duration of unary calls.";
   private static final String RECEIVED = "varve_grpc_messages_received_total";
   private static final String RECEIVED_HELP = "Messages received, by method.";
   private static final String SENT = "varve_grpc_messages_sent_total";

@@ -90,8 +90,8 @@ final class CopyMaker {
       LogSettings settings =
           contents
               .settings()
-              .orElseThrow(() -> new IOException(
-                  "this node has no log: it has never applied an entry"));
+              .orElseThrow(
+                  () -> new IOException("this node has no log: it has never applied an entry"));
       StoreState state = contents.state();
       copy.setLogIdentity(settings.logIdentity())
           .setLog(settings.log())

@@ -104,10 +104,10 @@ public final class ClusterClock implements InstantSource {
   private static String explain(Instant own, Instant trusted, boolean byMajority) {
     return byMajority
         ? ("this node's clock showed %s when a majority's showed %s; it timestamps events with"
-            + " the majority's time")
+                + " the majority's time")
             .formatted(own, trusted)
         : ("this node's clock jumped from %s to %s; event timestamps ignore the jump. Correct"
-            + " the clock, or restart the node if the clock is right")
+                + " the clock, or restart the node if the clock is right")
             .formatted(trusted, own);
   }
 }

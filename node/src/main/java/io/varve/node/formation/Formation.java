@@ -220,14 +220,12 @@ public final class Formation {
     Optional<NodeIdentity> now = progress.identity();
     String waiting = progress.reported();
     if (member == null && now.filter(known -> known.stage() != Stage.FOUNDING).isPresent()) {
-      return
-          "it is not participating in its cluster yet: "
-              + (waiting.isEmpty() ? "it is opening its Raft log" : waiting);
+      return "it is not participating in its cluster yet: "
+          + (waiting.isEmpty() ? "it is opening its Raft log" : waiting);
     }
     if (now.isEmpty() || member == null) {
-      return
-          "it has not joined a cluster yet: "
-              + (waiting.isEmpty()
+      return "it has not joined a cluster yet: "
+          + (waiting.isEmpty()
               ? config.founds()
                   ? config.founder() + " founds one as soon as every member answers"
                   : "it joins one as soon as a member answers"
@@ -555,7 +553,7 @@ public final class Formation {
       waits.await(started.replicate(command.toByteString()), STEP_DEADLINE);
       LOG.info("the log is founded");
     } catch (ExecutionException | TimeoutException e) {
-      LOG.info("the log is not founded yet: {}", e.toString());
+      LOG.info("the log is not bootstrapped yet: {}", e.toString());
     }
   }
 

@@ -139,8 +139,7 @@ final class FoundingSteps {
     }
     for (MemberConfig member : config.others()) {
       if (!answers.containsKey(member.id())) {
-        progress.report(
-            member.id() + " has not taken part in the founding yet: it does not answer");
+        progress.report(member.id() + " has not completed the bootstrap: it does not answer");
         return false;
       }
     }
@@ -155,7 +154,7 @@ final class FoundingSteps {
       try {
         peers.found(member.id(), request, DEADLINE);
       } catch (PeerException e) {
-        progress.report(member.id() + " has not taken part in the founding yet: " + e.getMessage());
+        progress.report(member.id() + " has not completed the bootstrap: " + e.getMessage());
         return false;
       }
     }
@@ -176,8 +175,9 @@ final class FoundingSteps {
       if (!config.founds() || !request.getFrom().equals(config.founder())) {
         throw refused(
             "the founder is "
-                + (config.founds() ? config.founder() :
-                    "nobody (this node is configured to join a cluster)")
+                + (config.founds()
+                    ? config.founder()
+                    : "nobody (this node is configured to join a cluster)")
                 + ", not "
                 + request.getFrom());
       }

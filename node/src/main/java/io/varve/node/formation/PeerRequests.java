@@ -119,8 +119,8 @@ public final class PeerRequests {
     ByteString asked = request.getClusterId();
     return progress.identity().filter(now -> now.clusterIdBytes().equals(asked)).isPresent()
         ? reads.asLeader()
-        : CompletableFuture.failedFuture(new IllegalStateException(
-            "the request is for another cluster"));
+        : CompletableFuture.failedFuture(
+            new IllegalStateException("the request is for another cluster"));
   }
 
   static RuntimeException starting() {

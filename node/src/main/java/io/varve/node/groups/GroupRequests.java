@@ -277,8 +277,8 @@ public final class GroupRequests {
 
   private static void requireOneLog(String field, GroupName name) {
     if (!name.getLogPrefix().isEmpty() && name.getLog().isEmpty()) {
-      throw Fields.invalid(field,
-          "requires a log to be named, since the group covers a prefix of logs");
+      throw Fields.invalid(
+          field, "requires a log to be named, since the group covers a prefix of logs");
     }
   }
 

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 final class GroupThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupThread.class);
 
-  private static final Error STOPS = Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE,
-      "this node is shutting down");
+  private static final Error STOPS =
+      Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is shutting down");
 
   /** After a round without tasks, the thread pauses for this multiple of its duration. */
   private static final int IDLE_PAUSE_FACTOR = 3;

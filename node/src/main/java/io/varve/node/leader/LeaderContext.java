@@ -67,8 +67,8 @@ public final class LeaderContext {
    * Throws UNAVAILABLE unless this node leads and may write, then {@linkplain #catchUp catches up}.
    */
   public void requireLead() {
-    Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of(
-        "this node is not the leader");
+    Optional<String> why =
+        raft.leads() ? raft.holdsBack() : Optional.of("this node is not the leader");
     if (why.isPresent()) {
       throw Status.UNAVAILABLE.withDescription(why.get()).asRuntimeException();
     }

@@ -80,7 +80,8 @@ public final class Activation {
         missing.add(member.id() + " does not answer");
       } else if (FormatLevels.known(answer) < level) {
         missing.add(
-            member.id() + " runs an older release, which supports level "
+            member.id()
+                + " runs an older release, which supports level "
                 + FormatLevels.known(answer));
       }
     }

@@ -208,10 +208,8 @@ public final class Members {
               || address.equalsIgnoreCase(other.clientAddress());
       if (taken && !other.id().equals(id)) {
         throw new ErrorException(
-            Errors.invalid(field, field + ": "
-                + address
-                + " is already an address of "
-                + other.id()));
+            Errors.invalid(
+                field, field + ": " + address + " is already an address of " + other.id()));
       }
     }
   }

@@ -57,8 +57,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     if (request.decoderResult().isFailure()) {
       answer(context, HttpResponseStatus.BAD_REQUEST, TEXT, "malformed HTTP request\n", false);
     } else if (!head && !request.method().equals(HttpMethod.GET)) {
-      answer(context, HttpResponseStatus.METHOD_NOT_ALLOWED, TEXT,
-          "only GET and HEAD are allowed\n", false);
+      answer(
+          context,
+          HttpResponseStatus.METHOD_NOT_ALLOWED,
+          TEXT,
+          "only GET and HEAD are allowed\n",
+          false);
     } else {
       switch (new QueryStringDecoder(request.uri()).rawPath()) {
         case "/live" -> {

@@ -65,8 +65,9 @@ public final class PurgeStatus {
                 progress
                     .map(
                         told ->
-                            told.getState().isEmpty() ?
-                                "it has not checked for erasures yet" : told.getState())
+                            told.getState().isEmpty()
+                                ? "it has not checked for erasures yet"
+                                : told.getState())
                     .orElse("it does not answer"));
       }
     }

@@ -56,7 +56,7 @@ final class CommitGuard {
         .map(
             theirs ->
                 ("the leader %s has a conflicting entry at Raft index %d, but this node has"
-                    + " committed entries up to index %d")
+                        + " committed entries up to index %d")
                     .formatted(
                         request.getServerRequest().getRequestorId().toStringUtf8(),
                         theirs.getIndex(),

@@ -191,8 +191,7 @@ public final class Erasure {
     if (log.event(position) instanceof StoredEvent event
         && !event.isErased()
         && !EraseOperation.canErase(event)) {
-      throw Fields.invalid(
-          field, "is " + position + ", a system record, which cannot be erased");
+      throw Fields.invalid(field, "is " + position + ", a system record, which cannot be erased");
     }
   }
 

@@ -60,7 +60,7 @@ public final class LogChanges {
     if (!LogNames.isName(name) || LogNames.isSystem(name)) {
       throw Fields.invalid(
           field,
-              "is not a valid log name: it must be " + LogNames.RULE + ", not beginning with '_'");
+          "is not a valid log name: it must be " + LogNames.RULE + ", not beginning with '_'");
     }
   }
 

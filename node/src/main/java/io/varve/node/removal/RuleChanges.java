@@ -164,8 +164,8 @@ public final class RuleChanges {
     if (!request.getRemove()) {
       rules.add(request.getRule());
       if (rules.size() > MAX_RULES) {
-        throw Fields.invalid("rule",
-            "exceeds the limit: a log can have at most " + MAX_RULES + " rules");
+        throw Fields.invalid(
+            "rule", "exceeds the limit: a log can have at most " + MAX_RULES + " rules");
       }
     }
     return rules;

@@ -63,9 +63,7 @@ public final class SchemaChanges {
     if (records.all(scope, "").count() >= MAX_PER_SCOPE) {
       throw Fields.invalid(
           "schema",
-              "exceeds the limit: a log or a prefix can have at most "
-                  + MAX_PER_SCOPE
-                  + " schemas");
+          "exceeds the limit: a log or a prefix can have at most " + MAX_PER_SCOPE + " schemas");
     }
     leader.requireCapacity();
     leader.append(SchemaRecords.SCHEMAS, revision, SchemaRecords.added(scope, schema, dialect));

@@ -79,8 +79,7 @@ public final class Errors {
       return notOpen(gone.log());
     }
     if (failure instanceof LogClosedException) {
-      return of(
-          ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is closing or replacing its store");
+      return of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is closing or replacing its store");
     }
     if (failure instanceof CorruptStoreException) {
       // The repair reports the corruption to operators, so it is not logged per call.
@@ -90,8 +89,7 @@ public final class Errors {
     }
     if (failure instanceof StoreDiskException) {
       return of(
-          ErrorCode.ERROR_CODE_UNAVAILABLE,
-          "this node's disk is unavailable; try another node");
+          ErrorCode.ERROR_CODE_UNAVAILABLE, "this node's disk is unavailable; try another node");
     }
     LOG.error("Unexpected error in a call", failure);
     return of(ErrorCode.ERROR_CODE_INTERNAL, "internal server error: " + failure);

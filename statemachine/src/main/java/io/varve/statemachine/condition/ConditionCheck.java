@@ -70,7 +70,7 @@ public final class ConditionCheck {
                       + Long.toUnsignedString(after)
                       + ", above the head "
                       + log.head()
-                      + ": it was taken from another history"));
+                      + ": it predates a restore, or belongs to another log"));
         }
       }
     }

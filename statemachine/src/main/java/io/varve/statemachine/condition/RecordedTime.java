@@ -43,9 +43,8 @@ public record RecordedTime(long micros, Optional<Refused> refused) {
           Math.addExact(
               Math.multiplyExact(time.getEpochSecond(), 1_000_000), time.getNano() / 1_000);
     } catch (DateTimeException | ArithmeticException e) {
-      return now.refused(FIELD + " is not a valid time: "
-          + brought.getSeconds()
-          + " seconds since 1970");
+      return now.refused(
+          FIELD + " is not a valid time: " + brought.getSeconds() + " seconds since 1970");
     }
     if (micros < lastMicros) {
       return now.refused(

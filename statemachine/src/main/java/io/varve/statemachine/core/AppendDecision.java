@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 final class AppendDecision {
 
   private static final Refused NOT_FOUNDED =
-      new Refused(Refusal.NOT_FOUNDED, "", "the log is not founded yet");
+      new Refused(Refusal.NOT_FOUNDED, "", "the log is not bootstrapped yet");
 
   private static final Refused TOO_MANY_TIMERS =
       new Refused(

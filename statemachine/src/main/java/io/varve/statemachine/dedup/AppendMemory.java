@@ -62,7 +62,7 @@ public final class AppendMemory {
                   + Long.toUnsignedString(known)
                   + ", above the head "
                   + log.head()
-                  + ": it was taken from another history"));
+                  + ": it predates a restore, or belongs to another log"));
     }
     if (known < edge) {
       return Optional.of(

@@ -24,7 +24,7 @@ final class TimerStructure {
     if (append.hasOrigin() || append.hasRecorded()) {
       return refused(
           eventField(index, "timer"),
-              "an append with an origin or a recorded time cannot have timers");
+          "an append with an origin or a recorded time cannot have timers");
     }
     if (!entry.getSource().isEmpty()) {
       return refused(eventField(index, "source"), "a timer's source belongs in timer.source");

@@ -388,7 +388,9 @@ public final class Appender implements AppendStream.Owner {
       }
       case ERROR -> refused(op, op.restate(response.getError()));
       case OUTCOME_NOT_SET ->
-          results.fail(op, op.outcomeUnknown("the node's response has an outcome unknown to this client", null));
+          results.fail(
+              op,
+              op.outcomeUnknown("the node's response has an outcome unknown to this client", null));
     }
   }
 
@@ -663,7 +665,8 @@ public final class Appender implements AppendStream.Owner {
       // Do not wait for responses: the node is stopped or partitioned.
       from.abandon("no response, and " + to + " is the leader");
       nextLeader = to;
-      streamEnded(Failure.local(from.address() + " is not responding, and " + to + " is the leader"));
+      streamEnded(
+          Failure.local(from.address() + " is not responding, and " + to + " is the leader"));
       return;
     }
     moveTo = to;

@@ -90,7 +90,8 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
       }
       if (n <= 0) {
         stop();
-        failed(new IllegalArgumentException("the number of requested items must be positive: " + n));
+        failed(
+            new IllegalArgumentException("the number of requested items must be positive: " + n));
         return;
       }
       requested.accumulateAndGet(n, (a, b) -> a + b < 0 ? Long.MAX_VALUE : a + b);

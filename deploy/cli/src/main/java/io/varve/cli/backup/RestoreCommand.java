@@ -114,8 +114,7 @@ public final class RestoreCommand implements Callable<Integer> {
           spared);
     } catch (UncheckedIOException e) {
       throw new IOException(
-          e.getCause().getMessage() + ". Run the same command again to resume",
-          e);
+          e.getCause().getMessage() + ". Run the same command again to resume", e);
     } catch (RestoreException | StoreException e) {
       throw CommandException.refused("cannot restore " + backup.name() + ": " + e.getMessage());
     } finally {

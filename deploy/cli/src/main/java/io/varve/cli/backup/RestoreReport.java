@@ -179,8 +179,9 @@ final class RestoreReport {
   private static String repeated(Restoration.Result result) {
     StringBuilder text = new StringBuilder();
     if (result.revokedAgain() > 0) {
-      text.append(
-          " Later revocations that still apply: ").append(result.revokedAgain()).append('.');
+      text.append(" Later revocations that still apply: ")
+          .append(result.revokedAgain())
+          .append('.');
     }
     if (result.erasedAgain() > 0) {
       text.append("\nEvents that were erased later, and are erased again: ")

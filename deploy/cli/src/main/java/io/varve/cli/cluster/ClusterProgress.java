@@ -27,8 +27,10 @@ final class ClusterProgress {
     while (leader.isEmpty()) {
       if (System.nanoTime() - deadline > 0) {
         throw new CommandException(
-            ExitCode.UNAVAILABLE, "UNAVAILABLE",
-                "there is no leader; check that a majority of the members is running", "");
+            ExitCode.UNAVAILABLE,
+            "UNAVAILABLE",
+            "there is no leader; check that a majority of the members is running",
+            "");
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       leader = client.describe().leaderId();

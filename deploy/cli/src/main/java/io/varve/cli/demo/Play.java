@@ -255,8 +255,11 @@ public final class Play {
       stage.say("      …  and " + (events.size() - STORY_LINES) + " more");
     }
     stage.held(
-        events.size() +
-            " events tagged " + tag + ", read in order from " + DemoDirectory.nodeId(node));
+        events.size()
+            + " events tagged "
+            + tag
+            + ", read in order from "
+            + DemoDirectory.nodeId(node));
   }
 
   /** Returns the source of the seat that was booked. */
@@ -290,8 +293,8 @@ public final class Play {
                 .build());
     check(grace instanceof Conflict, "Grace's booking was not rejected: " + grace);
     Conflict conflict = (Conflict) grace;
-    check(conflict.failed().size() == 2,
-        "expected both of Grace's conditions to fail: " + conflict);
+    check(
+        conflict.failed().size() == 2, "expected both of Grace's conditions to fail: " + conflict);
     check(
         conflict.failed().get(0).newest().orElseThrow().position() == ada.firstPosition(),
         "the conflict does not name Ada's booking: " + conflict);
@@ -350,8 +353,10 @@ public final class Play {
       boolean rightWon = rightResult.join() instanceof Appended;
       check(
           leftWon != rightWon,
-          (leftWon ? "both" : "none") +
-              " of two appends expecting version " + version + " succeeded");
+          (leftWon ? "both" : "none")
+              + " of two appends expecting version "
+              + version
+              + " succeeded");
       ledger.landed(
           (Appended) (leftWon ? leftResult : rightResult).join(),
           AcknowledgedDigests.digests(leftWon ? left : right));
@@ -377,8 +382,10 @@ public final class Play {
     LeaderLoss.Seen seen =
         loss.run(
             leader,
-            () -> stage.say(DemoDirectory.nodeId(leader) +
-                ", the leader, is stopped while appends continue …"),
+            () ->
+                stage.say(
+                    DemoDirectory.nodeId(leader)
+                        + ", the leader, is stopped while appends continue …"),
             () -> stage.say("… and restarted with its existing data."));
     stage.held(
         DemoDirectory.nodeId(seen.newLeader())

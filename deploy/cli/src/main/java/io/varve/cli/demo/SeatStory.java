@@ -53,8 +53,8 @@ final class SeatStory {
       verdict(
           leaving, leaving.intend(NewEvent.builder("seats", "ErasureWanted").data("{}").build()));
       awaitErased(client.log(THEATRE), won.positions().get(0));
-      stage.held(winner +
-          " requests erasure: the seat is freed and the name is erased from the log");
+      stage.held(
+          winner + " requests erasure: the seat is freed and the name is erased from the log");
     } finally {
       cluster.stopGateway();
     }

@@ -76,8 +76,10 @@ public final class DiskCheckup {
       if (history) {
         problem(path + " holds data, but the file 'identity' is missing", WRONG_DISK);
       } else {
-        ok(path + " is empty: the node will bootstrap a cluster with the others, or copy their"
-            + " data");
+        ok(
+            path
+                + " is empty: the node will bootstrap a cluster with the others, or copy their"
+                + " data");
       }
     } else if (!owner.get().nodeId().equals(config.nodeId())) {
       problem(

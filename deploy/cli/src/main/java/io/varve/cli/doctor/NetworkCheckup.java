@@ -41,8 +41,9 @@ public final class NetworkCheckup {
     if (runs) {
       checkup.findings.add(
           Finding.ok(
-              "ports", config.nodeId(),
-                  "it is running here and listens on " + config.listen().text()));
+              "ports",
+              config.nodeId(),
+              "it is running here and listens on " + config.listen().text()));
     } else {
       checkup.ports().forEach(checkup::free);
     }

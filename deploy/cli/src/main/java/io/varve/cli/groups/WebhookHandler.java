@@ -162,16 +162,16 @@ final class WebhookHandler implements ConsumerCommand.Handler {
     }
   }
 
-  private static String describe(ExecutionException failure) {
+  private String describe(ExecutionException failure) {
     Throwable cause = failure.getCause();
     if (Throwables.getRootCause(failure) instanceof UnresolvedAddressException) {
       return "unknown host";
     }
     if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-      return "cannot connect";
+      return requests.proxy().isPresent() ? "cannot connect to the proxy" : "cannot connect";
     }
     if (String.valueOf(cause).contains("Tunnel failed")) {
-      return "the proxy refused the connection";
+      return "the proxy refused the connection: check its user, password and rules";
     }
     if (cause instanceof SSLException) {
       return "TLS failed: " + cause.getMessage();

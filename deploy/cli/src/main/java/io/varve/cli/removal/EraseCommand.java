@@ -75,8 +75,7 @@ public final class EraseCommand extends EventsCommand {
           "--position: the first position is 1: " + Collections.min(positions));
     }
     if (yes && reason.isBlank()) {
-      throw new UsageException(
-          "--reason is missing: the log records why the events were erased");
+      throw new UsageException("--reason is missing: the log records why the events were erased");
     }
   }
 

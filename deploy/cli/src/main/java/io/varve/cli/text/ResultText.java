@@ -58,8 +58,9 @@ public final class ResultText {
     return "appended "
         + positions
         + (versions.isEmpty() ? "" : ": " + versions)
-        + (appended.replayed() ?
-            " (the original result: this append id was already committed)" : "");
+        + (appended.replayed()
+            ? " (the original result: this append id was already committed)"
+            : "");
   }
 
   private static String conflict(Conflict conflict) {

@@ -82,8 +82,7 @@ final class ClientRecords {
     }
     if (read.isEmpty() && append.isEmpty()) {
       if (!logs.isEmpty()) {
-        throw new UsageException(
-            "--log needs --read or --append");
+        throw new UsageException("--log needs --read or --append");
       }
       return Optional.empty();
     }

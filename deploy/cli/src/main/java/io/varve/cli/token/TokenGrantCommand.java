@@ -96,9 +96,7 @@ public final class TokenGrantCommand extends ClientCommand {
                     new CommandException(
                         ExitCode.REFUSED,
                         "CLIENT_UNKNOWN",
-                        "client "
-                            + clientId
-                            + " is not registered: use 'varve token register'",
+                        "client " + clientId + " is not registered: use 'varve token register'",
                         "--client"));
     if (grants.isPresent()) {
       next = next.withGrants(grants.get());

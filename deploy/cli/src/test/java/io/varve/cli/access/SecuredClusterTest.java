@@ -124,7 +124,7 @@ class SecuredClusterTest {
 
   @ParameterizedTest
   @CsvSource({
-    "none, the caller shows no certificate",
+    "none, the caller presented no certificate",
     "foreign, is signed by an authority that is not trusted",
     "expired, expired at"
   })
@@ -190,7 +190,7 @@ class SecuredClusterTest {
               .tls(cluster.trusting())
               .deadline(Duration.ofSeconds(1)),
           UnavailableException.class,
-          "and does not fit");
+          "and was rejected");
     } finally {
       server.shutdownNow();
     }
@@ -201,7 +201,8 @@ class SecuredClusterTest {
     String api = cluster.nodes.address(0);
     String raft = cluster.nodes.peerAddress(0);
     assertThatThrownBy(() -> probe(administrator, api))
-        .hasMessageContainingAll("PERMISSION_DENIED", "'CN=varve-client' is not a node's");
+        .hasMessageContainingAll(
+            "PERMISSION_DENIED", "'CN=varve-client' is not a node certificate");
     assertThatThrownBy(() -> probe(administrator, raft)).hasMessageNotContaining("UNIMPLEMENTED");
     Eventually.holds(
         () -> cluster.log().contains("Refused as a node: the certificate 'CN=varve-client'"));
@@ -239,11 +240,11 @@ class SecuredClusterTest {
     assertRefused(
         VarveClient.builder().target(cluster.nodes.addresses()).tls(cluster.showing("client")),
         UnauthenticatedException.class,
-        "this cluster asks for an access token");
+        "this cluster requires an access token");
     assertRefused(
         cluster.client(AccessToken.newSecret()),
         UnauthenticatedException.class,
-        "the token is not one of this cluster");
+        "the token is not known to this cluster");
     assertRefused(
         cluster.client(token("reader --rights read")),
         PermissionDeniedException.class,

@@ -376,7 +376,8 @@ class TenantsTest {
     try (VarveClient manager = holder("manager --rights read,groups --log shared-a")) {
       Groups shared = manager.groups().ofPrefix("shared-");
       assertThat(manager.log("shared-a").groups().create("own", GroupSettings.defaults())).isTrue();
-      assertThatThrownBy(() -> shared.delete("all")).hasMessageContaining("not all of that prefix");
+      assertThatThrownBy(() -> shared.delete("all"))
+          .hasMessageContaining("only part of that prefix");
       assertThatThrownBy(shared.fetchAsync("all", "m", 1, 1, Duration.ZERO)::join)
           .hasMessageContaining("lacks the right 'consume'");
       shared.rewind("all", GroupStart.head());
@@ -433,7 +434,7 @@ class TenantsTest {
         assertThatThrownBy(typist.log("typed-b").schemas()::list)
             .isInstanceOf(LogNotFoundException.class);
         assertThatThrownBy(() -> typist.schemas().ofPrefix("typed-").setMode(SchemaMode.OFF))
-            .hasMessageContaining("not for all of that prefix");
+            .hasMessageContaining("do not cover all of that prefix");
       }
     }
     try (VarveClient writer = holder("untyped --rights read,append --log typed-")) {
@@ -491,7 +492,7 @@ class TenantsTest {
         .isInstanceOf(LogNotFoundException.class);
     assertThatThrownBy(() -> leaving.version("here")).isInstanceOf(LogNotFoundException.class);
     assertThatThrownBy(() -> administrator.logs().create("leaving"))
-        .hasMessageContaining("never used again");
+        .hasMessageContaining("cannot be reused");
   }
 
   @Test

@@ -205,7 +205,7 @@ class BackupCommandTest {
     done(cli.run("backup", target(), "--json"));
     Files.writeString(root.resolve("target/backups/cut.json"), "{");
 
-    refused(cli, 1, "backups/cut.json is no JSON", "backup", "verify", target());
+    refused(cli, 1, "backups/cut.json is not valid JSON", "backup", "verify", target());
 
     done(cli.run("backup", "delete", target(), "--backup", "cut", "--json"));
     done(cli.run("backup", "verify", target(), "--json"));
@@ -240,8 +240,14 @@ class BackupCommandTest {
     refused(cli, 2, "--from: ", "backup", target(), "--from", "nowhere");
     refused(cli, 1, "cannot use " + file, "backup", file.toString());
     refused(cli, 2, "--scratch needs --data", "backup", target(), "--scratch", "x");
-    refused(cli, 1, "is not a node's data"
-        + " directory", "backup", target(), "--data", root.toString());
+    refused(
+        cli,
+        1,
+        "is not a node's data" + " directory",
+        "backup",
+        target(),
+        "--data",
+        root.toString());
     refused(cli, 2, "give either --log or --backup", "backup", "delete", target());
     refused(cli, 2, "'acme' is not an identity", "backup", "delete", target(), "--log=acme");
     refused(cli, 1, "there is no backup", "backup", "verify", target());

@@ -132,18 +132,18 @@ class BackupToS3Test {
     refused(
         cli.with("AWS_SECRET_ACCESS_KEY", "another"),
         1,
-        "cannot use " + TARGET + ": the store answers SignatureDoesNotMatch",
+        "cannot use " + TARGET + ": the store returned SignatureDoesNotMatch",
         TARGET);
   }
 
   /** Before anybody is asked anything. */
   @Test
   void whatTheEnvironmentLacksIsSaid(Cli cli) {
-    refused(cli, 2, "TARGET: the environment has no AWS_ACCESS_KEY_ID", TARGET);
+    refused(cli, 2, "TARGET: missing environment variable AWS_ACCESS_KEY_ID", TARGET);
     cli.with("AWS_ACCESS_KEY_ID", "a-key");
-    refused(cli, 2, "TARGET: the environment has no AWS_SECRET_ACCESS_KEY", TARGET);
+    refused(cli, 2, "TARGET: missing environment variable AWS_SECRET_ACCESS_KEY", TARGET);
     cli.with("AWS_SECRET_ACCESS_KEY", "a-secret");
-    refused(cli, 2, "TARGET: the environment has neither AWS_REGION nor", TARGET);
+    refused(cli, 2, "TARGET: set AWS_REGION, or AWS_ENDPOINT_URL", TARGET);
     refused(cli.with("AWS_ENDPOINT_URL", "x"), 2, "AWS_ENDPOINT_URL is not https://HOST", TARGET);
     configured(cli);
     for (String name : new String[] {"s3://", "s3://Backups", "s3:/x", "http://127.0.0.1/x"}) {

@@ -118,7 +118,7 @@ class RestoreCommandTest {
       done(cli.run("backup", target(), "--json"));
       former.stop();
 
-      assertThat(refusal("--until-position", "1")).contains("3 logs", "name a time");
+      assertThat(refusal("--until-position", "1")).contains("3 logs", "specify a time");
       done(restore("--until-time", kept.get("recorded").asText(), "--json"));
       nodes.startAll();
 
@@ -128,7 +128,7 @@ class RestoreCommandTest {
       assertThat(restored.run("read", "--source=s", "--log=late", "--json").json()).isEmpty();
       assertThat(done(restored.run("log", "describe", "a", "--json")).get("logIdentity"))
           .isNotEqualTo(before.get("logIdentity"));
-      assertThat(restored.run("log", "create", "gone").err()).contains("never used again");
+      assertThat(restored.run("log", "create", "gone").err()).contains("cannot be reused");
       assertThat(restored.run("verify").exit()).isZero();
     }
   }

@@ -60,7 +60,7 @@ class S3AsOperatedTest {
     aws.failures.set(2);
     Cli.Result hasty = cli.with("AWS_MAX_ATTEMPTS", "2").run("backup", "list", TARGET);
     assertThat(hasty.exit()).isOne();
-    assertThat(hasty.err()).contains("the store answers SlowDown");
+    assertThat(hasty.err()).contains("the store returned SlowDown");
   }
 
   @Test
@@ -90,7 +90,7 @@ class S3AsOperatedTest {
     Path token = Files.writeString(directory.resolve("token"), "a-token");
     cli.with("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups");
     assertThat(cli.run("backup", "list", TARGET, "--s3-credentials=web-identity").err())
-        .contains("the environment has no AWS_WEB_IDENTITY_TOKEN_FILE");
+        .contains("missing environment variable AWS_WEB_IDENTITY_TOKEN_FILE");
 
     Cli.Result result =
         cli.with("AWS_WEB_IDENTITY_TOKEN_FILE", token.toString())

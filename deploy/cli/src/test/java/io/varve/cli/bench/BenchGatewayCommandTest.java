@@ -212,8 +212,9 @@ class BenchGatewayCommandTest {
 
       assertThat(result.exit()).isEqualTo(1);
       assertThat(result.err())
-          .startsWith("varve: the gateway gives this client no token: 403 CLIENT_UNKNOWN: ")
-          .contains("keys may not register themselves here");
+          .startsWith(
+              "varve: the gateway refused to issue a token to this client: 403 CLIENT_UNKNOWN: ")
+          .contains("self-registration is disabled");
     }
     try (Gateway gateway = gateway(cluster, keys(new Grants(List.of("mine/"), List.of("mine/"))))) {
       Cli.Result result = cli.run("bench", "gateway", "--http", gateway.uri().toString());
@@ -232,9 +233,9 @@ class BenchGatewayCommandTest {
         cli.run("bench", "gateway", "--http", "http://" + cluster.adminAddress("node-1"));
 
     assertThat(nothing.exit()).isEqualTo(4);
-    assertThat(nothing.err()).contains("no gateway answers at http://127.0.0.1:" + nobody);
+    assertThat(nothing.err()).contains("cannot reach a gateway at http://127.0.0.1:" + nobody);
     assertThat(node.exit()).isEqualTo(1);
-    assertThat(node.err()).contains("is no gateway: 404");
+    assertThat(node.err()).contains("is not a Varve gateway: 404");
   }
 
   @ParameterizedTest

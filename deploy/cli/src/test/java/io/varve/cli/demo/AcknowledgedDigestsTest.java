@@ -66,7 +66,7 @@ class AcknowledgedDigestsTest {
     gap.remove(1);
     assertThatThrownBy(() -> ledger().read(gap))
         .isInstanceOf(StepFailedException.class)
-        .hasMessageContaining("position 2 was expected and 3 was read");
+        .hasMessageContaining("expected position 2 but read 3");
   }
 
   @Test
@@ -77,11 +77,11 @@ class AcknowledgedDigestsTest {
         .hasMessageContaining("position 3 was acknowledged for two appends");
     assertThatThrownBy(
             () -> ledger.landed(appended(9, 10), AcknowledgedDigests.digests(List.of(one))))
-        .hasMessageContaining("an append of 1 events was answered with");
+        .hasMessageContaining("an append of 1 events returned");
 
     ledger.landed(appended(5, 5), AcknowledgedDigests.digests(List.of(one)));
     assertThatThrownBy(ledger::written)
-        .hasMessageContaining("nobody was told of the event at position 4");
+        .hasMessageContaining("the event at position 4 was never acknowledged");
   }
 
   private AcknowledgedDigests ledger() {

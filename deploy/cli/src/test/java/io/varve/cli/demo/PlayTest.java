@@ -29,19 +29,19 @@ class PlayTest {
     String shown = play(Checkout.ROOT, false);
 
     assertThat(shown)
-        .contains("✓ one event for every commit and one for every file it changed: ")
+        .contains("✓ one event per commit and one per changed file: ")
         .contains("✓ Ada books it")
-        .contains("✓ Grace asks for the same, a moment later, and is refused. Why:")
+        .contains("✓ Grace tries the same a moment later and gets a conflict:")
         .contains("was expected not to exist and is at version 1")
-        .contains("it is answered each time with the original answer")
-        .contains("✓ 100 times both expect the version they saw: one lands")
-        .contains("is stopped in mid-flow")
+        .contains("a retry on each node returns the original result")
+        .contains("✓ 100 rounds with the same expected version: each time, one commits")
+        .contains("is stopped while appends continue")
         .containsPattern("✓ node-\\d took over")
-        .containsPattern("✓ all \\d+ heartbeats landed once")
+        .containsPattern("✓ all \\d+ heartbeats were committed and delivered exactly once")
         .contains("✓ tenant-birch has its own invoice-1")
-        .contains("✓ the other is told why not: AlreadyTaken {\"seat\":\"C5\"}")
+        .contains("✓ the other request is rejected: AlreadyTaken {\"seat\":\"C5\"}")
         .contains("✓ the other gets PaymentTimedOut")
-        .contains("All of it held.")
+        .contains("All checks passed.")
         .doesNotContain("✗");
     assertThat(shown.lines().filter(line -> line.matches(" *✓ node-\\d: .* events, digest .*")))
         .hasSize(3);
@@ -54,7 +54,7 @@ class PlayTest {
         .extracting(step -> step.get("step").asInt())
         .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
     assertThat(steps.get(0).get("facts").toString())
-        .contains("events from earlier are still there");
+        .contains("events from an earlier run are still there");
     assertThat(steps.get(1).get("facts")).isEmpty();
   }
 
@@ -69,8 +69,8 @@ class PlayTest {
 
     assertThat(people.toString(StandardCharsets.UTF_8))
         .contains("    ✗ no event carries the tag order:17")
-        .contains("Step 4 failed: One order's story")
-        .doesNotContain("All of it held");
+        .contains("Step 4 failed: Read one order's events")
+        .doesNotContain("All checks passed");
     List<JsonNode> steps =
         json.toString(StandardCharsets.UTF_8).lines().map(PlayTest::json).toList();
     assertThat(steps)

@@ -51,13 +51,14 @@ class RunbookRescuesTest {
       assertThat(doctor.exit()).isOne();
       Cli.Result verify = cli.run("verify", "--json");
       assertThat(verify.exit()).as(verify.toString()).isOne();
-      assertThat(verify.onlyJson().at("/nodes/0/diverged").asText()).contains("as committed");
+      assertThat(verify.onlyJson().at("/nodes/0/diverged").asText())
+          .contains("has committed entries up to");
 
       nodes.stop(0);
       nodes.start(0);
       Eventually.holds(
           "it to stay out after a restart",
-          () -> cli.run("cluster", "describe").out().contains("n1: it has stopped taking part"));
+          () -> cli.run("cluster", "describe").out().contains("n1: it has stopped participating"));
 
       new Runbook(nodes, directory).run(0, Markdown.blocks(PAGE, MISSING, "sh").get(0), 0);
     }

@@ -55,7 +55,7 @@ class WrongClockTest {
       assertThat(recordedTimeOfAnAppend(cli)).isBefore(Instant.now().plusSeconds(60));
       assertThat(cluster.awaitLeader()).isEqualTo("node-1");
       assertThat(cli.run("doctor", "--deadline=60").out())
-          .contains("when those of a majority showed", "runbook.md#a-clock-was-ahead");
+          .contains("when a majority's showed", "runbook.md#a-clock-was-ahead");
     }
   }
 

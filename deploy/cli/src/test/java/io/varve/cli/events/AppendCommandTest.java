@@ -221,7 +221,7 @@ class AppendCommandTest {
         "order      ! {'a': 1}               ! Unexpected character",
         "order.JSON ! order 17               ! Unrecognized token 'order'",
         "order.json ! ''                     ! there is no JSON value",
-        "order      ! {\"a\":1}~{\"a\":2}     ! something follows the JSON value at line 2, column 1",
+        "order      ! {\"a\":1}~{\"a\":2}     ! unexpected content after the JSON value at line 2, column 1",
       })
   void aFileThatIsMeantAsJsonAndBrokenIsRefused(
       String name, String content, String why, @TempDir Path directory) throws IOException {

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.KeyValuePair;
 
@@ -71,6 +72,19 @@ class LogFormatTest {
     assertThat(line.fieldNames())
         .toIterable()
         .containsExactlyInAnyOrder("time", "level", "logger", "thread", "message", "stack", "term");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEBUG, DEBUG", "INFO, WARN", "WARN, WARN", "ERROR, ERROR"})
+  void armeriaLogsItsStartupLinesOnlyAtDebug(String chosen, String armeria) {
+    LoggerContext context = new LoggerContext();
+
+    LogSetup.setLevels(context, Level.toLevel(chosen));
+
+    assertThat(context.getLogger("com.linecorp.armeria.common.Flags").getEffectiveLevel())
+        .isEqualTo(Level.toLevel(armeria));
+    assertThat(context.getLogger("io.varve.gateway.Gateway").getEffectiveLevel())
+        .isEqualTo(Level.toLevel(chosen));
   }
 
   @Test

@@ -52,7 +52,7 @@ class RepeatedLinesTest {
 
     assertThat(written())
         .containsExactly(
-            "999 lines like the next one were left out",
+            "suppressed 999 lines like the next one",
             "n1->n2: Follower failed (errorCount=1000); retry. (Repeated 5)");
   }
 

@@ -142,7 +142,7 @@ class GatewayCommandTest {
                 .with("VARVE_LIMITS_WAITER", "1")
                 .run("gateway", "--config", file.toString())
                 .err())
-        .contains("VARVE_LIMITS_WAITER: no key has this environment variable; did you mean");
+        .contains("VARVE_LIMITS_WAITER: unknown environment variable; did you mean");
   }
 
   @Test

@@ -175,7 +175,7 @@ class TimerCommandsTest {
           .contains("1 pending timer", "both logs will fire");
       assertThat(run("timer list --log plain").lines()).isEmpty();
       assertThat(run("timer list --log exact").lines()).hasSize(1);
-      assertThat(run(copy + "split --exact --until-position 3").err()).contains("take 2 or 4");
+      assertThat(run(copy + "split --exact --until-position 3").err()).contains("use 2 or 4");
 
       String id = node.ids().get(0);
       node.stop();

@@ -191,7 +191,7 @@ class TokenCommandTest {
     assertThat(Files.readAllLines(file).get(2)).contains(added.get("kid").asText());
     Cli.Result again = cli.run("token", "keygen", "--out", file.toString());
     assertThat(again.exit()).isEqualTo(1);
-    assertThat(again.err()).contains("keys.json exists: it is left as it is");
+    assertThat(again.err()).contains("keys.json already exists and was not overwritten");
   }
 
   private JsonNode listed() {

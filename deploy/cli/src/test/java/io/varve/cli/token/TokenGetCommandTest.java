@@ -117,7 +117,7 @@ class TokenGetCommandTest {
       Cli.Result result = get(gateway);
 
       assertThat(result.exit()).isZero();
-      assertThat(result.err()).contains("this gateway is open");
+      assertThat(result.err()).contains("this gateway is in open mode");
       assertThat(status(gateway, result.lines().get(0))).isEqualTo(200);
       assertThat(directory.resolve(".varve")).doesNotExist();
     }
@@ -147,7 +147,7 @@ class TokenGetCommandTest {
     int nobody = Ports.reserve();
     Cli.Result nothing = cli.run("token", "get", "--http", "http://127.0.0.1:" + nobody);
     assertThat(nothing.exit()).isEqualTo(4);
-    assertThat(nothing.err()).contains("no gateway answers at http://127.0.0.1:" + nobody);
+    assertThat(nothing.err()).contains("cannot reach a gateway at http://127.0.0.1:" + nobody);
     assertThat(cli.run("token", "get", "--http", "127.0.0.1:4709").exit()).isEqualTo(2);
 
     try (Gateway gateway = gateway(cluster, keys(true))) {

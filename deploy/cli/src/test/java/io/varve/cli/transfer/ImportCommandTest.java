@@ -68,8 +68,8 @@ class ImportCommandTest {
     assertThat(again.get("events").asInt()).isZero();
     assertThat(again.get("lines").asInt()).isEqualTo(count);
     assertThat(numbers("-hot")).hasSize(429);
-    assertThat(cli.run("import", file.toString()).out()).startsWith("imported nothing: no new"
-        + " events");
+    assertThat(cli.run("import", file.toString()).out())
+        .startsWith("imported nothing: no new" + " events");
   }
 
   @Test
@@ -384,8 +384,8 @@ class ImportCommandTest {
   void standardInputNeedsAName() {
     assertThat(cli.input("").run("import").exit()).isEqualTo(2);
     assertThat(cli.input("").run("import", "-", "--as", "").exit()).isEqualTo(2);
-    assertThat(cli.run("import", "/dev/null").err()).contains("is not a regular file, so it needs"
-        + " --as NAME");
+    assertThat(cli.run("import", "/dev/null").err())
+        .contains("is not a regular file, so it needs" + " --as NAME");
   }
 
   private static String[] with(String[] flags, String... more) {

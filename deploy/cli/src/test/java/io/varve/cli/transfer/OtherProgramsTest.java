@@ -198,10 +198,10 @@ class OtherProgramsTest {
       textBlock =
           """
       {"source":"a","type":""} | `` | line 1: type: an event needs a type
-      {"source":"a","type":"T","tags":["x","x"]} | `` | 'x' is there twice
+      {"source":"a","type":"T","tags":["x","x"]} | `` | 'x' occurs twice
       {"source":"a","type":"T","tombstone":true} | `` | a tombstone needs a key
       {"source":"a\\u0000","type":"T"} | `` | must not contain NUL
-      {"source":"\\ud800","type":"T"} | `` | half of a surrogate pair
+      {"source":"\\ud800","type":"T"} | `` | an unpaired surrogate
       {"source":"a","type":"T"} | --keep-recorded | has no recorded time
       {"source":"a","type":"T","recorded":"2026-01-02T00:00:00Z"}⏎{"source":"a","type":"T","recorded":"2026-01-01T00:00:00Z"} | --keep-recorded | line 2: it was recorded at
       {"source":"a","type":"T","id":1.0} | `` | field 'id' must be a string

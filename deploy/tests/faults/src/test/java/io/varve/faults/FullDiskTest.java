@@ -104,10 +104,10 @@ class FullDiskTest {
       Eventually.holds(
           node + " to free space, or to say what it needs",
           LIMIT,
-          () -> disk.freeMebibytes() > 200 || node.logContains("it waits for disk space"),
+          () -> disk.freeMebibytes() > 200 || node.logContains("it is waiting for disk space"),
           () -> node.logTail(40));
     }
-    assertThat(cluster.nodes()).noneMatch(node -> node.logContains("about to run out"));
+    assertThat(cluster.nodes()).noneMatch(node -> node.logContains("the disk is almost full"));
   }
 
   @Test

@@ -111,7 +111,7 @@ class OperationsUnderFaultsTest {
           () ->
               first.isDone()
                   || cluster.nodes().stream()
-                      .anyMatch(node -> node.logContains(old + " is no member any more")));
+                      .anyMatch(node -> node.logContains(old + " is no longer a member")));
       cutSome(cluster);
       Eventually.holds(first::isDone);
       client.admin().removeMember(old.id());

@@ -75,7 +75,7 @@ class TimersUnderFaultsTest {
         leader.node().start();
         cluster.awaitReady();
       }
-      assertThat(cluster.node(1).logTail(10_000)).contains("it stamps events with their time");
+      assertThat(cluster.node(1).logTail(10_000)).contains("events with the majority's time");
       payments.values().forEach(CompletableFuture::join);
       Eventually.holds(
           "only the distant timer to be pending",
