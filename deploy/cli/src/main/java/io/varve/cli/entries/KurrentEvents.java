@@ -90,7 +90,8 @@ final class KurrentEvents implements ForeignEventFormat {
       return new ForeignRecord.Retention(stream, Long.MAX_VALUE, 0, false);
     }
     if (type.equals("$metadata") && stream.startsWith("$$") && !stream.startsWith("$$$")) {
-      return retention(stream.substring(2), first(fields, "data").text());
+      boolean binary = first(fields, "isJson").text().equals("false");
+      return retention(stream.substring(2), binary ? "" : first(fields, "data").text());
     }
     return stream.startsWith("$") || type.startsWith("$")
         ? new ForeignRecord.Internal()

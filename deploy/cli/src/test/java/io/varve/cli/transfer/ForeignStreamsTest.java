@@ -97,6 +97,14 @@ class ForeignStreamsTest {
         .contains("line 1: this deletes events of 'last'");
   }
 
+  @Test
+  void binaryStreamMetadataIsRefused() throws IOException {
+    String buffer = "{\"type\":\"Buffer\",\"data\":[123,125]},\"isJson\":false";
+
+    assertThat(fromFile(events("b", 0) + kurrent("$$b", 0, "$metadata", buffer), "").err())
+        .contains("the metadata of 'b' is unreadable");
+  }
+
   private static String events(String stream, int... revisions) {
     return IntStream.of(revisions)
         .mapToObj(revision -> kurrent(stream, revision, "T", "{}"))
