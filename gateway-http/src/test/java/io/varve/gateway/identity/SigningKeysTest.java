@@ -35,7 +35,8 @@ class SigningKeysTest {
         .isEqualTo("rw-------");
     assertThat(SigningKeys.open(file, false).ids()).containsExactly(id);
     String before = Files.readString(file);
-    assertThatThrownBy(() -> SigningKeys.create(file)).hasMessageContaining("keys.json exists");
+    assertThatThrownBy(() -> SigningKeys.create(file))
+        .hasMessageContaining("keys.json already exists");
     assertThat(SigningKeys.open(file, true).ids()).containsExactly(id);
     assertThat(Files.readString(file)).isEqualTo(before);
     assertThat(directory).isDirectoryNotContaining("glob:**.new");
