@@ -29,7 +29,7 @@ final class CloudEvents implements ForeignEventFormat {
     String version = fields.get("specversion").text();
     if (!version.equals("1.0")) {
       throw new EntryException(
-          "only CloudEvents 1.0 is supported," + " not " + EntryException.quote(version));
+          "only CloudEvents 1.0 is supported, not " + EntryException.quote(version));
     }
     PLACED.forEach(name -> fields.putIfAbsent(name, Cell.ABSENT));
     fields.putIfAbsent("subject", Cell.ABSENT);

@@ -143,7 +143,7 @@ final class ColumnFlags {
       return Optional.ofNullable(zone).map(ZoneId::of);
     } catch (DateTimeException e) {
       throw new UsageException(
-          "--zone must be a time zone such as UTC, +01:00 or" + " Europe/Oslo: " + zone);
+          "--zone must be a time zone such as UTC, +01:00 or Europe/Oslo: " + zone);
     }
   }
 }

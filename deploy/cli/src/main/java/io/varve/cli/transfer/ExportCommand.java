@@ -90,7 +90,7 @@ public final class ExportCommand extends EventsCommand {
     }
     if (append && from != null) {
       throw new UsageException(
-          "--append and --from exclude each other: --append resumes at the" + " file's end");
+          "--append and --from exclude each other: --append resumes at the file's end");
     }
     if (append && file.equals("-")) {
       throw new UsageException("--append needs an output file");

@@ -54,7 +54,7 @@ final class ExportFile implements Closeable {
         long begin = newlineBefore(file, end - 1) + 1;
         if (end - begin > MAX_LINE_BYTES) {
           throw CommandException.refused(
-              "the last line of " + path + " is too long to be an" + " event");
+              "the last line of " + path + " is too long to be an event");
         }
         line = read(file, begin, (int) (end - 1 - begin));
         try {
