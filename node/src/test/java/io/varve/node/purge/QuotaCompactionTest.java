@@ -2,14 +2,17 @@ package io.varve.node.purge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Timestamp;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.pipeline.LogQuota;
+import io.varve.proto.v1.Append;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.Rule;
 import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.TrimRequest;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,8 +36,13 @@ class QuotaCompactionTest extends WithClusterApi {
   /** Creates logs whose first event exceeds the quota, and is in a table on every member. */
   private void fill(List<String> logs) {
     admin().createLogs(CreateLogsRequest.newBuilder().addAllNames(logs).build());
-    logs.forEach(
-        log -> append(log, TestCluster.event("files", 600_000), TestCluster.event("files", 1)));
+    // Rules expire no event that is under a minute old.
+    Append.Builder old =
+        Append.newBuilder()
+            .addEvents(TestCluster.event("files", 600_000))
+            .addEvents(TestCluster.event("files", 1))
+            .setRecorded(Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond() - 3_600));
+    logs.forEach(log -> append(log, old));
     for (String id : cluster.running()) {
       cluster.node(id).readBarrier().join();
       cluster.node(id).store().core().flush();

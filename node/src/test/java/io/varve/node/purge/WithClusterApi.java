@@ -32,13 +32,13 @@ abstract class WithClusterApi extends WithOwnCluster {
   }
 
   final long append(String log, NewEvent... events) {
+    return append(log, Append.newBuilder().addAllEvents(List.of(events)));
+  }
+
+  final long append(String log, Append.Builder append) {
     return LogServiceGrpc.newBlockingStub(leader())
         .withWaitForReady()
-        .append(
-            AppendRequest.newBuilder()
-                .setLog(log)
-                .setAppend(Append.newBuilder().addAllEvents(List.of(events)))
-                .build())
+        .append(AppendRequest.newBuilder().setLog(log).setAppend(append).build())
         .getAppended()
         .getFirstPosition();
   }
