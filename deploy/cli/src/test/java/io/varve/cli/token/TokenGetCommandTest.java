@@ -117,7 +117,7 @@ class TokenGetCommandTest {
       Cli.Result result = get(gateway);
 
       assertThat(result.exit()).isZero();
-      assertThat(result.err()).contains("this gateway is in open mode");
+      assertThat(result.err()).contains("this gateway is open");
       assertThat(status(gateway, result.lines().get(0))).isEqualTo(200);
       assertThat(directory.resolve(".varve")).doesNotExist();
     }
