@@ -66,8 +66,12 @@ public final class StoreRewriter implements AutoCloseable {
     }
   }
 
-  /** The SST files and manifests in the store's directory that are obsolete or not yet live. */
+  /** The SST files and manifests that are obsolete but still being read, or not yet live. */
   public Set<Path> unusedFiles() {
+    // If a lookup is the last to release a table, RocksDB keeps it until its next flush or
+    // compaction. Enabling deletions makes it look now.
+    Column.run(db::disableFileDeletions);
+    Column.run(db::enableFileDeletions);
     List<Path> files;
     try (Stream<Path> listed = Files.list(Path.of(db.getName()))) {
       files = listed.toList();

@@ -10,14 +10,18 @@ import io.varve.statemachine.store.StoreView;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +100,25 @@ class StoreRewriterTest {
       }
     }
     return false;
+  }
+
+  @Test
+  void tablesThatALookupReleasedLastAreDeleted() {
+    Family events = store.families().get(EventsColumn.NAME);
+    List<byte[]> keys = LongStream.rangeClosed(1, EVENTS).mapToObj(EventsColumn::key).toList();
+    for (int round = 0; round < 5; round++) {
+      put(1, new byte[1]);
+      CompletableFuture<Void> rewritten =
+          CompletableFuture.runAsync(
+              () -> rewriting.rewrite(rewriting.plan(TableRange.events(0, 1, 1), Long.MAX_VALUE)));
+      while (!rewritten.isDone()) {
+        Column.run(
+            () -> events.db().multiGetAsList(Collections.nCopies(EVENTS, events.handle()), keys));
+      }
+      rewritten.join();
+
+      assertThat(rewriting.unusedFiles()).isEmpty();
+    }
   }
 
   @Test
