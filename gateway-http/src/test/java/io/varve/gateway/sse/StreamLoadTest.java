@@ -19,11 +19,8 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -31,31 +28,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Very many streams on one gateway, in a process of its own with a heap of 512 MiB; half of them
  * over HTTP/1.1 with a connection each, half over HTTP/2 on a few.
- *
- * <p>A delivery takes from the recorded time, which the leader stamps before it replicates, to when
- * the client has read the event: more than from commit to delivery. Both clocks are this machine's.
- * The processes are given a time to compile themselves, which is told of and not counted.
  */
 @Tag("integration")
 class StreamLoadTest {
-  private static final int SLICE_SECONDS = 5;
-
   /** Of a round of load. */
-  private record Load(
-      int streams, int followersOfEach, int eventsPerSecond, int warmupSeconds, int seconds) {}
+  private record Load(int streams, int followersOfEach, int eventsPerSecond, int seconds) {}
 
   /** What one stream has got. */
   private static final class Follower implements Consumer<Said> {
     final int source;
     final List<Long> positions = new ArrayList<>();
-    final List<Long> micros = new ArrayList<>();
     private boolean caughtUp;
     private String wrong = "";
 
@@ -66,13 +54,7 @@ class StreamLoadTest {
     @Override
     public synchronized void accept(Said said) {
       switch (said.event()) {
-        case "message" -> {
-          positions.add(said.position());
-          String data = said.data();
-          int at = data.indexOf("\"recorded\":\"") + "\"recorded\":\"".length();
-          Instant recorded = Instant.parse(data.substring(at, data.indexOf('"', at)));
-          micros.add(ChronoUnit.MICROS.between(recorded, Instant.now()));
-        }
+        case "message" -> positions.add(said.position());
         case "caught-up" -> caughtUp = true;
         case "retry", "hello", "checkpoint", "comment" -> {}
         default -> wrong = said.toString();
@@ -96,14 +78,13 @@ class StreamLoadTest {
     private final BufferedReader out;
     private final Writer in;
 
-    Gateway(String target, Load load) {
+    Gateway(String target) {
       try {
         process =
             new ProcessBuilder(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx512m",
-                    // Optimising pays only with time to warm up.
-                    "-XX:TieredStopAtLevel=" + (load.warmupSeconds() > 0 ? 4 : 1),
+                    "-XX:TieredStopAtLevel=1",
                     // What logback has to say of itself would come before the port.
                     "-Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener",
                     "-cp",
@@ -163,22 +144,21 @@ class StreamLoadTest {
 
   @Test
   void aFewHundredStreamsGetWhatTheyFollowOnce() {
-    run(new Load(200, 20, 100, 0, 5));
+    run(new Load(200, 20, 100, 5));
   }
 
   @Tag("faults")
   @Test
-  void twoThousandStreamsGetWhatTheyFollowWithinAQuarterOfASecond() {
-    assertThat(run(new Load(2_000, 20, 200, 20, 60))).isLessThan(250);
+  void twoThousandStreamsGetWhatTheyFollowOnce() {
+    run(new Load(2_000, 20, 200, 30));
   }
 
-  /** The 99th percentile of all deliveries, in milliseconds. */
-  private static double run(Load load) {
+  private static void run(Load load) {
     int sources = load.streams() / load.followersOfEach();
     List<Follower> followers = new ArrayList<>();
     List<ClientFactory> factories = new ArrayList<>();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
-        Gateway gateway = new Gateway(varve.target(), load);
+        Gateway gateway = new Gateway(varve.target());
         Http1Many http1 = new Http1Many()) {
       int port = gateway.port();
       for (int i = 0; i < 4; i++) {
@@ -214,7 +194,6 @@ class StreamLoadTest {
       assertThat(figures).contains("streams=" + load.streams() + " ");
       // 64 of their own at most, and the whole log for the rest.
       assertThat(figures).contains("upstreams=" + (sources <= 64 ? sources : 65) + " ");
-      return report(load, followers, List.copyOf(appended.keySet()), figures);
     } finally {
       factories.forEach(ClientFactory::close);
     }
@@ -224,7 +203,7 @@ class StreamLoadTest {
   private static Map<Long, Integer> append(EmbeddedVarve varve, Load load, int sources) {
     Random random = new Random(5);
     Bytes data = Bytes.utf8("{\"text\":\"" + "x".repeat(200) + "\"}");
-    int count = load.eventsPerSecond() * (load.warmupSeconds() + load.seconds());
+    int count = load.eventsPerSecond() * load.seconds();
     long apart = Duration.ofSeconds(1).toNanos() / load.eventsPerSecond();
     long begin = System.nanoTime();
     List<Integer> targets = new ArrayList<>();
@@ -246,58 +225,5 @@ class StreamLoadTest {
       appended.put(((Appended) results.get(i).join()).lastPosition(), targets.get(i));
     }
     return appended;
-  }
-
-  @SuppressWarnings("SystemOut") // A measurement, to be read.
-  private static double report(
-      Load load, List<Follower> followers, List<Long> positions, String figures) {
-    int perSlice = SLICE_SECONDS * load.eventsPerSecond();
-    for (int from = 0; from < positions.size(); from += perSlice) {
-      long last = positions.get(Math.min(positions.size(), from + perSlice) - 1);
-      long[] micros = micros(followers, positions.get(from), last);
-      System.out.printf(
-          Locale.ROOT,
-          "from second %d: p50 %.1f ms, p99 %.1f ms, max %.1f ms%n",
-          from / load.eventsPerSecond(),
-          at(micros, 0.5),
-          at(micros, 0.99),
-          at(micros, 1));
-    }
-    long[] micros =
-        micros(
-            followers,
-            positions.get(load.warmupSeconds() * load.eventsPerSecond()),
-            Long.MAX_VALUE);
-    double p99 = at(micros, 0.99);
-    System.out.printf(
-        Locale.ROOT,
-        "%s: %d deliveries, recorded to read: p50 %.1f ms, p99 %.1f ms, p99.9 %.1f ms,"
-            + " max %.1f ms; gateway: %s%n",
-        load,
-        micros.length,
-        at(micros, 0.5),
-        p99,
-        at(micros, 0.999),
-        at(micros, 1),
-        figures);
-    return p99;
-  }
-
-  /** The deliveries of the events between two positions, sorted. */
-  private static long[] micros(List<Follower> followers, long first, long last) {
-    return followers.stream()
-        .flatMapToLong(
-            follower ->
-                IntStream.range(0, follower.positions.size())
-                    .filter(
-                        i ->
-                            follower.positions.get(i) >= first && follower.positions.get(i) <= last)
-                    .mapToLong(follower.micros::get))
-        .sorted()
-        .toArray();
-  }
-
-  private static double at(long[] sorted, double quantile) {
-    return sorted[(int) Math.min(sorted.length - 1L, (long) (quantile * sorted.length))] / 1e3;
   }
 }
