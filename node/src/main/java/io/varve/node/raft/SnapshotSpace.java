@@ -2,6 +2,7 @@ package io.varve.node.raft;
 
 import io.varve.proto.peer.v1.ProbeResponse;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -10,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class SnapshotSpace {
   private final Map<String, Long> bytesByPeer = new ConcurrentHashMap<>();
+  private volatile Set<String> responding = Set.of();
 
   /** Takes a round of probe responses. A peer that is silent keeps its last value. */
   public void learn(Map<String, ProbeResponse> answers) {
@@ -18,6 +20,12 @@ public final class SnapshotSpace {
             bytesByPeer.put(
                 id,
                 answer.hasSnapshotSpaceBytes() ? answer.getSnapshotSpaceBytes() : Long.MAX_VALUE));
+    responding = Set.copyOf(answers.keySet());
+  }
+
+  /** Whether a peer responded in the last round. Otherwise its value may be hours old. */
+  boolean isCurrent(String id) {
+    return responding.contains(id);
   }
 
   /** The space that a peer lacks for a snapshot; 0 if it has enough, or has never reported. */

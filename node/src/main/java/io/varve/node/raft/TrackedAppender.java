@@ -5,6 +5,7 @@ import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.VarveStateMachine;
 import io.varve.statemachine.snapshot.StoreSnapshot;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,9 @@ final class TrackedAppender extends GrpcLogAppender {
   /** The timeout for the reply to a snapshot chunk, mostly for the follower's disk. */
   private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(10);
 
+  /** Raft can reach a restarted follower before a probe does, or when no probe does. */
+  static final Duration SPACE_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
   private static final long NONE = -1;
 
   private static final long REPLACEMENT_MILLIS = 500;
@@ -77,6 +81,9 @@ final class TrackedAppender extends GrpcLogAppender {
 
   private volatile @Nullable Refill refill;
   private volatile long lackingBytes;
+
+  /** Since when a transfer has been waiting for the follower to report its disk space. */
+  private volatile @Nullable Timestamp spaceAwaitedSince;
 
   /** A leadership confirmation needs a request with at least this call id. */
   private final AtomicLong awaitedCallId = new AtomicLong();
@@ -296,13 +303,27 @@ final class TrackedAppender extends GrpcLogAppender {
   }
 
   private boolean mayInstall(SnapshotInfo snapshot) {
+    // First, so that the space read below is at least as new as the report.
+    boolean ready = isInContactAndHasReportedSpace();
     lackingBytes =
         appenders
             .snapshotSpace()
             .lackingBytes(
                 getFollowerId().toString(),
                 snapshots.newest().map(StoreSnapshot::bytes).orElse(0L));
-    return lackingBytes == 0 && isInContact() && snapshots.isSound(snapshot);
+    return ready && lackingBytes == 0 && snapshots.isSound(snapshot);
+  }
+
+  /** Stops waiting for the report after {@link #SPACE_REPORT_TIMEOUT} of contact. */
+  private boolean isInContactAndHasReportedSpace() {
+    boolean inContact = isInContact();
+    if (!inContact || appenders.snapshotSpace().isCurrent(getFollowerId().toString())) {
+      spaceAwaitedSince = null;
+      return inContact;
+    }
+    Timestamp since = Objects.requireNonNullElseGet(spaceAwaitedSince, Timestamp::currentTime);
+    spaceAwaitedSince = since;
+    return since.elapsedTimeMs() >= SPACE_REPORT_TIMEOUT.toMillis();
   }
 
   /** Whether the follower needs a snapshot that cannot be sent just now. */
@@ -310,6 +331,7 @@ final class TrackedAppender extends GrpcLogAppender {
     SnapshotInfo snapshot = super.shouldInstallSnapshot();
     if (snapshot == null) {
       lackingBytes = 0;
+      spaceAwaitedSince = null;
     }
     return snapshot != null && !mayInstall(snapshot);
   }

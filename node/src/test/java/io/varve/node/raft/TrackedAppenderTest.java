@@ -5,6 +5,7 @@ import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getInsta
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.config.HostAndPort;
+import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.WithOwnCluster;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.testing.Eventually;
@@ -12,6 +13,7 @@ import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,21 +31,10 @@ class TrackedAppenderTest extends WithOwnCluster {
 
   @Test
   void snapshotIsSentOnlyAfterTheFollowerReplies() throws Exception {
-    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
-    cluster.addJoining("n2", "n1");
-    cluster
-        .node("n1")
-        .membership()
-        .add(cluster.config("n2").self(), Belonging.BELONGING_LISTENER, List.of());
-    cluster.start().awaitReady();
-    RaftMember leader = cluster.node("n1").raft().orElseThrow();
-    cluster.stop("n2");
+    RaftMember leader = leaderWithAStoppedListener();
     Server standIn = rejectCallsAt(cluster.config("n2").self().peerAddress());
     try {
-      long timeout = TestCluster.QUICK.electionTimeoutMin().toMillis();
-      Eventually.holds(
-          "n2 to count as silent",
-          () -> leader.links(List.of("n2")).get("n2").getSilentMillis() > timeout);
+      awaitSilence(leader);
       long purged = appendAndPurge(leader);
       // After a failed send, Ratis may keep the next index beyond what n2 has until n2 replies.
       LogAppenders appenders = appendersOf(leader);
@@ -64,6 +55,42 @@ class TrackedAppenderTest extends WithOwnCluster {
 
     cluster.start("n2");
     Eventually.holds("the snapshot", () -> cluster.node("n2").snapshotStatus().installed() > 0);
+  }
+
+  @Test
+  void snapshotWaitsForTheFollowersDiskSpaceButNotForever() throws Exception {
+    RaftMember leader = leaderWithAStoppedListener();
+    SnapshotSpace space = appendersOf(leader).snapshotSpace();
+    Eventually.holds("n2 to miss a probe", () -> !space.isCurrent("n2"));
+    awaitSilence(leader);
+    appendAndPurge(leader);
+
+    long started = System.nanoTime();
+    // Without its peer service, the node replies to Raft but not to probes.
+    try (ClusterNode n2 = ClusterNode.start(cluster.config("n2"), (why, cause) -> {})) {
+      Eventually.holds("the snapshot", () -> n2.snapshotStatus().installed() > 0);
+      assertThat(Duration.ofNanos(System.nanoTime() - started))
+          .isGreaterThanOrEqualTo(TrackedAppender.SPACE_REPORT_TIMEOUT);
+    }
+  }
+
+  private RaftMember leaderWithAStoppedListener() {
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
+    cluster.addJoining("n2", "n1");
+    cluster
+        .node("n1")
+        .membership()
+        .add(cluster.config("n2").self(), Belonging.BELONGING_LISTENER, List.of());
+    cluster.start().awaitReady();
+    cluster.stop("n2");
+    return cluster.node("n1").raft().orElseThrow();
+  }
+
+  private static void awaitSilence(RaftMember leader) {
+    long timeout = TestCluster.QUICK.electionTimeoutMin().toMillis();
+    Eventually.holds(
+        "n2 to count as silent",
+        () -> leader.links(List.of("n2")).get("n2").getSilentMillis() > timeout);
   }
 
   private static LogAppenders appendersOf(RaftMember member) throws ReflectiveOperationException {
