@@ -81,7 +81,10 @@ final class TableRewrite {
       Set<Path> unused = store.unusedFiles();
       context.await(
           "a reader still has older tables open",
-          () -> Collections.disjoint(unused, store.unusedFiles()));
+          () -> {
+            store.deleteObsoleteFiles();
+            return Collections.disjoint(unused, store.unusedFiles());
+          });
       return true;
     }
   }

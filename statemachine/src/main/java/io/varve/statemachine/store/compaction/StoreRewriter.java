@@ -66,12 +66,17 @@ public final class StoreRewriter implements AutoCloseable {
     }
   }
 
-  /** The SST files and manifests that are obsolete but still being read, or not yet live. */
-  public Set<Path> unusedFiles() {
-    // If a lookup is the last to release a table, RocksDB keeps it until its next flush or
-    // compaction. Enabling deletions makes it look now.
+  /**
+   * Deletes the obsolete files that nobody reads. If a lookup is the last to release a table,
+   * RocksDB keeps it until its next flush or compaction. Enabling deletions makes it check now.
+   */
+  public void deleteObsoleteFiles() {
     Column.run(db::disableFileDeletions);
     Column.run(db::enableFileDeletions);
+  }
+
+  /** The SST files and manifests that are obsolete but not yet deleted, or not yet live. */
+  public Set<Path> unusedFiles() {
     List<Path> files;
     try (Stream<Path> listed = Files.list(Path.of(db.getName()))) {
       files = listed.toList();

@@ -116,6 +116,7 @@ class StoreRewriterTest {
             () -> events.db().multiGetAsList(Collections.nCopies(EVENTS, events.handle()), keys));
       }
       rewritten.join();
+      rewriting.deleteObsoleteFiles();
 
       assertThat(rewriting.unusedFiles()).isEmpty();
     }
