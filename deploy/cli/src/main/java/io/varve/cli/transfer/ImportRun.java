@@ -150,15 +150,14 @@ final class ImportRun {
     if (inconsistent && importing.landed() > 0) {
       return landed + "; import a corrected file into a new log";
     }
-    if (recheckAll && refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
-      return "this file deletes or changes events that were already imported as "
-          + buffer
-          + "; import it into a new log";
-    }
     if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
-      return "a different file, or this one with other options, was already imported as "
-          + buffer
-          + "; to import this one too, pass another name with --as";
+      return recheckAll
+          ? "this file deletes or changes events that were already imported as "
+              + buffer
+              + "; import it into a new log"
+          : "a different file, or this one with other options, was already imported as "
+              + buffer
+              + "; to import this one too, pass another name with --as";
     }
     if (refused.exit() == ExitCode.UNAVAILABLE || refused.exit() == ExitCode.UNKNOWN) {
       return landed + "; run the same command again to resume";

@@ -69,7 +69,7 @@ class HttpApiDocTest {
     assertThat(answers).hasSameSizeAs(commands);
     assertThat(answers[0])
         .as("the first command, which gets a token")
-        .contains("created the key" + " of");
+        .contains("created the key of");
     for (int i = 1; i < answers.length; i++) {
       assertThat(comparable(answers[i])).as(commands.get(i)).isEqualTo(comparable(shown.get(i)));
     }
