@@ -214,7 +214,9 @@ class RollingUpgradeTest {
     release(commit).install(cluster.node(3));
     cluster.start();
     hasNewerNodeLead(cluster);
-    try (VarveClient client = DeviceLoad.client(cluster)) {
+    // A client's first call goes to any of its targets, and the oldest releases lack this one.
+    String newer = "127.0.0.1:" + cluster.node(1).clientPort();
+    try (VarveClient client = VarveClient.builder().target(newer).deadline(LIMIT).build()) {
       client.admin().addListener("n4", Ports.reserveAddress(), Ports.reserveAddress());
       client.admin().removeMember("n4");
       assertThat(client.describe())
