@@ -25,6 +25,8 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ratis's log appender for one follower, with these changes:
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A snapshot goes only to a follower that has replied recently. After an outage gRPC is still
  *       backing off, so the first attempt would fail, and Ratis would wait with a full window until
  *       the request times out. {@link PacedRequests} handles failures in mid-transfer.
- *   <li>A snapshot goes only to a follower with enough disk space for it.
+ *   <li>A snapshot goes only to a follower with enough disk space for it, by its latest report.
  *   <li>A corrupt snapshot or log segment is neither sent nor retried. The follower gets heartbeats
  *       until this node is repaired.
  *   <li>With no stream and nothing to send, the appender sleeps. Ratis spins until the next
@@ -49,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class TrackedAppender extends GrpcLogAppender {
+  private static final Logger LOG = LoggerFactory.getLogger(TrackedAppender.class);
 
   /** The timeout for the reply to a snapshot chunk, mostly for the follower's disk. */
   private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(10);
@@ -342,6 +345,12 @@ final class TrackedAppender extends GrpcLogAppender {
     Iterable<InstallSnapshotRequestProto> requests =
         super.newInstallSnapshotRequests(requestId, snapshot);
     FollowerInfo follower = getFollower();
+    if (!appenders.snapshotSpace().isCurrent(follower.getId().toString())) {
+      LOG.warn(
+          "sending a snapshot to {}, which has not reported its current disk space;"
+              + " the snapshot may not fit",
+          follower.getId());
+    }
     // Reading the count resets it, so that earlier errors do not abort this installation.
     var unused = follower.getErrorState().getErrorCountToDelay();
     return () -> {
