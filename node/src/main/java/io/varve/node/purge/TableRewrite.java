@@ -6,7 +6,6 @@ import io.varve.statemachine.store.compaction.StoreRewriter;
 import io.varve.statemachine.store.compaction.TableRange;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -80,11 +79,7 @@ final class TableRewrite {
       store.manifest();
       Set<Path> unused = store.unusedFiles();
       context.await(
-          "a reader still has older tables open",
-          () -> {
-            store.deleteObsoleteFiles();
-            return Collections.disjoint(unused, store.unusedFiles());
-          });
+          "a reader still has older tables open", () -> store.deleteObsoleteFiles(unused));
       return true;
     }
   }

@@ -9,6 +9,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -69,10 +70,14 @@ public final class StoreRewriter implements AutoCloseable {
   /**
    * Deletes the obsolete files that nobody reads. If a lookup is the last to release a table,
    * RocksDB keeps it until its next flush or compaction. Enabling deletions makes it check now.
+   *
+   * @param unused an earlier result of {@link #unusedFiles}
+   * @return whether each of those files has since been deleted or become live
    */
-  public void deleteObsoleteFiles() {
+  public boolean deleteObsoleteFiles(Set<Path> unused) {
     Column.run(db::disableFileDeletions);
     Column.run(db::enableFileDeletions);
+    return Collections.disjoint(unused, unusedFiles());
   }
 
   /** The SST files and manifests that are obsolete but not yet deleted, or not yet live. */

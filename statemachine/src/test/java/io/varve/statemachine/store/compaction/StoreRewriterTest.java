@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /** Slices, on a store whose tables and levels are a 256th of their real size. */
 class StoreRewriterTest {
@@ -116,10 +118,25 @@ class StoreRewriterTest {
             () -> events.db().multiGetAsList(Collections.nCopies(EVENTS, events.handle()), keys));
       }
       rewritten.join();
-      rewriting.deleteObsoleteFiles();
 
+      assertThat(rewriting.deleteObsoleteFiles(rewriting.unusedFiles())).isTrue();
       assertThat(rewriting.unusedFiles()).isEmpty();
     }
+  }
+
+  @Test
+  void obsoleteTablesRemainUntilTheirIteratorCloses() {
+    Family events = store.families().get(EventsColumn.NAME);
+    RocksIterator reader = events.db().newIterator(events.handle());
+    Set<Path> unused;
+    try (reader) {
+      put(1, new byte[1]);
+      rewrite(rewriting.plan(TableRange.events(0, 1, 1), Long.MAX_VALUE));
+      unused = rewriting.unusedFiles();
+      assertThat(rewriting.deleteObsoleteFiles(unused)).isFalse();
+    }
+    assertThat(rewriting.deleteObsoleteFiles(unused)).isTrue();
+    assertThat(unused).noneMatch(Files::exists);
   }
 
   @Test
