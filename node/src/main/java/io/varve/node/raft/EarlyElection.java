@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -29,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts an election before the election timeout if the leader's process has died.
+ * Starts an election before the election timeout if the leader's process has died, or if this node
+ * starts as the only voter.
  *
  * <p>A follower that loses a connection connects to the leader's port. A refusal means that the
  * host is up and the process is gone; a paused or partitioned leader does not refuse. Once a
@@ -107,7 +109,17 @@ public final class EarlyElection implements AutoCloseable {
         && division.getInfo().getCurrentTerm() == term;
   }
 
+  private boolean isOnlyVoter() {
+    return division.getRaftConf().getAllPeers().stream()
+        .map(RaftPeer::getId)
+        .collect(Collectors.toSet())
+        .equals(Set.of(division.getId()));
+  }
+
   private void run() {
+    if (isOnlyVoter()) {
+      RatisInternals.startElection(division);
+    }
     try {
       while (!closed) {
         connectionsEnded.acquire();

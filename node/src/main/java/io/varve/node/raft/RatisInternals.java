@@ -34,6 +34,8 @@ public final class RatisInternals {
       method(ROLE.getType(), "shutdownLeaderElection", CompletableFuture.class);
   private static final Method STOP_LEADER =
       method(ROLE.getType(), "shutdownLeaderState", CompletableFuture.class, boolean.class);
+  private static final Method START_ELECTION =
+      method(impl("RaftServerImpl"), "changeToCandidate", void.class, boolean.class);
   private static final Method CATCH_UP = method(impl("FollowerInfoImpl"), "catchUp", void.class);
 
   private static final Field CACHE = field(SegmentedRaftLog.class, "cache", Object.class);
@@ -84,6 +86,15 @@ public final class RatisInternals {
       invoke(STOP_TIMER, role);
       invoke(STOP_ELECTION, role);
       invoke(STOP_LEADER, role, true);
+    }
+  }
+
+  /** Starts an election as the election timeout would; does nothing unless a follower. */
+  static void startElection(RaftServer.Division division) {
+    synchronized (division) {
+      if (division.getInfo().isAlive() && division.getInfo().isFollower()) {
+        invoke(START_ELECTION, division, false);
+      }
     }
   }
 

@@ -49,6 +49,17 @@ class RaftMemberTest extends WithOwnCluster {
   }
 
   @Test
+  void onlyVoterLeadsWithoutWaitingForItsElectionTimeout() {
+    Duration hour = Duration.ofHours(1);
+    cluster =
+        TestCluster.raftOnly(directory, 1, TestCluster.STEADY.withElectionTimeout(hour, hour));
+
+    assertThat(cluster.start().awaitLeader()).isEqualTo("n1");
+    cluster.stop();
+    assertThat(cluster.start().awaitLeader()).as("after a restart").isEqualTo("n1");
+  }
+
+  @Test
   void leaderThatLostItsMajoritySoonBecomesACandidate() {
     cluster = TestCluster.raftOnly(directory, 2, TestCluster.QUICK).start().awaitReady();
     String id = cluster.awaitLeader();
