@@ -69,6 +69,10 @@ public final class TestCluster implements AutoCloseable {
 
   private static final Duration DRAIN = Duration.ofSeconds(1);
 
+  static {
+    RaftLogPolling.shorten();
+  }
+
   private final Path directory;
 
   private final Launcher launcher;
@@ -505,7 +509,7 @@ public final class TestCluster implements AutoCloseable {
     stop();
   }
 
-  /** Stops all nodes, in parallel because each takes about a second. */
+  /** Stops all nodes, in parallel because each may wait for open calls. */
   public void stop() {
     CompletableFuture.allOf(
             ids().stream()
