@@ -26,6 +26,7 @@
     <module>deploy/backup</module>
     <module>deploy/cli</module>
     <module>deploy/tests/faults</module>
+    <module>deploy/netty</module>
     <module>deploy/distribution</module>
     <module>deploy</module>
     <module>deploy/bom</module>
@@ -68,7 +69,8 @@
     <!-- 9 wants Jackson 3. -->
     <logstash-logback-encoder.version>8.1</logstash-logback-encoder.version>
     <metrics.version>4.2.40</metrics.version>
-    <!-- What Armeria stands on; gRPC brings its own. -->
+    <micrometer.version>1.17.3</micrometer.version>
+    <!-- For Armeria, and for the distribution's gRPC: see deploy/netty. -->
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <okhttp-eventsource.version>4.2.0</okhttp-eventsource.version>
@@ -77,7 +79,7 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
@@ -224,6 +226,13 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
@@ -280,6 +289,13 @@
         <groupId>com.linecorp.armeria</groupId>
         <artifactId>armeria</artifactId>
         <version>${armeria.version}</version>
+        <exclusions>
+          <!-- Native code for an encoding that the gateway neither accepts nor sends. -->
+          <exclusion>
+            <groupId>com.aayushatharva.brotli4j</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
@@ -568,7 +584,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.7.2-jre</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

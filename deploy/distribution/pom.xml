@@ -30,6 +30,19 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty-shaded</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Replaces grpc-netty-shaded. -->
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-grpc-netty</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.testcontainers</groupId>
@@ -59,12 +72,25 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <configuration>
+          <propertiesEncoding>ISO-8859-1</propertiesEncoding>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- This module has no classes but its tests. -->
+          <!-- This module's classes are build tools and tests. -->
           <execution>
             <id>default-jar</id>
             <phase>none</phase>
@@ -88,6 +114,13 @@
                 <fileset>
                   <directory>${varve.output}/varve/lib</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>native/**</include>
+                    <include>dependency-maven-plugin-markers/**</include>
+                  </includes>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -106,8 +139,8 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>rocksdbjni,netty-transport-native-epoll,netty-tcnative-boringssl-static,grpc-netty-shaded,ratis-thirdparty-misc,native-linux-x86_64,native-linux-aarch64</includeArtifactIds>
-              <includes>**/*linux64.so,**/*linux-aarch64.so,**/*x86_64.so,**/*aarch_64.so,**/libbrotli.so</includes>
+              <includeArtifactIds>rocksdbjni,netty-transport-native-epoll,netty-tcnative-boringssl-static,varve-grpc-netty,ratis-thirdparty-misc</includeArtifactIds>
+              <includes>**/*linux64.so,**/*linux-aarch64.so,**/*x86_64.so,**/*aarch_64.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
@@ -219,6 +252,12 @@
           <groupId>io.varve</groupId>
           <artifactId>varve-test-support</artifactId>
           <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>io.grpc</groupId>
+              <artifactId>grpc-netty-shaded</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>io.varve</groupId>
@@ -240,6 +279,7 @@
             <version>2.9.3</version>
             <executions>
               <execution>
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
@@ -250,6 +290,28 @@
                   <outputFormat>json</outputFormat>
                   <outputDirectory>${varve.output}</outputDirectory>
                   <outputName>varve-${project.version}.cdx</outputName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shaded-libraries</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <java classname="io.varve.deployment.sbom.ShadedLibraries" classpathref="maven.runtime.classpath"
+                          fork="true" failonerror="true">
+                      <arg file="${varve.output}/varve/lib"/>
+                      <arg file="${varve.output}/varve-${project.version}.cdx.json"/>
+                    </java>
+                  </target>
                 </configuration>
               </execution>
             </executions>

@@ -18,19 +18,6 @@
   <condition property="native" value="*linux-aarch64.so,*aarch_64.so">
     <equals arg1="${varve.architecture}" arg2="arm64"/>
   </condition>
-  <!-- Only that of the building machine is there. -->
-  <condition property="brotli" value="libbrotli.so" else="none">
-    <or>
-      <and>
-        <equals arg1="${varve.architecture}" arg2="amd64"/>
-        <os arch="amd64"/>
-      </and>
-      <and>
-        <equals arg1="${varve.architecture}" arg2="arm64"/>
-        <os arch="aarch64"/>
-      </and>
-    </or>
-  </condition>
 
   <!-- For Debian, 0.1.0~SNAPSHOT comes before 0.1.0, and 0.1.0-SNAPSHOT after it. -->
   <loadresource property="debian.version">
@@ -64,15 +51,15 @@
         <exclude name="lib/*-osx-*.jar"/>
         <exclude name="lib/*-windows-*.jar"/>
         <exclude name="lib/rocksdbjni-*.jar"/>
-        <exclude name="lib/grpc-netty-shaded-*.jar"/>
+        <exclude name="lib/varve-grpc-netty-*.jar"/>
         <exclude name="lib/ratis-thirdparty-misc-*.jar"/>
       </fileset>
     </copy>
     <copy todir="${one}/lib/native" preservelastmodified="true">
-      <fileset dir="${whole}/lib/native" includes="${native},${brotli}"/>
+      <fileset dir="${whole}/lib/native" includes="${native}"/>
     </copy>
     <without-natives jar="rocksdbjni-${rocksdb.version}.jar"/>
-    <without-natives jar="grpc-netty-shaded-${grpc.version}.jar"/>
+    <without-natives jar="varve-grpc-netty-${project.version}.jar"/>
     <without-natives jar="ratis-thirdparty-misc-${ratis-thirdparty.version}.jar"/>
   </target>
 

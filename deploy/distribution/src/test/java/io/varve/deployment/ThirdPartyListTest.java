@@ -102,13 +102,13 @@ class ThirdPartyListTest {
     return LIB.getFileSystem().getPathMatcher("glob:" + glob).matches(Path.of(file));
   }
 
-  /** The files in lib, without Varve's jars and the caches of {@code varve prepare}. */
+  /** The files in lib, without Varve's own jars and the caches of {@code varve prepare}. */
   private static List<String> carriedFiles() throws IOException {
     try (Stream<Path> files = Files.walk(LIB)) {
       return files
           .filter(Files::isRegularFile)
           .map(file -> LIB.relativize(file).toString())
-          .filter(file -> !file.startsWith("varve-") && !file.startsWith("cache/"))
+          .filter(file -> !file.matches("varve-(?!grpc-netty-).*|cache/.*"))
           .toList();
     }
   }
