@@ -46,6 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transfers decided by commands, while the process that decides their order is killed. */
 @Tag("faults")
+@Tag("sample")
 class BankUnderLeaderKillsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int ACCOUNTS = 100;

@@ -78,6 +78,7 @@ class GroupsUnderFaultsTest {
             TypeScriptPackage.build(directory), directory.resolve("typescript"), arguments));
   }
 
+  @Tag("sample")
   @Test
   void eachSourceStaysInOrderAndEachReactionLandsOnce() throws Exception {
     startConsumers(Release.THIS);
@@ -93,6 +94,7 @@ class GroupsUnderFaultsTest {
     assertThat(checker.redeliveries()).as("the kills met open deliveries").isPositive();
   }
 
+  @Tag("sample")
   @Test
   void handlersOfASourceNeverOverlapThroughLeaderChanges() throws Exception {
     startConsumers(Release.THIS);

@@ -59,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  * visitors of a {@link Playhouse} use the same networks for intents.
  */
 @Tag("faults")
+@Tag("sample")
 class LocalFirstUnderFaultsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
 
