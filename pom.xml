@@ -119,11 +119,15 @@
     <varve.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
     <!-- The directory for the output of tests; empty leaves it on the console. -->
     <varve.test.logs>${project.build.directory}/test-logs</varve.test.logs>
+    <!-- Whether to print only each module's failures and totals, and no lines per class. -->
+    <varve.test.quiet>true</varve.test.quiet>
     <!-- Set by the profiles newer-jdk and coverage. -->
     <varve.test.jdkArgs/>
     <varve.test.agent/>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
+    <!-- A Python with the newest libraries, for the system tier. -->
+    <varve.python.newest/>
   </properties>
 
   <dependencyManagement>
@@ -219,16 +223,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-bom</artifactId>
-        <version>${protobuf.version}</version>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-bom</artifactId>
-        <version>${micrometer.version}</version>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -670,11 +674,15 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <statelessTestsetInfoReporter>
+              <disable>${varve.test.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <groups>${varve.test.tags}</groups>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <varve.version>${project.version}</varve.version>
               <varve.test.logs>${varve.test.logs}</varve.test.logs>
+              <varve.python.newest>${varve.python.newest}</varve.python.newest>
             </systemPropertyVariables>
             <properties>
               <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
@@ -803,6 +811,8 @@
       <properties>
         <varve.test.tags>sample</varve.test.tags>
         <varve.test.timeout>10 m</varve.test.timeout>
+        <!-- Only the system tier needs a second Python. -->
+        <varve.python.newest>/usr/bin/python3</varve.python.newest>
       </properties>
     </profile>
     <profile>
@@ -816,6 +826,7 @@
       <properties>
         <varve.test.tags/>
         <varve.test.logs/>
+        <varve.test.quiet>false</varve.test.quiet>
         <varve.test.timeout>10 m</varve.test.timeout>
       </properties>
     </profile>
@@ -907,6 +918,8 @@
       </modules>
       <properties>
         <varve.test.tags>lint</varve.test.tags>
+        <!-- CI runs this profile at a low priority. -->
+        <varve.test.timeout>30 m</varve.test.timeout>
         <skipTests>true</skipTests>
       </properties>
       <build>

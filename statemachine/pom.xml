@@ -63,6 +63,14 @@
 
   <build>
     <plugins>
+      <!-- Two JVMs: these tests compute rather than wait, and jqwik runs its properties on one thread. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -76,6 +76,14 @@
 
   <profiles>
     <profile>
+      <!-- This tier's nodes run in-process, so its classes can share the machine. -->
+      <id>integration</id>
+      <properties>
+        <varve.test.parallel>true</varve.test.parallel>
+        <varve.test.threads>3</varve.test.threads>
+      </properties>
+    </profile>
+    <profile>
       <!-- A build without tests makes no jar of tests. -->
       <id>tests</id>
       <activation>

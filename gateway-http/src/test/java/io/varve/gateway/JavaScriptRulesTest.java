@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("lint")
 class JavaScriptRulesTest {
+  /** Generous, because CI runs the linters at a low priority. */
+  private static final Duration LIMIT = Duration.ofMinutes(20);
+
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
   private static final Path PACKAGES = Path.of("src/test/node/rules").toAbsolutePath();
   private static final String RULES = CHECKOUT.resolve("eslint.config.mjs").toString();
@@ -66,8 +69,7 @@ class JavaScriptRulesTest {
     Files.writeString(
         client.resolve("test/wrong.ts"), "Promise.resolve(process.argv[0] == process.argv[1]);\n");
 
-    ProgramRun lint =
-        ProgramRun.of(client, Duration.ofMinutes(5), "npm", "run", "--silent", "lint");
+    ProgramRun lint = ProgramRun.of(client, LIMIT, "npm", "run", "--silent", "lint");
 
     assertThat(lint.output())
         .contains(
@@ -79,6 +81,6 @@ class JavaScriptRulesTest {
     List<String> command = new ArrayList<>();
     command.add(directory.resolve("node_modules/.bin").resolve(program).toString());
     command.addAll(List.of(arguments));
-    return ProgramRun.of(in, Duration.ofMinutes(2), command.toArray(String[]::new)).output();
+    return ProgramRun.of(in, LIMIT, command.toArray(String[]::new)).output();
   }
 }

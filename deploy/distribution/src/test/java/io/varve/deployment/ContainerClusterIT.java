@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
  * keeps what it acknowledged, and takes the container back.
  */
 @Tag("system")
-@Tag("sample")
 class ContainerClusterIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int WRITERS = 8;

@@ -14,7 +14,7 @@ public enum PythonPackage {
 
   public String interpreter() {
     String path = this == DEBIAN ? "/usr/bin/python3" : System.getProperty("varve.python.newest");
-    if (path == null) {
+    if (path == null || path.isEmpty()) {
       throw new AssertionError("this test needs -Dvarve.python.newest; see docs/testing.md");
     }
     return path;
