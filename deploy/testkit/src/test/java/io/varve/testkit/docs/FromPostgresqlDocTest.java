@@ -2,12 +2,18 @@ package io.varve.testkit.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.SubscribeOptions;
+import io.varve.client.SubscriptionItem;
+import io.varve.client.SubscriptionStream;
 import io.varve.client.VarveClient;
 import io.varve.testing.SnippetPage;
 import io.varve.testkit.VarveTest;
@@ -35,6 +41,20 @@ class FromPostgresqlDocTest {
   }
 
   @Test
+  void appendsAtAVersion(VarveClient client) {
+    client.append(NewEvent.builder("account-17", "AccountOpened").build()).orThrow();
+    long version = client.version("account-17");
+    // snippet: unique
+    // INSERT INTO events (stream, version, …): UNIQUE (stream, version) catches the slower writer
+    AppendResult result =
+        client.append(
+            NewEvent.builder("account-17", "MoneyDeposited").data("{\"amount\": 100}").build(),
+            ExpectedVersion.exactly("account-17", version));
+    // end
+    assertThat(result.orThrow().version("account-17")).isEqualTo(2);
+  }
+
+  @Test
   void decidesOnWhatAQueryFound(VarveClient client) {
     for (int seat = 1; seat < 50; seat++) {
       client.append(NewEvent.builder("booking-" + seat, "SeatBooked").tag("flight:9").build());
@@ -56,5 +76,37 @@ class FromPostgresqlDocTest {
     }
     // end
     assertThat(printed).containsExactly("true");
+  }
+
+  @Test
+  void repeatsARequest(VarveClient client) {
+    NewEvent event = NewEvent.builder("account-17", "AccountOpened").build();
+    // snippet: idempotency
+    AppendId id = client.newAppendId(); // replaces idempotency_key
+    AppendRequest request = AppendRequest.builder().event(event).appendId(id).build();
+    client.append(request).orThrow();
+    print(client.append(request).orThrow().replayed()); // the original response
+    // end
+    assertThat(printed).containsExactly("true");
+    assertThat(client.version("account-17")).isEqualTo(1);
+  }
+
+  @Test
+  void followsFromAPosition(VarveClient client) {
+    client.append(NewEvent.builder("account-17", "AccountOpened").build());
+    long lastSeen = 0;
+    // snippet: outbox
+    try (SubscriptionStream items =
+        client.follow(SubscribeOptions.builder().afterPosition(lastSeen).build())) {
+      for (SubscriptionItem item : items) {
+        if (item instanceof Event event) {
+          print(event.position()); // 1, 2, 3 …: nothing appears later below what was seen
+        } else if (item instanceof SubscriptionItem.CaughtUp) {
+          break;
+        }
+      }
+    }
+    // end
+    assertThat(printed).containsExactly("1");
   }
 }
