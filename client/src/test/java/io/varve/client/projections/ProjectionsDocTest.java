@@ -11,8 +11,12 @@ import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
 import io.varve.testing.SnippetPage;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.spi.ToolProvider;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The snippets of {@code docs/projections.md}: they compile, they run, the page shows them. */
 class ProjectionsDocTest extends ProjectionTestBase {
+
+  private static final Path PAGE = Path.of("..", "docs", "projections.md");
 
   // snippet: events
   @EventType("MoneyDeposited")
@@ -39,6 +46,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
   // end
 
+  // snippet: upsert
   static void add(Connection connection, String table, String account, long amount)
       throws SQLException {
     try (PreparedStatement update =
@@ -56,6 +64,8 @@ class ProjectionsDocTest extends ProjectionTestBase {
       }
     }
   }
+
+  // end
 
   // snippet: handlers
   static final EventCodec CODEC =
@@ -119,8 +129,47 @@ class ProjectionsDocTest extends ProjectionTestBase {
   @Test
   void thePageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
-        Path.of("..", "docs", "projections.md"),
-        Path.of("src/test/java/io/varve/client/projections/ProjectionsDocTest.java"));
+        PAGE, Path.of("src/test/java/io/varve/client/projections/ProjectionsDocTest.java"));
+  }
+
+  /** A snippet can compile in this class while it uses a member that the page does not show. */
+  @Test
+  void firstExampleCompilesAsShown(@TempDir Path directory) throws IOException {
+    List<String> blocks = Markdown.blocks(PAGE, "Project into a database", "java");
+    assertThat(blocks).hasSize(4);
+    String source =
+        """
+        import io.varve.client.*;
+        import io.varve.client.commands.*;
+        import io.varve.client.projections.*;
+        import io.varve.client.serialization.*;
+        import java.sql.*;
+        import javax.sql.*;
+
+        class Balances {
+          %s
+          void start(VarveClient client, DataSource dataSource) {
+            %s
+          }
+        }
+        """
+            .formatted(String.join("\n", blocks.subList(0, 3)), blocks.get(3));
+    Path file = Files.writeString(directory.resolve("Balances.java"), source);
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+
+    int exitCode =
+        ToolProvider.findFirst("javac")
+            .orElseThrow()
+            .run(
+                writer,
+                writer,
+                "-proc:none",
+                "--class-path",
+                System.getProperty("java.class.path"),
+                file.toString());
+
+    assertThat(exitCode).as("javac printed: %s", output).isZero();
   }
 
   @Test
@@ -146,12 +195,14 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
   @Test
   void usesAFile(@TempDir Path directory) {
+    // snippet: file
     FileCheckpointStore store = FileCheckpointStore.open(directory);
 
     Projection<NoTransaction> audit =
         Projection.builder("audit", store)
             .handler(event -> print(event.source() + " " + event.type())) // may see an event again
             .build();
+    // end
     closeLater(store);
     start(audit).await(deposit(account, 1), TIMEOUT);
     assertThat(printed).contains(account + " MoneyDeposited");
@@ -188,10 +239,12 @@ class ProjectionsDocTest extends ProjectionTestBase {
             .build();
     ProjectionRunner<Connection> runner = start(failing);
     runner.await(deposit(account, 1), TIMEOUT);
+    // snippet: parked
     for (ParkedSource parked : runner.parked()) {
       print(parked.source() + ": " + parked.events() + " events, " + parked.error());
       runner.resume(parked.source()); // or skipEvent, or skipAll
     }
+    // end
     assertThat(printed)
         .containsExactly(account + ": 1 events, java.lang.IllegalStateException: cannot");
     runner.skipAll(account);
@@ -250,9 +303,11 @@ class ProjectionsDocTest extends ProjectionTestBase {
     JdbcCheckpointStore store = database.store();
     closeLater(start(client, store, 1)).await(account, 1, TIMEOUT);
 
+    // snippet: tenants-rebuild
     LogsRunner<Connection> rebuilt = start(client, store, 2);
     rebuilt.awaitAll(Duration.ofHours(1)); // generation 1 keeps running
     rebuilt.switchOver(Duration.ofSeconds(60), connection -> replaceView(connection, 2));
+    // end
 
     rebuilt.close();
     assertThat(balance("balance")).isOne();
