@@ -2,12 +2,17 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.Eventually;
 import io.varve.testing.SnippetPage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Flow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -103,6 +108,23 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
+  void decides() {
+    VarveClient client = client(leader("n1"));
+    log.fill("counter", 3);
+    // snippet: read-decide-append
+    while (true) {
+      long version = client.version("counter");
+      NewEvent next = NewEvent.builder("counter", "Counted").data("" + (version + 1)).build();
+      if (client.append(next, ExpectedVersion.exactly("counter", version))
+          instanceof AppendResult.Appended) {
+        break;
+      }
+    }
+    // end
+    assertThat(log.version("counter")).isEqualTo(4);
+  }
+
+  @Test
   void reads() {
     VarveClient client = client(leader("n1"));
     log.fill("account-17", 3);
@@ -135,6 +157,33 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
+  void listens() throws InterruptedException {
+    VarveClient client = client(leader("n1"));
+    log.fill("s", 2);
+    long stored = 1;
+    CountDownLatch caughtUp = new CountDownLatch(1);
+    // snippet: listen
+    Subscription subscription =
+        client.subscribe(
+            SubscribeOptions.builder().afterPosition(stored).build(),
+            new SubscriptionListener() {
+              @Override
+              public void onEvent(Event event) {
+                print(event.position()); // may block
+              }
+
+              @Override
+              public void onCaughtUp(long position) {
+                caughtUp.countDown();
+              }
+            });
+    // end
+    caughtUp.await();
+    subscription.close();
+    assertThat(printed).containsExactly("2");
+  }
+
+  @Test
   void follows() {
     VarveClient client = client(leader("n1"));
     log.fill("s", 2);
@@ -150,6 +199,58 @@ class JavaClientDocTest extends ScriptedClusterTest {
     }
     // end
     assertThat(printed).containsExactly("1", "2");
+  }
+
+  @Test
+  void publishes() {
+    VarveClient client = client(leader("n1"));
+    log.fill("s", 2);
+    Flow.Subscriber<SubscriptionItem> subscriber =
+        new Flow.Subscriber<>() {
+          @Override
+          public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(2);
+          }
+
+          @Override
+          public void onNext(SubscriptionItem item) {
+            synchronized (printed) {
+              print(((Event) item).position());
+            }
+          }
+
+          @Override
+          public void onError(Throwable error) {}
+
+          @Override
+          public void onComplete() {}
+        };
+    // snippet: publish
+    Flow.Publisher<SubscriptionItem> publisher = client.subscribe(SubscribeOptions.wholeLog());
+    publisher.subscribe(subscriber);
+    // end
+    Eventually.holds(
+        "published",
+        () -> {
+          synchronized (printed) {
+            return printed.size() == 2;
+          }
+        });
+  }
+
+  @Test
+  void survivesARestart() {
+    VarveClient client = client(leader("n1"));
+    NewEvent event = NewEvent.builder("s", "Happened").build();
+    // snippet: outbox
+    AppendId id = client.newAppendId(); // store it with the event, before the first attempt
+
+    AppendRequest request = AppendRequest.builder().event(event).appendId(id).build();
+    AppendResult.Appended first = client.append(request).orThrow();
+    AppendResult.Appended again = client.append(request).orThrow(); // after a restart, say
+    // end
+    assertThat(again.replayed()).isTrue();
+    assertThat(again.firstPosition()).isEqualTo(first.firstPosition());
   }
 
   @Test
@@ -176,6 +277,97 @@ class JavaClientDocTest extends ScriptedClusterTest {
     print(run.originPositions()); // includes numbers committed earlier
     // end
     assertThat(printed).containsExactly("[3, 4]");
+  }
+
+  @Test
+  void readsTheLatest() {
+    VarveClient client = client(leader("n1"));
+    client.append(NewEvent.builder("board", "Drawn").key("4:2").data("red").build());
+    client.append(NewEvent.builder("board", "Drawn").key("4:2").data("blue").build());
+    // snippet: latest
+    SubscribeOptions rest;
+    try (Paged<Event> latest = client.readLatest("board")) {
+      for (Event event : latest) {
+        print(event.key() + " " + event.data().toUtf8());
+      }
+      rest = SubscribeOptions.builder().source("board").afterPosition(latest.asOf()).build();
+    }
+    try (SubscriptionStream items = client.follow(rest)) {
+      print(items.poll(Duration.ofSeconds(5))); // newest position wins
+    }
+    // end
+    assertThat(printed).first().isEqualTo("4:2 blue");
+  }
+
+  @Test
+  void readsAPageAndFollows() {
+    VarveClient client = client(leader("n1"));
+    log.fill("board", 2);
+    // snippet: page
+    ReadOptions board = ReadOptions.builder().source("board").limit(10_000).build();
+
+    CompletableFuture<EventsPage> read = client.readPageAsync(board);
+
+    CompletableFuture<Void> shown =
+        read.thenAccept(
+            page -> {
+              page.events().forEach(event -> print(event.version()));
+              print("up to " + page.head()); // if page.next() is empty
+            });
+    // end
+    get(shown);
+    assertThat(printed).containsExactly("1", "2", "up to 2");
+  }
+
+  @Test
+  void listsSources() {
+    VarveClient client = client(leader("n1"));
+    log.fill("account-17", 3);
+    log.fill("account-18", 1);
+    // snippet: sources
+    try (Paged<SourceState> sources = client.listSources("account-")) {
+      for (SourceState source : sources) {
+        print(source.source() + " " + source.version());
+      }
+    }
+    // end
+    assertThat(printed).containsExactly("account-17 3", "account-18 1");
+  }
+
+  @Test
+  void readsSinceATime() {
+    VarveClient client = client(leader("n1"));
+    Instant midnight = Instant.EPOCH;
+    log.fill("s", 2);
+    // snippet: since
+    long before = client.positionAt(midnight); // 0 = nothing was recorded yet
+    try (EventStream events = client.read(ReadOptions.builder().fromPosition(before + 1).build())) {
+      events.forEach(event -> print(event.position()));
+    }
+    // end
+    assertThat(printed).containsExactly("1", "2");
+  }
+
+  @Test
+  void handlesErrors() {
+    FakeNode node = leader("n1");
+    VarveClient client = client(node);
+    AppendRequest request = AppendRequest.builder().event(event("s", "a")).build();
+    // snippet: errors
+    try {
+      client.append(request);
+    } catch (OutcomeUnknownException unknown) {
+      // May have committed: retry with this id.
+      print("unknown: " + unknown.appendId());
+    } catch (UnavailableException | DeadlineExceededException | OverloadedException later) {
+      // Certainly not appended.
+      print("try later: " + later.getMessage());
+    } catch (VarveException refused) {
+      // This attempt appended nothing; retrying will not help.
+      print(refused.code() + " " + refused.field());
+    }
+    // end
+    assertThat(printed).isEmpty();
   }
 
   @Test

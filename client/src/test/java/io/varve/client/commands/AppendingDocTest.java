@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendId;
 import io.varve.client.AppendResult;
+import io.varve.client.AppendResult.FailedCondition;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.OutcomeUnknownException;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
 import java.util.ArrayList;
@@ -26,6 +31,7 @@ class AppendingDocTest extends DocTest {
     return "appending";
   }
 
+  // snippet: command
   @EventType
   record SeatReserved(String guest) {}
 
@@ -36,6 +42,37 @@ class AppendingDocTest extends DocTest {
           ? Rejection.because("the seat is taken")
           : new SeatReserved(guest);
     }
+  }
+
+  // end
+
+  @Test
+  void reservesASeatOnceAndReadsItBackAnywhere() {
+    EventSourceId seat = id("seat");
+    for (int time = 1; time <= 2; time++) {
+      // snippet: execute
+      CommandResult result = Commands.of(client).execute(new ReserveSeat(seat, "Ada"));
+
+      if (result instanceof CommandResult.Appended appended) {
+        ReadOptions mine =
+            ReadOptions.builder()
+                .source(seat.value())
+                .consistency(ReadConsistency.atLeast(appended.lastPosition())) // on any node
+                .build();
+        try (EventStream events = client.read(mine)) {
+          for (Event event : events) {
+            print(event.version() + " " + event.data().toUtf8());
+          }
+        }
+      } else if (result instanceof CommandResult.Rejected rejected) {
+        print(rejected.rejection());
+      } else if (result instanceof CommandResult.ConcurrencyViolation) {
+        print("conflict: another guest was first");
+      }
+      // end
+    }
+    assertThat(printed)
+        .containsExactly("1 {\"guest\":\"Ada\"}", "Because[reason=the seat is taken]");
   }
 
   @Test
@@ -81,6 +118,24 @@ class AppendingDocTest extends DocTest {
 
   private void somebodyElse(EventSourceId show) {
     client.append(NewEvent.builder(show.value(), "SeatHeld").data("{\"seat\":1}").build());
+  }
+
+  @Test
+  void looksAtTheConflict() {
+    EventSourceId show = id("show");
+    HoldSeat command = new HoldSeat(show, 1, () -> somebodyElse(show));
+    // snippet: look
+    CommandResult result = commands.execute(command);
+
+    if (result instanceof CommandResult.ConcurrencyViolation violation) {
+      for (FailedCondition failed : violation.failed()) {
+        failed
+            .newest()
+            .ifPresent(event -> print(event.type() + " committed at " + event.position()));
+      }
+    }
+    // end
+    assertThat(printed.get(0)).startsWith("SeatHeld committed at");
   }
 
   @Test

@@ -64,6 +64,7 @@ class CommandsDocTest extends DocTest {
     assertThat(printed.get(0)).startsWith("committed at").contains("streamType=Transactions");
   }
 
+  // snippet: sources
   @EventType
   public record MoneyDeposited(BigDecimal amount) {}
 
@@ -75,6 +76,8 @@ class CommandsDocTest extends DocTest {
           EventForEventSourceId.of(host, new MoneyDeposited(amount)));
     }
   }
+
+  // end
 
   @Test
   void writesToSeveralSources() {
@@ -130,6 +133,7 @@ class CommandsDocTest extends DocTest {
         .isEqualTo(new CommandResult.Rejected(new NotEnoughMoney(new BigDecimal("4"))));
   }
 
+  // snippet: inner
   @Command
   public record PayAll(List<?> payments, Commands commands) {
     public Optional<Rejection> handle() {
@@ -141,6 +145,8 @@ class CommandsDocTest extends DocTest {
       return Optional.empty();
     }
   }
+
+  // end
 
   @Test
   void joins() {
@@ -169,6 +175,7 @@ class CommandsDocTest extends DocTest {
     assertThat(events(account)).hasSize(1);
   }
 
+  // snippet: with
   @EventType
   public record SeatTaken(String guest) {}
 
@@ -181,6 +188,8 @@ class CommandsDocTest extends DocTest {
           .metadata("request", requestId);
     }
   }
+
+  // end
 
   @Test
   void setsKeyAndTags() {
@@ -227,6 +236,7 @@ class CommandsDocTest extends DocTest {
         EventCodec.json(EventTypes.none())
             .encode(person.value(), new Moved("Markt 1", "Germany"))
             .build());
+    // snippet: newer
     EventTypes types =
         EventTypes.builder()
             .readNewer(
@@ -235,6 +245,7 @@ class CommandsDocTest extends DocTest {
                     Optional.of(
                         JsonEventSerializer.standard().deserialize(event.data(), MovedV1.class)))
             .build();
+    // end
     assertThat(EventCodec.json(types).decodeOrThrow(events(person).get(0)).as(MovedV1.class))
         .contains(new MovedV1("Markt 1"));
   }

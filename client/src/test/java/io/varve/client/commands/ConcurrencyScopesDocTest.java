@@ -46,6 +46,7 @@ class ConcurrencyScopesDocTest extends DocTest {
 
   // end
 
+  // snippet: combined
   @Command
   @EventSourceType(value = "Room", concurrency = true)
   @EventStreamType(value = "Bookings", concurrency = true)
@@ -55,6 +56,9 @@ class ConcurrencyScopesDocTest extends DocTest {
     }
   }
 
+  // end
+
+  // snippet: dynamic
   @Command
   @EventStreamId(concurrency = true)
   record BookDay(EventSourceId room, String day, Bookings bookings)
@@ -69,12 +73,17 @@ class ConcurrencyScopesDocTest extends DocTest {
     }
   }
 
+  // end
+
+  // snippet: source
   @Command(sourceConcurrency = true)
   record Book(EventSourceId room, String day, Bookings bookings) {
     Object handle() {
       return bookings.taken(room, day) ? Rejection.because("taken") : new Booked(room, day);
     }
   }
+
+  // end
 
   // snippet: decision
   @Command

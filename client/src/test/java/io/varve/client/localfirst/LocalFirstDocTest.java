@@ -68,8 +68,10 @@ class LocalFirstDocTest {
     print(canvas.state().get("4:2").data().toUtf8());
     // end
     assertThat(printed).containsExactly("\"red\"");
+    // snippet: landed
     buffer.landed().orTimeout(60, TimeUnit.SECONDS).join(); // everything is in the log
     buffer.close();
+    // end
     assertThat(log.head()).isEqualTo(1);
   }
 
@@ -96,10 +98,12 @@ class LocalFirstDocTest {
   void listens() {
     try (LocalBuffer buffer = open()) {
       LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas/main");
+      // snippet: listen
       Registration changes =
           canvas.onChange(
               view -> print(view.state().size() + " cells, " + view.pending() + " to send"));
       buffer.onStatus(status -> print(status.state()));
+      // end
       // It may be online already, and nothing to tell.
       buffer.simulateOffline(true);
       buffer.simulateOffline(false);
@@ -113,8 +117,10 @@ class LocalFirstDocTest {
   @Test
   void appendsWithoutReading() {
     try (LocalBuffer buffer = open()) {
+      // snippet: write-only
       CompletableFuture<Long> saved =
           buffer.appendAsync(NewEvent.builder("device-7", "Measured").data("21.5").build());
+      // end
       LocalBufferTest.get(saved);
       LocalBufferTest.get(buffer.landed());
     }
@@ -141,8 +147,10 @@ class LocalFirstDocTest {
   @Test
   void tellsOfMoves() {
     try (LocalBuffer buffer = open()) {
+      // snippet: moves
       buffer.onMove(
           move -> print(move.reason() + ": " + move.moved() + " moved, " + move.lost() + " lost"));
+      // end
       buffer.append(NewEvent.builder("s", "T").build());
       LocalBufferTest.get(buffer.landed());
       log.restore(0);
@@ -155,6 +163,7 @@ class LocalFirstDocTest {
   void canBeTuned() {
     URI first = gateway.uri();
     URI second = gateway.uri();
+    // snippet: tune
     LocalBuffer.Builder builder =
         LocalBuffer.builder()
             .gateway(first, second)
@@ -162,6 +171,7 @@ class LocalFirstDocTest {
             .name("kiosk-3") // several buffers may share a directory
             .requestTimeout(Duration.ofSeconds(10))
             .maxPending(1_000_000);
+    // end
     builder.open().close();
   }
 }

@@ -62,9 +62,11 @@ class GroupsDocTest {
             .start();
     // end
     try (consumer) {
+      // snippet: await
       varve.append(NewEvent.builder("order-7", "OrderPlaced").data("{\"total\":40}").build());
       AwaitGroup.done(varve, "invoices");
       assertThat(varve.version("invoice-order-7")).isEqualTo(1);
+      // end
       varve.groups().rewind("invoices", GroupStart.first());
       AwaitGroup.done(varve, "invoices");
       assertThat(varve.version("invoice-order-7")).isEqualTo(1);

@@ -63,6 +63,7 @@ class TestingYourCodeDocTest {
   // end
 
   @Nested
+  // snippet: varve-test
   @VarveTest
   class AccountsTest {
     @Test
@@ -75,6 +76,8 @@ class TestingYourCodeDocTest {
       assertThat(client.version("account-17")).isEqualTo(1);
     }
   }
+
+  // end
 
   @Nested
   // snippet: specification
@@ -112,6 +115,7 @@ class TestingYourCodeDocTest {
 
   @Test
   void isThereWithoutJUnit() {
+    // snippet: embedded
     try (EmbeddedVarve varve = EmbeddedVarve.start()) {
       VarveClient client = varve.client(); // or give varve.target() to what you test
       client.append(NewEvent.builder("account-17", "AccountOpened").build()).orThrow();
@@ -122,5 +126,6 @@ class TestingYourCodeDocTest {
         assertThat(events.stream().map(Event::type)).containsExactly("AccountOpened");
       }
     }
+    // end
   }
 }

@@ -201,10 +201,12 @@ class TimersDocTest {
     try (GroupConsumer saga = saga(varve)) {
       commands(varve).execute(new PlaceOrder(order, 40));
       commands(varve).execute(new Pay(order));
+      // snippet: advance
       for (int month = 1; month <= 2; month++) {
         AwaitGroup.done(varve, "saga"); // it sets the next timer
         node.advanceClock(Duration.ofDays(31));
       }
+      // end
       AwaitGroup.done(varve, "saga");
       assertThat(saga.done()).isNotDone();
     }
@@ -222,6 +224,7 @@ class TimersDocTest {
 
   @Test
   void plainAppendSetsATimer(VarveClient varve) {
+    // snippet: append
     NewEvent reminder = NewEvent.builder("cart-3", "CartAbandoned").build();
     varve.append(
         AppendRequest.builder()
@@ -230,5 +233,6 @@ class TimersDocTest {
     try (Paged<PendingTimer> pending = varve.listTimers("cart-3")) {
       assertThat(pending.stream().map(PendingTimer::event)).containsExactly(reminder);
     }
+    // end
   }
 }

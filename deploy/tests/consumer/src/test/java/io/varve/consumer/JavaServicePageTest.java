@@ -54,6 +54,8 @@ class JavaServicePageTest {
       Files.createDirectories(written.getParent());
       Files.writeString(written, file.group(2));
     }
+    assertThat(projects.resolve("spring-boot/pom.xml"))
+        .hasSameTextualContentAs(EXAMPLE.resolve("pom.xml"));
     Files.writeString(
         projects.resolve("pom.xml"),
         """
