@@ -21,17 +21,23 @@ class ConfigurationPageTest {
 
   private static final Path PAGE = Path.of("..", "docs", "configuration.md");
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `([A-Za-z.]+)` \\| ([^|]*) \\| ([^|]*)\\|");
+      Pattern.compile(
+          "(?m)^\\| `([A-Za-z.]+)` \\| `([A-Z_]+)` \\| (\\w+) \\| ([^|]*) \\| ([^|]*)\\|");
 
   /** Where a range or a default is said in words, the parser has none to compare with. */
-  private record Row(String key, String otherwise, String range) {}
+  private record Row(String key, String variable, String kind, String otherwise, String range) {}
 
   @Test
   void thePageAndTheParserAgreeOnEveryKey() throws IOException {
     List<Row> documented = new ArrayList<>();
     for (Matcher row = ROW.matcher(Files.readString(PAGE)); row.find(); ) {
       documented.add(
-          new Row(row.group(1), row.group(2).replace("`", "").strip(), row.group(3).strip()));
+          new Row(
+              row.group(1),
+              row.group(2),
+              row.group(3),
+              row.group(4).replace("`", "").strip(),
+              row.group(5).strip()));
     }
     List<ConfigKey> keys = NodeConfig.keys();
 
@@ -41,6 +47,8 @@ class ConfigurationPageTest {
     for (ConfigKey key : keys) {
       Row row =
           documented.stream().filter(any -> any.key().equals(key.path())).findFirst().orElseThrow();
+      assertThat(row.variable()).isEqualTo(key.variable());
+      assertThat(row.kind()).as(key.path()).isEqualTo(key.kind());
       if (!key.defaultText().isEmpty()) {
         assertThat(row.otherwise()).as(key.path()).isEqualTo(key.defaultText());
       }

@@ -32,19 +32,25 @@ class GatewayPageTest {
 
   private static final Path PAGE = Checkout.file("docs/gateway.md");
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `([A-Za-z.]+)` \\| ([^|]*) \\| ([^|]*)\\|");
+      Pattern.compile(
+          "(?m)^\\| `([A-Za-z.]+)` \\| `([A-Z_]+)` \\| (\\w+) \\| ([^|]*) \\| ([^|]*)\\|");
 
   @TempDir Path directory;
 
   /** Where a range or a default is said in words, the reader has none to compare with. */
-  private record Row(String key, String otherwise, String range) {}
+  private record Row(String key, String variable, String kind, String otherwise, String range) {}
 
   @Test
   void thePageAndTheReaderAgreeOnEveryKey() throws IOException {
     List<Row> documented = new ArrayList<>();
     for (Matcher row = ROW.matcher(Files.readString(PAGE)); row.find(); ) {
       documented.add(
-          new Row(row.group(1), row.group(2).replace("`", "").strip(), row.group(3).strip()));
+          new Row(
+              row.group(1),
+              row.group(2),
+              row.group(3),
+              row.group(4).replace("`", "").strip(),
+              row.group(5).strip()));
     }
     List<ConfigKey> keys = GatewayConfigFile.keys();
 
@@ -54,6 +60,8 @@ class GatewayPageTest {
     for (ConfigKey key : keys) {
       Row row =
           documented.stream().filter(any -> any.key().equals(key.path())).findFirst().orElseThrow();
+      assertThat(row.variable()).isEqualTo(key.variable());
+      assertThat(row.kind()).as(key.path()).isEqualTo(key.kind());
       if (!key.defaultText().isEmpty()) {
         assertThat(row.otherwise()).as(key.path()).isEqualTo(key.defaultText());
       }
