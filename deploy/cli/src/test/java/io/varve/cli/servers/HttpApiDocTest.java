@@ -58,7 +58,7 @@ class HttpApiDocTest {
       commands.add(blocks.group(1));
       shown.add(blocks.group(2) == null ? "" : blocks.group(2));
     }
-    assertThat(commands).hasSizeGreaterThan(10);
+    assertThat(commands).hasSizeGreaterThan(15);
     // Where the demo listens unless it is told otherwise, and this one is.
     String typed = String.join("printf '" + END + "'\n", commands);
     String here = typed.replace(DemoPorts.defaults().httpAddress(), ports.httpAddress());
