@@ -4,6 +4,7 @@ import static io.varve.testing.Checkout.ROOT;
 import static io.varve.testing.Markdown.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.NodeConfig;
 import io.varve.testing.nodes.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -81,6 +82,16 @@ class DocumentationTest {
                   .asText())
           .isEqualTo("MoneyWithdrawn");
     }
+  }
+
+  @Test
+  void theNodesConfigurationIsOne() throws IOException {
+    Path file = Files.writeString(directory.resolve("node.yaml"), blocks(CLI, "yaml").get(0));
+
+    NodeConfig config = NodeConfig.load(file);
+
+    assertThat(config.nodeId()).isEqualTo("node-1");
+    assertThat(config.members()).hasSize(3);
   }
 
   @Test
