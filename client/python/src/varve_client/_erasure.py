@@ -9,7 +9,7 @@ from ._errors import FailedPreconditionError, invalid
 from ._events import ERASED, NOTICE, Event, from_new_event
 from ._filters import Filter, require_no_none, to_filter
 from ._protocol import Message, pb, rpc
-from ._values import at_most_one, integer, non_empty
+from ._values import at_most_one, collection, integer, non_empty
 
 if TYPE_CHECKING:
     from ._log import AsyncLog
@@ -49,7 +49,8 @@ async def erase(
 ) -> ErasureReport:
     at_most_one(source=source, prefix=prefix, filter=filter, positions=positions)
     erasure = _Erasure(log, template, timeout)
-    listed = sorted({integer("positions", position, 1) for position in positions or ()})
+    given = [] if positions is None else collection("positions", positions, "int")
+    listed = sorted({integer("positions", position, 1) for position in given})
     scan: Callable[[], Awaitable[None]]
     if source is not None:
         scan = partial(erasure.scan_with_timers, erasure.scan_source, non_empty("source", source))

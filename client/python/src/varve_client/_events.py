@@ -1,14 +1,14 @@
 """Events and timers."""
 
 import json
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timedelta
 from typing import Any, TypeAlias
 
 from ._errors import EventsGoneError, invalid
 from ._protocol import Message
-from ._values import from_timestamp, text, texts, to_duration, to_timestamp
+from ._values import collection, from_timestamp, tags_or_prefixes, text, to_duration, to_timestamp
 
 ERASED = "_varve/Erased"
 NOTICE = "_varve/ErasureNotice"
@@ -48,6 +48,10 @@ class NewEvent:
     occurred: datetime | None = None
     #: The application's own id of the event. It does not deduplicate appends: an `AppendId` does.
     id: str = ""
+
+    def __post_init__(self) -> None:
+        if self.tags:
+            _copy_one_shot_tags("event", self)
 
 
 @dataclass(frozen=True)
@@ -165,6 +169,19 @@ class Event:
         return ErasureNotice(self.source, self.position, *covered, data["reason"], data["by"])
 
 
+def _copy_one_shot_tags(field: str, event: NewEvent) -> None:
+    """An iterator would leave the event without tags when it is copied or appended again."""
+    if isinstance(event.tags, Iterator):
+        event.tags = tuple(collection(f"{field}.tags", event.tags, "str"))
+
+
+def tags_of(field: str, event: NewEvent) -> list[str]:
+    if not event.tags:
+        return []
+    _copy_one_shot_tags(field, event)  # They may have been assigned after construction.
+    return tags_or_prefixes(f"{field}.tags", event.tags)
+
+
 def to_new_event(field: str, event: object) -> dict[str, Any]:
     if isinstance(event, Timer):
         return _to_timer(field, event)
@@ -179,7 +196,7 @@ def to_new_event(field: str, event: object) -> dict[str, Any]:
         if (value := getattr(event, name)) != "":
             fields[name] = text(f"{field}.{name}", value)
     if event.tags:
-        fields["tags"] = texts(f"{field}.tags", event.tags)
+        fields["tags"] = tags_of(field, event)
     if event.metadata != b"":
         fields["metadata"] = _to_bytes(f"{field}.metadata", event.metadata)
     if event.tombstone:

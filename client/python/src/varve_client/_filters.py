@@ -1,14 +1,22 @@
 """Filters, which select events by their labels."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, fields
+from functools import partial
 from typing import Any
 
 from ._errors import invalid
-from ._events import Event, NewEvent
-from ._values import at_most_one, text, texts
+from ._events import Event, NewEvent, tags_of
+from ._values import at_most_one, collection, tags_or_prefixes, text, texts
 
 _LABELS = ("source", "source_type", "stream_type", "stream_id")
+_COLLECTIONS: dict[str, Callable[[str, object], list[Any]]] = {
+    "types": texts,
+    "tags": tags_or_prefixes,
+    "any_of": partial(collection, of="Filter"),
+    "except_types": texts,
+    "source_prefixes": tags_or_prefixes,
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -36,9 +44,9 @@ class Filter:
         return filter
 
     def __post_init__(self) -> None:
-        for name in ("types", "tags", "except_types", "source_prefixes"):
+        for name, convert in _COLLECTIONS.items():
             if (values := getattr(self, name)) is not None:
-                object.__setattr__(self, name, tuple(texts(f"filter.{name}", values)))
+                object.__setattr__(self, name, tuple(convert(f"filter.{name}", values)))
         given = {field.name: getattr(self, field.name) for field in fields(self)}
         for name, value in given.items():
             # On the wire, empty means "any", which is not what a caller's empty value says.
@@ -53,9 +61,10 @@ class Filter:
             raise invalid("filter.any_of", "must have only Filters without any_of, except_types and source_prefixes")
 
     def matches(self, event: Event | NewEvent) -> bool:
+        tags = tags_of("event", event) if isinstance(event, NewEvent) else event.tags
         return (
             (self.types is None or event.type in self.types)
-            and all(tag in event.tags for tag in self.tags or ())
+            and all(tag in tags for tag in self.tags or ())
             and all(getattr(self, name) in (None, getattr(event, name)) for name in _LABELS)
             and (self.any_of is None or any(one.matches(event) for one in self.any_of))
             and event.type not in (self.except_types or ())

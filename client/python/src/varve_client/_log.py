@@ -32,7 +32,7 @@ from ._read.subscribe import subscribe
 from ._streams import AsyncStream
 from ._transport.cluster import Cluster
 from ._transport.log_state import LogState
-from ._values import at_most_one, from_timestamp, integer, text, to_timestamp
+from ._values import at_most_one, collection, from_timestamp, integer, text, to_timestamp
 
 # What commits between two reads of a scope is not what makes it too wide, so more would not help.
 _MAX_NARROWINGS = 3
@@ -251,16 +251,15 @@ class AsyncLog:
         events: Entries, expected_version: int | None, conditions: Iterable[Condition]
     ) -> tuple[list[NewEvent | Timer], list[Condition]]:
         entries = to_entries(events)
-        if not isinstance(conditions, Iterable):
-            raise invalid("conditions", f"must be a list, but is {type(conditions).__name__}")
+        required = collection("conditions", conditions, "conditions")
         if expected_version is None:
-            return entries, list(conditions)
+            return entries, required
         sources = {getattr(entry, "source", "") for entry in entries}
         if len(sources) != 1:
             raise invalid(
                 "expected_version", f"needs events of one source, not {len(sources)}; pass conditions instead"
             )
-        return entries, [*conditions, ExpectedVersion(sources.pop(), expected_version)]
+        return entries, [*required, ExpectedVersion(sources.pop(), expected_version)]
 
     def _append(
         self,

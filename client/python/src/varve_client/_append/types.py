@@ -10,7 +10,7 @@ from .._errors import ConflictError, invalid
 from .._events import Entries, NewEvent, Timer, to_new_event
 from .._filters import Filter, to_filter
 from .._protocol import Message, pb
-from .._values import from_timestamp, integer, text
+from .._values import collection, from_timestamp, integer, text
 
 _MUST_EXIST = 1
 
@@ -81,7 +81,7 @@ def to_entries(events: Entries) -> list[NewEvent | Timer]:
         return [events]
     if not isinstance(events, Iterable) or isinstance(events, Mapping | str | bytes):
         raise invalid("append.events", f"must be a NewEvent, a Timer or a list of them, but is {type(events).__name__}")
-    return list(events)
+    return collection("append.events", events, "NewEvent or Timer")
 
 
 def to_append(
