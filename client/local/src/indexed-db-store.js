@@ -35,8 +35,20 @@ const freezing = {
 };
 
 function onFreeze() {
+  suspendTransactions(globalThis.document, 'resume');
+}
+
+/**
+ * WebKit has no `freeze` event: it suspends a page for the back/forward cache right after `pagehide`, and an open
+ * transaction then blocks the next page indefinitely. Browsers with that event may go on writing until it fires.
+ */
+function onPageHide({ persisted }) {
+  if (persisted && !('onfreeze' in globalThis.document)) suspendTransactions(globalThis, 'pageshow');
+}
+
+function suspendTransactions(target, resumeEvent) {
   freezing.count++;
-  freezing.resumed = new Promise((resolve) => globalThis.document.addEventListener('resume', resolve, { once: true })).then(() => (freezing.resumed = null));
+  freezing.resumed = new Promise((resolve) => target.addEventListener(resumeEvent, resolve, { once: true })).then(() => (freezing.resumed = null));
   for (const tx of freezing.transactions) {
     try {
       tx.abort();
@@ -64,6 +76,7 @@ class IndexedDbStore {
 
   async open() {
     globalThis.document?.addEventListener('freeze', onFreeze);
+    globalThis.addEventListener?.('pagehide', onPageHide, { capture: true });
     this.#db = await this.#connect((db) => {
       db.createObjectStore('meta');
       // landedSource is set on landed entries only: so the index has only those.
