@@ -56,15 +56,7 @@ final class ClientAdministration {
                   exchange,
                   by,
                   IdentityRecords.GRANTS_CHANGED,
-                  record -> {
-                    if (record.user().isPresent()) {
-                      throw ProblemException.invalid(
-                          "clientId",
-                          "cannot set the grants of a user's device: they come from the login's"
-                              + " claims");
-                    }
-                    return record.withGrants(grants);
-                  });
+                  record -> valid("clientId", () -> record.withGrants(grants)));
             });
   }
 

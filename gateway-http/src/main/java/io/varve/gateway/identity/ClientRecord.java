@@ -86,8 +86,18 @@ public record ClientRecord(
     return new ClientRecord(clientId, false, key, grants, name, registered, generation, user);
   }
 
-  /** Returns a copy with explicit grants. */
+  /**
+   * Returns a copy with explicit grants.
+   *
+   * @throws IdentityFormatException if this is a user's device, whose next login would replace them
+   */
   public ClientRecord withGrants(Grants grants) {
+    if (user.isPresent()) {
+      throw new IdentityFormatException(
+          "clientId",
+          "cannot set the grants of a user's device: they come from the login's claims. Change the"
+              + " claims at the login provider, or revoke the user with 'varve token revoke --user'");
+    }
     return new ClientRecord(
         clientId, revoked, key, Optional.of(grants), name, registered, generation, user);
   }

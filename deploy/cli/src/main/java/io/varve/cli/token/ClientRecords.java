@@ -1,5 +1,6 @@
 package io.varve.cli.token;
 
+import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.client.AppendRequest;
@@ -42,6 +43,15 @@ final class ClientRecords {
                 .condition(IdentityRecords.unchanged(next.clientId(), found.asOf))
                 .build())
         .orThrow();
+  }
+
+  /** Throws {@link CommandException}, naming {@code flag}, if the client is a user's device. */
+  static ClientRecord withGrants(ClientRecord record, Grants grants, String flag) {
+    try {
+      return record.withGrants(grants);
+    } catch (IdentityFormatException e) {
+      throw CommandException.invalid(String.valueOf(e.getMessage()), flag);
+    }
   }
 
   static void print(Output output, String outcome, ClientRecord record) {

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
       "The new grants replace all previous ones: with --read alone, the client can no"
           + " longer append.",
       "With --name alone, the grants are unchanged.",
+      "The grants of a user's device come from the login's claims, and cannot be set.",
       "",
       "Examples:",
       "  varve token grant --client NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs --read canvas/",
@@ -99,7 +100,7 @@ public final class TokenGrantCommand extends ClientCommand {
                         "client " + clientId + " is not registered: use 'varve token register'",
                         "--client"));
     if (grants.isPresent()) {
-      next = next.withGrants(grants.get());
+      next = ClientRecords.withGrants(next, grants.get(), "--client");
     }
     if (name != null) {
       next = next.withName(name);

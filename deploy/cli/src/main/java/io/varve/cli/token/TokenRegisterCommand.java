@@ -131,7 +131,7 @@ public final class TokenRegisterCommand extends ClientCommand {
             .orElseGet(
                 () -> ClientRecord.registered(key, Instant.now().truncatedTo(ChronoUnit.SECONDS)));
     if (grants.isPresent()) {
-      next = next.withGrants(grants.get());
+      next = ClientRecords.withGrants(next, grants.get(), "--public-key");
     }
     if (name != null) {
       next = next.withName(name);

@@ -9,11 +9,19 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
+import io.varve.client.VarveClient;
+import io.varve.gateway.identity.ClientKey;
+import io.varve.gateway.identity.ClientRecord;
+import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityRecords;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +140,38 @@ class TokenCommandTest {
     assertThat(cli.run("token", "register", "--user", user, "--read", "*").exit()).isEqualTo(2);
     assertThat(cli.run("token", "register", "--user", user).exit()).isZero();
     assertThat(cli.run("token", "list", "--user", user).out()).doesNotContain("revoked");
+  }
+
+  @Test
+  void grantsOfAUsersDeviceCannotBeSet(TestCluster cluster) {
+    ClientRecord device =
+        new ClientRecord(
+            clientId,
+            false,
+            Optional.of(ClientKey.parse(jwk)),
+            Optional.of(new Grants(List.of("dam/", "pier/"), List.of())),
+            "",
+            Instant.EPOCH,
+            0,
+            Optional.of("ben"));
+    try (VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
+      client.append(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, device)).orThrow();
+    }
+    long head = head();
+
+    for (Cli.Result refused :
+        List.of(
+            cli.run("token", "grant", "--client", clientId, "--read", "pier/"),
+            cli.run("token", "register", "--public-key", jwk, "--read", "pier/"))) {
+      assertThat(refused.exit()).isEqualTo(1);
+      assertThat(refused.err())
+          .contains("a user's device", "Change the claims", "varve token revoke --user");
+    }
+    assertThat(head()).isEqualTo(head);
+
+    assertThat(cli.run("token", "grant", "--client", clientId, "--name", "tablet").exit()).isZero();
+    assertThat(cli.run("token", "register", "--public-key", jwk).out())
+        .endsWith("(tablet): reads dam/, pier/, appends to nothing\n");
   }
 
   @Test
