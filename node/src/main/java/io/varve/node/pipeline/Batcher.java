@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Deferred, while a worker validates it or an earlier append to its log. Then queued again.
  *   <li>Set aside after failing admission, until earlier entries are applied. Then rejected, or
  *       requeued if it is a retry.
- *   <li>In flight, until its entry is applied or fails. Unknown if its deadline passes.
+ *   <li>In flight, until its entry is applied or fails. Unknown if its deadline passes and it is
+ *       {@linkplain PendingAppend#isOverdue overdue}.
  *   <li>Decided, until it is answered, at most {@value #ANSWERS_PER_TURN} per turn.
  * </ul>
  */
@@ -307,7 +308,7 @@ final class Batcher {
     for (InFlightEntry entry : inFlight) {
       if (entry.hasExpired(now)) {
         for (PendingAppend append : entry.appends()) {
-          if (append.expired(now)) {
+          if (append.expired(now) && append.isOverdue(now)) {
             answer(append, TOO_LATE, now);
           }
         }

@@ -83,6 +83,14 @@ public abstract class PendingAppend {
   }
 
   /**
+   * Whether to stop waiting for the outcome of this append, which is proposed and past its
+   * deadline. Called on the pipeline's thread; must not block or throw.
+   */
+  protected boolean isOverdue(long nowNanos) {
+    return true;
+  }
+
+  /**
    * Cancels the append if it is still queued.
    *
    * @return true if cancelled: nothing was appended, and {@link #answered} will not be called.

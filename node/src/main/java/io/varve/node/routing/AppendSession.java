@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
  * in order to the new leader. An unknown outcome ends the session: later appends are no longer
  * dispatched, and those already dispatched get whatever outcome is known.
  *
+ * <p>A dispatched append's deadline alone therefore does not make its outcome unknown: the session
+ * waits for it as long as the longest timeout among its unanswered appends. Otherwise a client that
+ * resends a backlog would never recover, because the oldest append always has almost no time left.
+ *
  * <p>Call {@link #append}, {@link #refuse} and {@link #finish} from one thread at a time, {@link
  * #cancel} from any. Processing is serialized without a lock: the thread that brings an update
  * processes it, or leaves it to a thread that is already processing.
@@ -86,6 +90,7 @@ public final class AppendSession implements RouteFactory.Results {
   // Confined to the thread running step().
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private final ArrayDeque<Slot> toHandOver = new ArrayDeque<>();
+  private final LongestTimeout longestTimeout = new LongestTimeout();
   private @Nullable AppendRoute route;
   private boolean pausing;
   private boolean refusing;
@@ -109,7 +114,7 @@ public final class AppendSession implements RouteFactory.Results {
   public void append(Destination destination, Append append, long deadlineNanos) {
     int bytes = append.getSerializedSize();
     if (node.budget().acquire(bytes)) {
-      arrive(new Slot(destination, append, bytes, deadlineNanos));
+      arrive(new Slot(destination, append, bytes, node.clock().nanoTime(), deadlineNanos));
     } else {
       String message = "this node holds at most " + node.budget().bounds();
       arrive(
@@ -167,6 +172,11 @@ public final class AppendSession implements RouteFactory.Results {
     work();
   }
 
+  @Override
+  public boolean isOverdue(Slot slot, long nowNanos) {
+    return nowNanos - slot.arrivalNanos() >= longestTimeout.nanos();
+  }
+
   private void tick() {
     ticked = true;
     work();
@@ -197,6 +207,7 @@ public final class AppendSession implements RouteFactory.Results {
         release(arrived);
       } else {
         slots.add(arrived);
+        longestTimeout.add(arrived);
         if (arrived.result() == null) {
           toHandOver.add(arrived);
         }
@@ -322,7 +333,7 @@ public final class AppendSession implements RouteFactory.Results {
     long now = node.clock().nanoTime();
     for (Slot slot : slots) {
       if (slot.result() == null && slot.expired(now)) {
-        if (slot.isOutAtAnotherNode()) {
+        if (slot.isOutAtAnotherNode() && isOverdue(slot, now)) {
           slot.setResult(
               node.answers()
                   .unknown("the deadline passed after the append was forwarded to the leader"));
@@ -427,6 +438,7 @@ public final class AppendSession implements RouteFactory.Results {
   }
 
   private void release(Slot slot) {
+    longestTimeout.remove(slot);
     if (slot.held()) {
       node.budget().release(slot.bytes());
     }

@@ -67,6 +67,11 @@ final class LocalRoute implements AppendRoute {
     }
 
     @Override
+    protected boolean isOverdue(long nowNanos) {
+      return results.isOverdue(slot, nowNanos);
+    }
+
+    @Override
     protected void answered(PipelineAnswer answer) {
       if (answer instanceof PipelineAnswer.Decided) {
         slot.setResult(answers.of(answer));

@@ -17,6 +17,9 @@ final class RouteFactory {
 
     /** Signals that decided outcomes were stored in their slots. */
     void decisionsCame();
+
+    /** Whether to stop waiting for an expired append's outcome. Called on any thread. */
+    boolean isOverdue(Slot slot, long nowNanos);
   }
 
   private final String nodeId;

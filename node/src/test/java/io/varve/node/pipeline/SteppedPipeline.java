@@ -10,6 +10,7 @@ public final class SteppedPipeline {
   private final BiConsumer<Long, Runnable> later;
   private final Batcher batcher;
   private boolean scheduled;
+  private long turns;
 
   /**
    * A pipeline in front of a Raft group.
@@ -45,11 +46,18 @@ public final class SteppedPipeline {
 
   private void turn() {
     scheduled = false;
+    long turn = ++turns;
     batcher.turn();
     if (batcher.hasNews()) {
       wake();
     } else if (batcher.sleepNanos() > 0) {
-      later.accept(batcher.sleepNanos(), this::wake);
+      later.accept(batcher.sleepNanos(), () -> wakeIfAsleepSince(turn));
+    }
+  }
+
+  private void wakeIfAsleepSince(long turn) {
+    if (turn == turns) {
+      wake();
     }
   }
 }

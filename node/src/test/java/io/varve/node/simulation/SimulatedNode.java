@@ -14,12 +14,15 @@ import io.varve.node.routing.Destination;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
+import io.varve.node.wire.Errors;
 import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeResponse;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.Member;
@@ -48,6 +51,7 @@ public final class SimulatedNode {
   private final ModelRaft raft;
   private final UnaryOperator<Replicator> between;
   private @Nullable Life life;
+  private boolean endsStreamsAtFirstTimeout;
 
   /**
    * A node whose process does not run.
@@ -68,6 +72,11 @@ public final class SimulatedNode {
     this.network = network;
     this.raft = raft;
     this.between = between;
+  }
+
+  /** Behaves like nodes before 0.6: once an append times out, all behind it are unknown too. */
+  public void endStreamsAtFirstTimeout() {
+    endsStreamsAtFirstTimeout = true;
   }
 
   /** Whether its process runs. */
@@ -200,6 +209,8 @@ public final class SimulatedNode {
       private final AppendSession session;
       private final boolean frames;
       private boolean headersSent;
+      private int taken;
+      private int answered;
       private AppendStreamResponse.@Nullable Builder gathered;
 
       Stream(Metadata headers, SimulatedNetwork.Outbound answers) {
@@ -234,6 +245,23 @@ public final class SimulatedNode {
       private void take(Append append, int millis) {
         session.append(
             Destination.DEFAULT, append, time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+        int index = taken++;
+        if (endsStreamsAtFirstTimeout) {
+          later(TimeUnit.MILLISECONDS.toNanos(millis), () -> endIfUnanswered(index));
+        }
+      }
+
+      private void endIfUnanswered(int index) {
+        if (index < answered) {
+          return;
+        }
+        session.cancel();
+        Error unknown = Errors.of(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN, "the deadline passed");
+        while (answered < taken) {
+          answer(AppendStreamResponse.newBuilder().setError(unknown).build(), 0);
+        }
+        flush();
+        ended();
       }
 
       @Override
@@ -252,6 +280,7 @@ public final class SimulatedNode {
 
       @Override
       public void answer(AppendStreamResponse response, int appendBytes) {
+        answered++;
         if (!headersSent) {
           headersSent = true;
           answers.headers(frames ? Feature.announceAll(namingTheLeader()) : namingTheLeader());
