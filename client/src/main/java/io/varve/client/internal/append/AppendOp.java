@@ -51,6 +51,9 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   /** The encoded {@link #appendId} or {@link #origin}. */
   byte[] encodedId = AppendFrame.noId();
 
+  /** When the current attempt was sent. */
+  long sentNanos;
+
   /** When the response to the current attempt is due. */
   long answerDueNanos;
 

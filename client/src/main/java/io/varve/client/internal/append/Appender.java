@@ -75,9 +75,6 @@ public final class Appender implements AppendStream.Owner {
   /** A response this late marks the node as failed. */
   private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** The most of an append's deadline that is reserved for the response to travel back. */
-  private static final long MAX_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
   /** How long close waits for caller code that blocks the append thread. */
   private static final long MAX_CLOSE_SECONDS = 2;
 
@@ -112,6 +109,7 @@ public final class Appender implements AppendStream.Owner {
   private final List<CompletableFuture<Void>> connecting = new ArrayList<>();
   private final Backoff backoff;
   private final CallSharing sharing;
+  private final AttemptTimeouts timeouts;
   private State state = State.IDLE;
   private @Nullable AppendStream stream;
   private byte @Nullable [] encodedLog;
@@ -169,6 +167,7 @@ public final class Appender implements AppendStream.Owner {
     this.maxAttempts = settings.retry().maxAttempts();
     this.backoff = new Backoff(settings.retry(), network::random);
     this.sharing = new CallSharing(log.name(), maxAttempts);
+    this.timeouts = new AttemptTimeouts(clock.nanoTime());
     this.watch = new LeaderWatch(log, network, this::move);
     for (Nodes cluster : route.clusters()) {
       cluster.onLeader(
@@ -325,13 +324,7 @@ public final class Appender implements AppendStream.Owner {
         continue;
       }
       op.nameIfNeeded(uuids, log.knownHead());
-      long remaining = op.deadlineNanos - now;
-      // Give the node a slightly shorter timeout, so that its response, which may be definite,
-      // arrives before the caller's deadline.
-      long node = remaining - Math.min(MAX_MARGIN_NANOS, remaining / 10);
-      int millis =
-          (int) Math.min(Math.max(1, TimeUnit.NANOSECONDS.toMillis(node)), Integer.MAX_VALUE);
-      op.answerDueNanos = now + remaining;
+      int millis = timeouts.begin(op, now);
       op.sends++;
       op.attempts++;
       if (line.sent().isEmpty()) {
@@ -611,6 +604,9 @@ public final class Appender implements AppendStream.Owner {
       }
     }
     line.requeue();
+    if (state == State.OPEN) {
+      timeouts.extendTo(line.waiting(), clock.nanoTime());
+    }
     attemptFailed(failure);
   }
 
@@ -712,7 +708,7 @@ public final class Appender implements AppendStream.Owner {
 
   /** Checks whether a silent node has failed or lost leadership; returns the next check time. */
   private long checkSilence(AppendStream on, long now, long never) {
-    if (now - line.sent().element().answerDueNanos >= OVERDUE_NANOS) {
+    if (isOverdue(now)) {
       on.abandon("responses are overdue");
       streamEnded(Failure.local(on.address() + " did not respond to appends in time"));
       return never;
@@ -724,6 +720,21 @@ public final class Appender implements AppendStream.Owner {
       return now + SILENCE_RECHECK_NANOS;
     }
     return now + SILENCE_NANOS - silent;
+  }
+
+  /**
+   * Whether to give up the stream. That fails the appends that cannot be resent, so the node must
+   * first have been silent for as long as they can wait.
+   */
+  private boolean isOverdue(long now) {
+    if (now - line.sent().element().answerDueNanos < OVERDUE_NANOS) {
+      return false;
+    }
+    long silent = silentSince(now);
+    return line.sent().stream()
+        .filter(op -> !op.isDone())
+        .filter(op -> AppendRetry.unanswered(op, maxAttempts) == AppendRetry.Next.GIVE_UP)
+        .allMatch(op -> silent >= op.deadlineNanos - op.sentNanos);
   }
 
   private static long earlier(long a, long b) {
