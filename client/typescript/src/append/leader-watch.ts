@@ -8,7 +8,7 @@ const LOOK_MS = 250;
 const SILENCE_MS = 1_500;
 /** A node that has stepped down forwards without a word, so the others are asked this often anyway. */
 const ASK_MS = 5_000;
-/** An answer that comes so long after its append's deadline means that the node is broken. */
+/** An answer that comes so long after it is due means that the node is broken. */
 const OVERDUE_MS = 2_000;
 /** A client of many logs holds streams only for those in use. */
 const IDLE_MS = 5_000;
@@ -44,7 +44,7 @@ export function watchStream(
   const timer = setInterval(() => {
     const now = performance.now();
     const [oldest] = stream.sent;
-    if (oldest && now - oldest.deadline >= OVERDUE_MS) stream.end(unavailable(`${stream.address} owes answers`));
+    if (oldest && now - oldest.answerDue >= OVERDUE_MS) stream.end(unavailable(`${stream.address} owes answers`));
     else if (!oldest && now - stream.lastActive >= IDLE_MS) leave();
     else if (!asking && (isSilent() || now - askedAt >= ASK_MS || cluster.nodes.leader !== askedAbout))
       void askOthers();

@@ -18,6 +18,8 @@ from .stream import AppendStream
 # A larger request would break the stream instead of being rejected by the log's limits.
 _MAX_APPEND_BYTES = 12 << 20
 _CHECK_INTERVAL = 0.25
+# Limits how long after its caller's deadline a node may still start an append.
+_MAX_EXTENSION = 10
 
 
 class Appender:
@@ -33,6 +35,9 @@ class Appender:
         self._rejected: list[PendingAppend] = []
         self._connect_failure: VarveError | None = None
         self._successor: Found | None = None
+        self._saw_unknown = False
+        # No attempt times out before this time.
+        self._min_deadline = 0.0
         self._backoff = Backoff()
         self._wakeup = Wakeup()
 
@@ -79,18 +84,29 @@ class Appender:
     async def _use(self, address: str) -> None:
         """Returns if the stream was left normally, and raises if it broke."""
         stream = AppendStream(self._cluster, self._log, address, self._on_result, self._wakeup.set)
-        self._connect_failure = None
+        self._connect_failure, self._saw_unknown = None, False
         with contextlib.closing(stream):
             try:
                 await self._feed(stream)
             finally:
                 self._successor = stream.successor
                 self._rejected.extend(stream.sent)
+                if self._saw_unknown or stream.call.ended:
+                    self._extend_timeouts()
+
+    def _extend_timeouts(self) -> None:
+        """Gives all attempts until the backlog's last deadline.
+
+        Nodes before 0.6 end the stream as soon as an append times out in flight. The oldest append of a backlog always
+        has almost no time left, and would end each new stream in turn.
+        """
+        last = max((one.deadline for one in (*self._rejected, *self._queue)), default=0.0)
+        self._min_deadline = min(max(self._min_deadline, last), monotonic() + _MAX_EXTENSION)
 
     async def _feed(self, stream: AppendStream) -> None:
         while not stream.call.ended:
             if not self._rejected and not stream.leaving and self._log.head is not None:
-                stream.send(self._queue, self._log.head)
+                stream.send(self._queue, self._log.head, self._min_deadline)
             elif not stream.sent:
                 failures = [one.last_failure for one in self._rejected if one.last_failure]
                 self._requeue()
@@ -120,6 +136,7 @@ class Appender:
         if outcome == "error":
             error = from_detail(response.error)
             pending.rejected(error)
+            self._saw_unknown |= error.code == "OUTCOME_UNKNOWN"
             # The client was idle while others appended a whole deduplication window. A new stream has a newer head.
             if isinstance(error, RETRIABLE) or (isinstance(error, FateUnknownError) and pending.drop_id()):
                 self._rejected.append(pending)

@@ -29,18 +29,21 @@ class PendingAppend:
         #: The response, which is appended or a conflict.
         self.result: asyncio.Future[Message] = asyncio.get_running_loop().create_future()
         self.last_failure: VarveError | None = None
+        #: When the response to the last attempt is due.
+        self.response_due = deadline
         self._has_id = self._callers_id = append.HasField("append_id")
         self._attempts_in_doubt = 0
 
-    def attempt(self, known_position: int, now: float) -> int:
+    def attempt(self, known_position: int, now: float, min_deadline: float) -> int:
         """Begins an attempt, and returns how many milliseconds the node may take."""
         if not self._has_id:
             self._has_id = True
             self.append.append_id.id = os.urandom(16)
             self.append.append_id.known_position = known_position
         self._attempts_in_doubt += 1
+        self.response_due = max(self.deadline, min_deadline)
         # The node gives up first, so that its response, which may be definite, arrives in time.
-        left = self.deadline - now
+        left = self.response_due - now
         return max(1, int(1000 * (left - min(_MAX_MARGIN, left / 10))))
 
     def rejected(self, error: VarveError) -> None:

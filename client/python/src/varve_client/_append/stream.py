@@ -22,7 +22,7 @@ _MAX_FRAME, _MAX_FRAME_BYTES = 256, 256 << 10
 _SILENCE = 1.5
 # A node that has stepped down forwards appends silently, so the others are asked this often anyway.
 _ASK_INTERVAL = 5
-# A response that is so long past its append's deadline means that the node is broken.
+# A response that is so long overdue means that the node is broken.
 _OVERDUE = 2
 # A client of many logs holds streams only for those in use.
 _IDLE = 5
@@ -53,7 +53,7 @@ class AppendStream:
         self._asking: asyncio.Task[None] | None = None
         self.call = DuplexStream(cluster, address, rpc.AppendStream, self._receive, on_change)
 
-    def send(self, queue: deque[PendingAppend], known_head: int) -> None:
+    def send(self, queue: deque[PendingAppend], known_head: int, min_deadline: float) -> None:
         """Sends appends from the front of the queue, as far as the window allows."""
         now = monotonic()
         max_further = _MAX_FRAME - 1 if "frames" in (self.call.features or ()) else 0
@@ -75,14 +75,14 @@ class AppendStream:
             else:
                 frames.append(entry := pb.AppendStreamRequest(**self._log.fields()))
                 frame_bytes = pending.size
-            entry.timeout_millis = pending.attempt(known_head, now)
+            entry.timeout_millis = pending.attempt(known_head, now, min_deadline)
             entry.append.CopyFrom(pending.append)
         for frame in frames:
             self.call.send(frame)
 
     def check(self) -> None:
         now = monotonic()
-        if self.sent and now - self.sent[0].deadline >= _OVERDUE:
+        if self.sent and now - self.sent[0].response_due >= _OVERDUE:
             self.call.end(UnavailableError(f"{self.call.address} does not respond to appends"))
         elif not self.sent and now - self._active_at >= _IDLE:
             self.leaving = True
