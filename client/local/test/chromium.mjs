@@ -1,7 +1,7 @@
 // TEST CODE: node chromium.mjs [chromium]. Runs browser/page.mjs in headless Chromium, once on a secure page and once on
 // one that is not, against the fake gateway. Exits 0 only if all of it held; 77 if there is no such browser.
 import assert from 'node:assert/strict';
-import { assertResumed, pageFiles, RELEASES } from './released-fixtures.mjs';
+import { pageFiles, STORED } from './released-fixtures.mjs';
 import { file, html, runPage } from './run-page.mjs';
 
 const BROWSER = process.argv[2] ?? 'chromium';
@@ -25,11 +25,11 @@ try {
   assert.deepEqual(secure.gateway.events.flatMap((e) => e.clientSeq ?? []), [1, 2, 3, 4, 5, ...Array.from({ length: 126 }, (_, i) => i + 1)]);
   const insecure = await run('varve.test');
   assert.deepEqual(insecure.lines, ['ok insecure-context INSECURE_CONTEXT INSECURE_CONTEXT true', 'END']);
-  for (const commit of RELEASES) {
-    const { database, log, state } = JSON.parse(file(`released/${commit}/indexed-db.json`));
-    const { lines, gateway } = await runPage({ program: BROWSER, files: pageFiles(FILES['/varve-local.js'], database), log });
+  for (const { commit, prefix, prepare, check } of STORED) {
+    const { database, log, state } = JSON.parse(file(`released/${commit}/${prefix}indexed-db.json`));
+    const { lines, gateway } = await runPage({ program: BROWSER, files: pageFiles(FILES['/varve-local.js'], prefix, database), log, prepare });
     assert.equal(lines.at(-1), 'END');
-    assertResumed(JSON.parse(lines[0]), state, gateway);
+    check(JSON.parse(lines[0]), state, gateway);
   }
   console.log('all of it held');
   process.exit(0);

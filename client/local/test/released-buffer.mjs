@@ -1,5 +1,5 @@
 // Writes a buffer with a released library, and resumes it with the current one. Runs in Node.js and in browsers.
-// Both functions take { openVarve, store, url, decide }: `decide` has the gateway at `url` decide all intents.
+// The exported functions take { openVarve, store, url, decide }: `decide` has the gateway at `url` decide all intents.
 
 // A buffer stores its gateway's address, but the port differs in each run. Requests to this address are redirected.
 const GATEWAY = 'http://gateway.invalid';
@@ -83,3 +83,68 @@ export async function resumeBuffer(environment) {
     await client.varve.close();
   }
 }
+
+async function openLists(environment, network) {
+  const { varve } = await open(environment, network);
+  const lists = { jobs: varve.list('job/'), titles: varve.list('note/', { keyPrefix: 'title' }) };
+  await Promise.all(Object.values(lists).map(({ ready }) => ready));
+  return { varve, lists };
+}
+
+/** Each list as lines of `SOURCE KEY=DATA`, with the rejected events. */
+function listsStateOf({ varve, lists }) {
+  const line = ({ source, key, data, pending, rejected }) => `${source} ${key}=${data}${rejected ? ' rejected' : pending ? ' pending' : ''}`;
+  const lines = ({ state }) => [...state.values()].flatMap((keys) => [...keys.values()].map(line));
+  return {
+    jobs: lines(lists.jobs),
+    titles: lines(lists.titles),
+    rejected: varve.rejected().map(({ clientSeq, event, problem }) => [clientSeq, event.data, problem.code]),
+  };
+}
+
+async function offlineListsState(environment) {
+  const client = await openLists(environment, { up: false });
+  const state = listsStateOf(client);
+  await client.varve.close();
+  return state;
+}
+
+const caughtUp = ({ varve, lists }) => until('the lists to catch up', () => varve.status.pending === 0 && Object.values(lists).every((list) => list.caughtUp)
+  && !listsStateOf({ varve, lists }).jobs.some((line) => line.endsWith(' pending')));
+
+/** Leaves two cached lists, with a rejected, a sent and an unsent event. The gateway must reject the data 'bad'. */
+export async function writeLists(environment) {
+  const network = { up: true };
+  const client = await openLists(environment, network);
+  const append = (key, data) => client.lists.jobs.append('job/own', { type: 'Set', key, data });
+  await append('a', 'bad');
+  await append('b', 'sent');
+  await until('the rejection', () => client.varve.rejected().length === 1);
+  await caughtUp(client);
+  network.up = false;
+  await append('c', 'unsent');
+  await client.varve.close();
+  return offlineListsState(environment);
+}
+
+/** Resolves with the lists' state offline, after they have caught up, and after the rejected event was discarded. */
+export async function resumeLists(environment) {
+  const offline = await offlineListsState(environment);
+  const client = await openLists(environment, { up: true });
+  try {
+    await caughtUp(client);
+    const online = listsStateOf(client);
+    await client.varve.discard(1);
+    await client.varve.drained();
+    await until('the discarded event to leave the list', () => !client.lists.jobs.state.get('job/own').has('a'));
+    return { offline, online, discarded: listsStateOf(client) };
+  } finally {
+    await client.varve.close();
+  }
+}
+
+/** The samples of a release, by the prefix of their file names. */
+export const SAMPLES = {
+  '': { write: writeBuffer, resume: resumeBuffer },
+  'lists-': { write: writeLists, resume: resumeLists },
+};

@@ -1,22 +1,22 @@
 // Shared by store-released.mjs and the tests of the buffers that it has stored in released/COMMIT.
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { decideAll, file, html } from './run-page.mjs';
 
-export const RELEASES = readdirSync(new URL('released', import.meta.url), { withFileTypes: true })
+const RELEASES = readdirSync(new URL('released', import.meta.url), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
-/** The argument of `writeBuffer` and `resumeBuffer` for a file store. */
+/** The argument of a sample's `write` and `resume` for a file store. */
 export function fileEnvironment({ openVarve, fileStore }, directory, gateway) {
   return { openVarve, store: () => fileStore(directory), url: gateway.url, decide: () => decideAll(gateway) };
 }
 
 /** The files of a page that resumes the dump of a database, or writes a new database if that is null. */
-export function pageFiles(library, database) {
+export function pageFiles(library, prefix, database) {
   return {
     '/varve-local.js': library,
-    '/database.json': () => JSON.stringify(database),
+    '/sample.json': () => JSON.stringify({ prefix, database }),
     '/released-buffer.mjs': () => file('released-buffer.mjs'),
     '/released.mjs': () => file('browser/released.mjs'),
     '/page.html': () => html('released.mjs'),
@@ -24,7 +24,7 @@ export function pageFiles(library, database) {
 }
 
 /** Checks the result of `resumeBuffer` against the state that the release reported, and against the log. */
-export function assertResumed({ offline, online }, released, gateway) {
+function assertResumed({ offline, online }, released, gateway) {
   assert.deepEqual(offline, released);
   assert.deepEqual(offline.intents.map(({ state }) => state), ['accepted', 'refused', 'pending', 'pending', 'pending']);
 
@@ -38,3 +38,40 @@ export function assertResumed({ offline, online }, released, gateway) {
   assert.deepEqual(online.intents.map(({ state }) => state), ['accepted', 'refused', 'accepted', 'accepted', 'accepted']);
   assert.deepEqual(Object.keys(online.keys).sort(), written.filter((key) => key !== 'no').sort());
 }
+
+const set = (source, key, data) => ({ source, type: 'Set', key, data });
+
+/** Prepares the gateway for `writeLists`. */
+export function seedLists(gateway) {
+  gateway.refuse = ({ data }) => (data === 'bad' ? { status: 400, code: 'INVALID_ARGUMENT' } : null);
+  for (const event of [set('job/1', 'x', 1), set('job/2', 'x', 2), set('note/1', 'title', 3), set('note/1', 'body', 4)]) gateway.append(event);
+}
+
+/** What others wrote while the device was offline. This gateway would accept the rejected event, if it were sent again. */
+function changeLists(gateway) {
+  for (const event of [set('job/1', 'y', 5), { source: 'job/2', type: 'Set', key: 'x', tombstone: true }, set('note/2', 'title', 6)]) gateway.append(event);
+}
+
+/** Checks the result of `resumeLists` against the state that the release reported, and against the log. */
+function assertListsResumed({ offline, online, discarded }, released, gateway) {
+  const rejected = [[1, 'bad', 'INVALID_ARGUMENT']];
+  assert.deepEqual(offline, released);
+  assert.deepEqual(offline, {
+    jobs: ['job/1 x=1', 'job/2 x=2', 'job/own a=bad rejected', 'job/own b=sent', 'job/own c=unsent pending'],
+    titles: ['note/1 title=3'],
+    rejected,
+  });
+
+  const jobs = ['job/1 x=1', 'job/1 y=5', 'job/own a=bad rejected', 'job/own b=sent', 'job/own c=unsent'];
+  const titles = ['note/1 title=3', 'note/2 title=6'];
+  assert.deepEqual(online, { jobs, titles, rejected });
+  assert.deepEqual(discarded, { jobs: jobs.filter((line) => !line.endsWith(' rejected')), titles, rejected: [] });
+  assert.deepEqual(gateway.events.filter(({ clientSeq }) => clientSeq).map(({ clientSeq, data }) => [clientSeq, data]), [[2, 'sent'], [3, 'unsent']]);
+  assert.ok(!gateway.requests.some(({ path }) => path === '/v1/latest'), 'the lists resume from their caches');
+}
+
+/** Every stored sample: `prepare` changes the gateway before it is resumed, and `check` takes the result. */
+export const STORED = RELEASES.flatMap((commit) => [
+  { commit, prefix: '', outcome: 'sends its events and intents once', check: assertResumed },
+  { commit, prefix: 'lists-', outcome: 'keeps its lists and its rejected event', prepare: changeLists, check: assertListsResumed },
+]).filter(({ commit, prefix }) => prefix === '' || existsSync(new URL(`released/${commit}/${prefix}file-store`, import.meta.url)));

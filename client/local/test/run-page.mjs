@@ -15,11 +15,13 @@ export function decideAll(gateway) {
 
 /**
  * Opens /page.html in headless Chromium. A fake gateway serves `files` (path → function that returns the content), and starts
- * with `log` if there is one. Resolves with that gateway and the lines that the page has posted to /report, up to END or FAILED.
+ * with `log` if there is one, after `prepare` has changed it.
+ * Resolves with that gateway and the lines that the page has posted to /report, up to END or FAILED.
  */
-export async function runPage({ program = 'chromium', host = 'localhost', files, log }) {
+export async function runPage({ program = 'chromium', host = 'localhost', files, log, prepare }) {
   const gateway = await new FakeGateway().start();
   if (log !== undefined) gateway.load(log);
+  prepare?.(gateway);
   gateway.files = (path, response) => {
     if (files[path] === undefined) return false;
     response.writeHead(200, { 'content-type': path.endsWith('.html') ? 'text/html' : 'text/javascript' });

@@ -1,4 +1,4 @@
-// node store-released.mjs COMMIT: stores a file store and an IndexedDB database, written by that release's varve-local.js,
+// node store-released.mjs COMMIT: stores file stores and IndexedDB databases, written by that release's varve-local.js,
 // in released/COMMIT. Needs Chromium, and a JDK for `jar`.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FakeGateway } from './fake-gateway.mjs';
-import { writeBuffer } from './released-buffer.mjs';
-import { fileEnvironment, pageFiles } from './released-fixtures.mjs';
+import { SAMPLES } from './released-buffer.mjs';
+import { fileEnvironment, pageFiles, seedLists } from './released-fixtures.mjs';
 import { runPage } from './run-page.mjs';
 
 const LIBRARY = 'io/varve/gateway/static/varve-local.js';
@@ -33,11 +33,14 @@ const save = (name, value) => writeFileSync(join(directory, name), `${JSON.strin
 mkdirSync(directory);
 
 const library = await import(`data:text/javascript;base64,${source.toString('base64')}`);
-const gateway = await new FakeGateway().start();
-const state = await writeBuffer(fileEnvironment(library, join(directory, 'file-store'), gateway));
-await gateway.stop();
-save('file-store.json', { state, log: gateway.dump() });
+for (const [prefix, prepare] of [[''], ['lists-', seedLists]]) {
+  const gateway = await new FakeGateway().start();
+  prepare?.(gateway);
+  const state = await SAMPLES[prefix].write(fileEnvironment(library, join(directory, `${prefix}file-store`), gateway));
+  await gateway.stop();
+  save(`${prefix}file-store.json`, { state, log: gateway.dump() });
 
-const page = await runPage({ files: pageFiles(() => source, null) });
-assert.equal(page.lines.at(-1), 'END');
-save('indexed-db.json', { ...JSON.parse(page.lines[0]), log: page.gateway.dump() });
+  const page = await runPage({ files: pageFiles(() => source, prefix, null), prepare });
+  assert.equal(page.lines.at(-1), 'END');
+  save(`${prefix}indexed-db.json`, { ...JSON.parse(page.lines[0]), log: page.gateway.dump() });
+}

@@ -1,5 +1,5 @@
-// Runs in Chromium. Loads the dump in /database.json and resumes its buffer; without a dump, writes a buffer and dumps it.
-import { resumeBuffer, writeBuffer } from '/released-buffer.mjs';
+// Runs in Chromium. Loads the dump in /sample.json and resumes its buffer; without a dump, writes a buffer and dumps it.
+import { SAMPLES } from '/released-buffer.mjs';
 import { indexedDbStore, openVarve } from '/varve-local.js';
 
 const report = (body) => fetch('/report', { method: 'POST', body });
@@ -41,19 +41,19 @@ async function load(database) {
   (await result(request)).close();
 }
 
-async function run(database) {
+async function run({ prefix, database }) {
   const environment = { openVarve, url: location.origin, decide: () => fetch('/decide') };
   if (database === null) {
     const store = () => Object.assign(indexedDbStore('default'), { extractableKeys: true });
-    return { state: await writeBuffer({ ...environment, store }), database: await dump() };
+    return { state: await SAMPLES[prefix].write({ ...environment, store }), database: await dump() };
   }
   await load(database);
   // The library must find the database by its default name.
-  return resumeBuffer({ ...environment, store: () => undefined });
+  return SAMPLES[prefix].resume({ ...environment, store: () => undefined });
 }
 
 try {
-  await report(JSON.stringify(await run(await (await fetch('/database.json')).json())));
+  await report(JSON.stringify(await run(await (await fetch('/sample.json')).json())));
   await report('END');
 } catch (error) {
   await report(`FAILED ${error.stack}`);
