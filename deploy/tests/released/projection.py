@@ -1,0 +1,48 @@
+"""Projects the logs shop-* into SQLite up to their heads, and prints each event that it applies.
+
+Arguments: the nodes, the database file, an SQL dump to load first, and the dump to write. `store` runs this with a
+released client, and ReleasedDataTest with the current one.
+"""
+
+import sqlite3
+import sys
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+from varve_client import CHECKPOINT_DDL, Client, Event
+
+targets, path, before, after = sys.argv[1:]
+
+
+@contextmanager
+def transaction() -> Iterator[sqlite3.Connection]:
+    with closing(sqlite3.connect(path, timeout=60)) as connection, connection:
+        yield connection
+
+
+def apply(event: Event, connection: sqlite3.Connection, log: str) -> None:
+    connection.execute("INSERT INTO line VALUES (?, ?)", (log, event.version))
+    print(f"applied {log}@{event.version}")
+
+
+with transaction() as database:
+    database.executescript(Path(before).read_text())
+    database.execute(CHECKPOINT_DDL)
+    database.execute("CREATE TABLE IF NOT EXISTS line (log text, version bigint)")
+
+with Client(targets) as client, ThreadPoolExecutor() as threads:
+    projection = client.projection("lines", transaction, apply, log_prefix="shop-")
+    running = threads.submit(projection.run)
+    try:
+        for name in ("shop-a", "shop-b"):
+            projection.wait_for(client.log(name).head(), log=name, timeout=60)
+    finally:
+        projection.stop()
+        running.result()
+
+with transaction() as database:
+    Path(after).write_text("".join(f"{statement}\n" for statement in database.iterdump()))
+    for name, version in database.execute("SELECT log, version FROM line"):
+        print(f"row {name}@{version}")
