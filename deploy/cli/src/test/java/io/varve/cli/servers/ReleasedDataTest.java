@@ -10,7 +10,11 @@ import io.varve.proto.features.Capability;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;
+import io.varve.testing.Programs;
+import io.varve.testing.PythonPackage;
 import io.varve.testing.Releases;
+import io.varve.testing.TypeScriptPackage;
+import io.varve.testing.databases.PostgresServer;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,8 +32,11 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,7 +45,7 @@ import org.tukaani.xz.XZInputStream;
 /**
  * Opens what released versions stored, compares it with what they said of it, and finishes the
  * upgrade as {@code docs/upgrade.md} says. {@code deploy/tests/released/store} makes the set of
- * another release.
+ * another release. The quick tier opens only the newest set, so it does not grow with each release.
  */
 @Timeout(180)
 class ReleasedDataTest {
@@ -55,15 +65,50 @@ class ReleasedDataTest {
     nodes.close();
   }
 
+  /** Commit hashes have no order, so the manual's version table decides. */
+  private static Path newestSet() throws IOException {
+    String page = Files.readString(PAGE);
+    return Collections.max(
+        Releases.dataSets(),
+        Comparator.comparingInt(set -> page.indexOf("| `" + set.getFileName() + "` |")));
+  }
+
+  static Stream<Path> olderSets() throws IOException {
+    Path newest = newestSet();
+    return Releases.dataSets().stream().filter(set -> !set.equals(newest));
+  }
+
+  @Test
+  void newestReleasesDataIsIntact() throws Exception {
+    assertDataIsIntact(newestSet());
+  }
+
+  @Tag("integration")
   @ParameterizedTest
-  @MethodSource("io.varve.testing.Releases#dataSets")
-  void everythingThatWasStoredIsThere(Path set) throws Exception {
+  @MethodSource("olderSets")
+  void olderReleasesDataIsIntact(Path set) throws Exception {
+    assertDataIsIntact(set);
+  }
+
+  /**
+   * An hour after the set was written, whatever the date: its short timers are overdue, and the
+   * purge request that follows an erasure by twelve hours is not.
+   */
+  private static Instant openingTime(Path set) throws IOException {
+    return Instant.parse(read(set.resolve("head.json")).get("recorded").asText())
+        .plusSeconds(3_600);
+  }
+
+  private void open(Path set) throws IOException {
     unpack(set.resolve("data.tar.xz"));
+    nodes.setClock(openingTime(set));
+    nodes.startAll();
+  }
+
+  private void assertDataIsIntact(Path set) throws Exception {
+    open(set);
     String exported = unpacked(set.resolve("export.jsonl.xz"));
     JsonNode head = read(set.resolve("head.json"));
-    // Twelve hours after an unpurged erasure, the leader appends a purge request.
-    nodes.setClock(Instant.parse(head.get("recorded").asText()).plusSeconds(3_600));
-    nodes.startAll();
     Cli cli = nodes.cli();
 
     assertThat(cli.run("head", "--json").onlyJson()).isEqualTo(head);
@@ -111,6 +156,82 @@ class ReleasedDataTest {
       ReleasedBilling.assertInForce(nodes.addresses());
       ReleasedBilling.assertProjectionResumes(set.resolve("projection.sql"), nodes.addresses());
     }
+    if (hasLevel6(set)) {
+      new ReleasedTimers(set, nodes.addresses()).assertOverdueFiredOnce();
+      ReleasedSnapshots.assertInUse(set.resolve("snapshots.sql"), nodes.addresses());
+    }
+  }
+
+  private static boolean hasLevel6(Path set) {
+    return Files.exists(set.resolve(TimerFixture.LOG));
+  }
+
+  static Stream<Path> setsWithLevel6() {
+    return Releases.dataSets().stream().filter(ReleasedDataTest::hasLevel6);
+  }
+
+  @Tag("integration")
+  @ParameterizedTest
+  @MethodSource("setsWithLevel6")
+  void onlyPendingTimersFireAndOnlyOnce(Path set) throws Exception {
+    open(set);
+    ReleasedTimers timers = new ReleasedTimers(set, nodes.addresses());
+    timers.assertOverdueFiredOnce();
+
+    nodes.stop();
+    nodes.setClock(TimerFixture.DISTANT);
+    nodes.startAll();
+    timers.assertAllFiredOnce();
+  }
+
+  @Nested
+  @Tag("system")
+  class SqlProjections {
+    private static final Path PROGRAMS = Checkout.file("deploy/tests/released");
+    private static final String SETS = "io.varve.cli.servers.ReleasedDataTest#setsWithLevel6";
+
+    @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
+
+    @ParameterizedTest
+    @MethodSource(SETS)
+    void pythonResumesAtItsCheckpoints(Path set) throws Exception {
+      open(set);
+
+      assertResumes(
+          PythonPackage.DEBIAN.command(
+              PROGRAMS.resolve("projection.py").toString(),
+              nodes.addresses(),
+              directory.resolve("python.db").toString(),
+              set.resolve("python.sql").toString(),
+              directory.resolve("resumed.sql").toString()));
+    }
+
+    @ParameterizedTest
+    @MethodSource(SETS)
+    void typeScriptResumesAtItsCheckpoints(Path set, @TempDir Path clone) throws Exception {
+      String client = TypeScriptPackage.build(clone).toString();
+      String database = POSTGRES.createDatabase("release_" + set.getFileName());
+      String dump = set.resolve("typescript.sql").toString();
+      Programs.run(List.of("psql", "--set=ON_ERROR_STOP=1", "--file=" + dump, database));
+      open(set);
+
+      String program = PROGRAMS.resolve("projection.mjs").toString();
+      assertResumes(List.of("node", program, client, nodes.addresses(), database));
+    }
+
+    /** Both logs have three events. The release's checkpoints are after the second. */
+    private static void assertResumes(List<String> program) {
+      assertThat(Programs.run(program).lines())
+          .containsExactlyInAnyOrder(
+              "applied shop-a@3",
+              "applied shop-b@3",
+              "row shop-a@1",
+              "row shop-a@2",
+              "row shop-a@3",
+              "row shop-b@1",
+              "row shop-b@2",
+              "row shop-b@3");
+    }
   }
 
   private static boolean hasLevel5(Path set) {
@@ -146,13 +267,23 @@ class ReleasedDataTest {
         .containsOnly(read(expected.resolve("verify.json")).get("nodes").get(0).get("chainHash"));
   }
 
-  static Stream<Path> setsWithBackups() throws IOException {
-    return Releases.dataSets().stream().filter(set -> Files.exists(set.resolve("backup.tar.xz")));
+  static Stream<Path> olderSetsWithBackups() throws IOException {
+    return olderSets().filter(set -> Files.exists(set.resolve("backup.tar.xz")));
   }
 
+  @Test
+  void newestReleasesBackupIsRestored() throws Exception {
+    assertBackupIsRestored(newestSet());
+  }
+
+  @Tag("integration")
   @ParameterizedTest
-  @MethodSource("setsWithBackups")
-  void everythingThatWasBackedUpIsRestored(Path set) throws Exception {
+  @MethodSource("olderSetsWithBackups")
+  void olderReleasesBackupIsRestored(Path set) throws Exception {
+    assertBackupIsRestored(set);
+  }
+
+  private void assertBackupIsRestored(Path set) throws Exception {
     unpack(set.resolve("backup.tar.xz"));
     String backups = directory.resolve("backup").toString();
     assertThat(new Cli().run("backup", "verify", backups).out()).startsWith("sound: ");
@@ -162,6 +293,8 @@ class ReleasedDataTest {
       JsonNode result =
           cli.run("restore", backups, "--config", restored.config(0).toString(), "--json")
               .onlyJson();
+      // The restore has recorded its own events at the real time.
+      restored.setClock(Collections.max(List.of(Instant.now(), openingTime(set))));
       restored.start(0);
       restored.awaitReads(0);
 
@@ -179,6 +312,9 @@ class ReleasedDataTest {
       if (hasLevel5(set)) {
         ReleasedBilling.assertInForce(restored.addresses());
         ReleasedSecondCluster.assertMovedAway(cli);
+      }
+      if (hasLevel6(set)) {
+        new ReleasedTimers(set, restored.addresses()).assertOverdueFiredOnce();
       }
     }
   }
