@@ -57,12 +57,13 @@ class RollingUpgradeTest {
 
   /** The format level at which each release founds a cluster. */
   private static final Map<String, Integer> LEVELS =
-      Map.of("", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5);
+      Map.of("", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5, "836df55", 6);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final History history = new History();
   private final SplittableRandom random = new SplittableRandom(Effort.seed("rolling upgrade"));
+  private int timersSet;
 
   /** The commits of the releases to begin with; empty = this version acts as the first one. */
   static List<String> released() {
@@ -93,10 +94,10 @@ class RollingUpgradeTest {
       Runnable workload =
           Capability.LOGS.isIn(LEVELS.get(commit)) ? new TenantWorkload(cluster, client) : () -> {};
       workload.run();
-      replace(cluster, load, workload, Release.THIS);
+      replace(cluster, load, workload, Release.THIS, LEVELS.get(commit));
       if (Effort.isLong()) {
-        replace(cluster, load, workload, old);
-        replace(cluster, load, workload, Release.THIS);
+        replace(cluster, load, workload, old, LEVELS.get(commit));
+        replace(cluster, load, workload, Release.THIS, LEVELS.get(commit));
       }
       int level = client.describe().formatLevel();
       activate(cluster, level);
@@ -114,7 +115,8 @@ class RollingUpgradeTest {
     Aftermath.assertNothingLost(cluster, history);
   }
 
-  private void replace(ProcessCluster cluster, Load load, Runnable workload, Release release) {
+  private void replace(
+      ProcessCluster cluster, Load load, Runnable workload, Release release, int level) {
     for (NodeProcess node : cluster.nodes()) {
       load.awaitMore(100, LIMIT);
       node.stop(STOP_LIMIT);
@@ -125,7 +127,11 @@ class RollingUpgradeTest {
           node + " to be ready", LIMIT, () -> AdminPort.ready(node, PROBE), cluster::summary);
       cluster.awaitReady();
       offerTimes(cluster);
-      offerTimer(cluster);
+      if (Capability.TIMERS.isIn(level)) {
+        fireTimers(cluster);
+      } else {
+        offerTimer(cluster);
+      }
       workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
     }
@@ -166,6 +172,26 @@ class RollingUpgradeTest {
             .isInstanceOf(FailedPreconditionException.class)
             .hasMessageContaining("varve cluster activate");
         assertThat(client.version("timed")).isZero();
+      }
+    }
+  }
+
+  /** Old or new, leading or forwarding: each node accepts a timer, which fires once. */
+  private void fireTimers(ProcessCluster cluster) {
+    NewEvent event = NewEvent.builder("timed", "T").build();
+    AppendRequest request =
+        AppendRequest.builder().timer(Timer.after(Duration.ZERO, "t", event)).build();
+    for (String address : cluster.target().split(",", -1)) {
+      try (VarveClient client =
+          VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {
+        if (timersSet == 0) {
+          client.logs().create("timers");
+        }
+        VarveClient log = client.log("timers");
+        log.append(request).orThrow();
+        timersSet++;
+        Eventually.holds("the timer to fire", LIMIT, () -> log.listTimers().stream().count() == 0);
+        assertThat(log.version("timed")).isEqualTo(timersSet);
       }
     }
   }
