@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -65,22 +64,14 @@ class ReleasedDataTest {
     nodes.close();
   }
 
-  /** Commit hashes have no order, so the manual's version table decides. */
-  private static Path newestSet() throws IOException {
-    String page = Files.readString(PAGE);
-    return Collections.max(
-        Releases.dataSets(),
-        Comparator.comparingInt(set -> page.indexOf("| `" + set.getFileName() + "` |")));
-  }
-
   static Stream<Path> olderSets() throws IOException {
-    Path newest = newestSet();
+    Path newest = Releases.newestDataSet();
     return Releases.dataSets().stream().filter(set -> !set.equals(newest));
   }
 
   @Test
   void newestReleasesDataIsIntact() throws Exception {
-    assertDataIsIntact(newestSet());
+    assertDataIsIntact(Releases.newestDataSet());
   }
 
   @Tag("integration")
@@ -273,7 +264,7 @@ class ReleasedDataTest {
 
   @Test
   void newestReleasesBackupIsRestored() throws Exception {
-    assertBackupIsRestored(newestSet());
+    assertBackupIsRestored(Releases.newestDataSet());
   }
 
   @Tag("integration")

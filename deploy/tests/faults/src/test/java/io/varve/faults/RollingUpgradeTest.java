@@ -26,6 +26,7 @@ import io.varve.testing.processes.NodeYaml;
 import io.varve.testing.processes.ProcessCluster;
 import io.varve.testing.processes.ProcessCluster.Options;
 import io.varve.testing.processes.Release;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +67,11 @@ class RollingUpgradeTest {
   private int timersSet;
 
   /** The commits of the releases to begin with; empty = this version acts as the first one. */
-  static List<String> released() {
+  static List<String> released() throws IOException {
     String commits =
         System.getProperty("varve.faults.releases", "," + String.join(",", Releases.commits()));
-    return List.of(commits.split(",", -1));
+    String newest = Releases.newestDataSet().getFileName().toString();
+    return List.of(commits.replace("newest", newest).split(",", -1));
   }
 
   private static Release release(String commit) {
@@ -78,6 +80,7 @@ class RollingUpgradeTest {
         : Release.of(commit);
   }
 
+  @Tag("sample")
   @ParameterizedTest
   @MethodSource("released")
   void nodesAreReplacedUnderLoadAndBackUntilTheActivation(String commit) throws Exception {

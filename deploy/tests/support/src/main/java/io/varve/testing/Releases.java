@@ -1,8 +1,11 @@
 package io.varve.testing;
 
 import io.varve.statemachine.snapshot.FileTrees;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -17,6 +20,14 @@ public final class Releases {
         .filter(Files::isDirectory)
         .sorted()
         .toList();
+  }
+
+  /** Commit hashes have no order, so the manual's version table decides. */
+  public static Path newestDataSet() throws IOException {
+    String page = Files.readString(Checkout.file("docs/upgrade.md"));
+    return Collections.max(
+        dataSets(),
+        Comparator.comparingInt(set -> page.indexOf("| `" + set.getFileName() + "` |")));
   }
 
   public static List<String> commits() {
