@@ -140,7 +140,6 @@ export class Appender {
     const stream = new AppendStream(cluster, this.log, address, this.answered.bind(this, cluster), this.bell.ring);
     this.trouble = undefined;
     this.leaving = false;
-    this.sawUnknown = false;
     const unwatch = watchStream(cluster, this.log.name, stream, (leader) => {
       this.nextLeader = leader && { ...leader, cluster };
       this.leaving = true;
@@ -150,6 +149,7 @@ export class Appender {
       await this.feed(cluster, stream);
     } finally {
       const failed = this.sawUnknown || stream.failure !== undefined;
+      this.sawUnknown = false;
       unwatch();
       stream.end(unavailable('the client has left the stream'));
       this.requeue(stream.sent);
