@@ -30,11 +30,27 @@ def handlers(values):
     return dict.fromkeys(values, print)
 
 
-ACCEPTED = [tuple, iter, generator, dict.fromkeys, handlers, lambda values: dict.fromkeys(values, True)]
-REJECTED = [exhausted, lambda values: dict.fromkeys(values, False), lambda _: "ab", lambda _: b"\x01", lambda _: 1]
+def flags(value):
+    return lambda values: dict.fromkeys(values, value)
 
 
-@pytest.mark.parametrize("form", ACCEPTED)
+ACCEPTED_IN_FILTERS = [tuple, iter, generator, handlers, flags(True)]
+ACCEPTED = [*ACCEPTED_IN_FILTERS, dict.fromkeys]
+REJECTED = [exhausted, flags(False), flags(0), lambda _: "ab", lambda _: b"\x01", lambda _: 1]
+
+
+@pytest.mark.parametrize("name", ["types", "any_of", "except_types"])
+def test_filter_accepts_an_ordered_set(name):
+    assert Filter(**{name: dict.fromkeys(FILTER_VALUES[name])}) == Filter(**{name: FILTER_VALUES[name]})
+
+
+@pytest.mark.parametrize("name", ["tags", "source_prefixes"])
+def test_filter_rejects_a_name_whose_value_is_missing(name):
+    with pytest.raises(InvalidArgumentError, match="None"):
+        Filter(**{name: {"customer": None}})
+
+
+@pytest.mark.parametrize("form", ACCEPTED_IN_FILTERS)
 @pytest.mark.parametrize("name", FILTER_VALUES)
 def test_filter_accepts_any_iterable(name, form):
     assert Filter(**{name: form(FILTER_VALUES[name])}) == Filter(**{name: FILTER_VALUES[name]})

@@ -7,15 +7,15 @@ from typing import Any
 
 from ._errors import invalid
 from ._events import Event, NewEvent, tags_of
-from ._values import at_most_one, collection, tags_or_prefixes, text, texts
+from ._values import at_most_one, collection, filter_tags_or_prefixes, text, texts
 
 _LABELS = ("source", "source_type", "stream_type", "stream_id")
 _COLLECTIONS: dict[str, Callable[[str, object], list[Any]]] = {
     "types": texts,
-    "tags": tags_or_prefixes,
+    "tags": filter_tags_or_prefixes,
     "any_of": partial(collection, of="Filter"),
     "except_types": texts,
-    "source_prefixes": tags_or_prefixes,
+    "source_prefixes": filter_tags_or_prefixes,
 }
 
 

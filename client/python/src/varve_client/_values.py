@@ -49,7 +49,7 @@ def collection(field: str, values: object, of: str) -> list[Any]:
         raise invalid(field, f"must be a list of {of}, but is {type(values).__name__}")
     if isgenerator(values) and getgeneratorstate(values) == GEN_CLOSED:
         raise invalid(field, "is an exhausted generator; pass a list to use the values more than once")
-    if isinstance(values, Mapping) and any(value is False for value in values.values()):
+    if isinstance(values, Mapping) and any(isinstance(value, int) and not value for value in values.values()):
         raise invalid(field, f"must be a list of {of}, but is a mapping, whose keys would count even if set to False")
     return list(values)
 
@@ -72,6 +72,13 @@ def tags_or_prefixes(field: str, values: object) -> list[str]:
             field, "must be a list of str, but is a mapping, whose values would be ignored; put each value in its str"
         )
     return texts(field, values)
+
+
+def filter_tags_or_prefixes(field: str, values: object) -> list[str]:
+    """Also rejects `{"customer": None}`, as left by a failed lookup: it would select every customer."""
+    if isinstance(values, Mapping) and any(value is None for value in values.values()):
+        raise invalid(field, "must be a list of str, but is a mapping with a value of None")
+    return tags_or_prefixes(field, values)
 
 
 def at_most_one(**arguments: object) -> None:
