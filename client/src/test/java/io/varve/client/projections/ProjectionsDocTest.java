@@ -254,9 +254,10 @@ class ProjectionsDocTest extends ProjectionTestBase {
   @Test
   void shares() {
     MetricRegistry registry = new MetricRegistry();
+    Projection<Connection> balances = balances();
     // snippet: shared
     Projection<Connection> shared =
-        balances().toBuilder()
+        balances.toBuilder()
             .partitions(8) // fixed for this generation
             .lease(Duration.ofSeconds(30))
             .metrics(registry)
