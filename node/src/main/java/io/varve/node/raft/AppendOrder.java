@@ -62,7 +62,7 @@ final class AppendOrder {
         request -> {
           guard.check(request);
           RatisInternals.detachListenerTimer(division(server, request));
-          return server.appendEntriesAsync(request);
+          return server.appendEntriesAsync(CommitGuard.limitCommitIndex(request));
         };
     AppendOrder order = new AppendOrder(guarded, maxWaitingBytes);
     Follower paced =

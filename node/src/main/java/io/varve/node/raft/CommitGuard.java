@@ -39,6 +39,22 @@ final class CommitGuard {
     throw new IOException(server.getId() + " has committed entries that its leader lacks");
   }
 
+  /**
+   * Limits the commit index of a request without a previous entry to the entries that it carries.
+   * Ratis takes index 0 as matched then, and would commit a deposed leader's first entry.
+   */
+  static AppendEntriesRequestProto limitCommitIndex(AppendEntriesRequestProto request) {
+    if (request.hasPreviousLog()) {
+      return request;
+    }
+    int count = request.getEntriesCount();
+    long matched =
+        count == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(count - 1).getIndex();
+    return request.toBuilder()
+        .setLeaderCommit(Math.min(request.getLeaderCommit(), matched))
+        .build();
+  }
+
   private Optional<String> contradiction(AppendEntriesRequestProto request) throws IOException {
     RaftServer.Division own = AppendOrder.division(server, request);
     // A stale leader may lack later commits; Ratis rejects its request.

@@ -1,0 +1,67 @@
+package io.varve.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.cluster.WithOwnCluster;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.Test;
+
+/** Plays the leaders of a new cluster, whose members never start an election themselves. */
+class CommitGuardTest extends WithOwnCluster {
+  private static final int MIB = 1 << 20;
+
+  private RaftMember follower;
+
+  @Test
+  void heartbeatDoesNotCommitADeposedLeadersFirstEntry() throws IOException {
+    Duration hour = Duration.ofHours(1);
+    cluster =
+        TestCluster.raftOnly(directory, 3, TestCluster.STEADY.withElectionTimeout(hour, hour))
+            .start();
+    follower = Eventually.value("n3 to start", Eventually.TIMEOUT, cluster.node("n3")::raft);
+    RaftLog log = follower.division().getRaftLog();
+
+    send("n1", request(1, RaftLog.INVALID_LOG_INDEX).addEntries(firstEntry(1)));
+    send("n2", request(2, 0));
+    assertThat(log.getLastCommittedIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
+
+    send("n2", request(2, 0).addEntries(firstEntry(2)));
+    assertThat(log.getTermIndex(0).getTerm()).isEqualTo(2);
+    assertThat(log.getLastCommittedIndex()).isZero();
+  }
+
+  private static AppendEntriesRequestProto.Builder request(long term, long commitIndex) {
+    return AppendEntriesRequestProto.newBuilder().setLeaderTerm(term).setLeaderCommit(commitIndex);
+  }
+
+  private static LogEntryProto.Builder firstEntry(long term) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setMetadataEntry(MetadataProto.getDefaultInstance());
+  }
+
+  private void send(String leader, AppendEntriesRequestProto.Builder request) throws IOException {
+    RaftGroupMemberId to = follower.division().getMemberId();
+    RaftGroupMemberId from = RaftGroupMemberId.valueOf(RaftPeerId.valueOf(leader), to.getGroupId());
+    request.setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(from, to.getPeerId()));
+    RaftServer server = follower.division().getRaftServer();
+    RaftServer guarded =
+        AppendOrder.keptBy(
+            server, new CommitGuard(server, follower.disk()), new ApplyBacklog(server, MIB), MIB);
+
+    assertThat(guarded.appendEntriesAsync(request.build()).join().getResult())
+        .isEqualTo(AppendResult.SUCCESS);
+  }
+}
