@@ -117,8 +117,12 @@ public final class EarlyElection implements AutoCloseable {
   }
 
   private void run() {
-    if (isOnlyVoter()) {
-      RatisInternals.startElection(division);
+    try {
+      if (isOnlyVoter()) {
+        RatisInternals.startElection(division);
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("no early election; the timeout applies", e);
     }
     try {
       while (!closed) {

@@ -7,16 +7,12 @@ import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.h2.jdbcx.JdbcConnectionPool;
-import org.h2.tools.RunScript;
+import javax.sql.DataSource;
 
 /**
  * Checks the log {@code billing} of a released data set: a group that retries parked sources, a
@@ -56,12 +52,9 @@ final class ReleasedBilling {
   /** Both sources have three events. The release's checkpoint is after the second of each. */
   static void assertProjectionResumes(Path dump, String target) throws Exception {
     List<String> applied = new CopyOnWriteArrayList<>();
-    JdbcConnectionPool database =
-        JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
     try (VarveClient client = VarveClient.builder().target(target).build();
-        Connection connection = database.getConnection();
-        Reader sql = Files.newBufferedReader(dump)) {
-      RunScript.execute(connection, sql);
+        RestoredDatabase restored = RestoredDatabase.from(dump)) {
+      DataSource database = restored.pool();
       VarveClient log = client.log(ProjectionFixture.LOG);
       try (ProjectionRunner<Connection> runner =
           ProjectionFixture.start(
@@ -80,8 +73,6 @@ final class ReleasedBilling {
         Eventually.value(runner::parked, List::isEmpty);
         assertThat(applied).containsExactly("healthy@3", "parked@1", "parked@2", "parked@3");
       }
-    } finally {
-      database.dispose();
     }
   }
 }

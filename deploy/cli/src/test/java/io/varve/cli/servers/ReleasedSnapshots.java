@@ -11,35 +11,24 @@ import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import javax.sql.DataSource;
-import org.h2.jdbcx.JdbcConnectionPool;
-import org.h2.tools.RunScript;
 
 /** Checks the tables that {@link SnapshotFixture} has written with a released client. */
 final class ReleasedSnapshots {
   private ReleasedSnapshots() {}
 
   static void assertInUse(Path dump, String target) throws Exception {
-    JdbcConnectionPool database =
-        JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
     try (VarveClient client = VarveClient.builder().target(target).build();
-        Connection connection = database.getConnection();
-        Reader sql = Files.newBufferedReader(dump)) {
-      RunScript.execute(connection, sql);
+        RestoredDatabase restored = RestoredDatabase.from(dump)) {
+      DataSource database = restored.pool();
       VarveClient log = client.log(SnapshotFixture.LOG);
       SnapshotStore<Account> store =
           SnapshotFixture.store(database).createTable().forLog(SnapshotFixture.LOG).orElseThrow();
       assertErasuresContinue(log, database, store);
       assertLoadStartsAtSnapshot(log, database, store);
-    } finally {
-      database.dispose();
     }
   }
 
