@@ -91,6 +91,9 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
   private static final Duration DESCRIBE_DEADLINE = Duration.ofSeconds(1);
 
+  /** Longer than an election, which must not send readers to other nodes. */
+  private static final int MAX_LAG_SECONDS = 5;
+
   /** Small, because there are few peers and each sends one request at a time. */
   private static final int QUEUED_PEER_REQUESTS = 64;
 
@@ -186,7 +189,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             answers -> {
               OptionalLong leaderIndex = leaderIndex(answers);
               raft().ifPresentOrElse(member -> observeProgress(member, leaderIndex), stall::reset);
-              lag.observe(leaderIndex, raft().map(RaftMember::appliedIndex).orElse(-1L));
+              lag.observe(newestIndex(answers), raft().map(RaftMember::appliedIndex).orElse(-1L));
               snapshotSpace.learn(answers);
               settings.compare(answers);
               restore.look();
@@ -216,6 +219,20 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         .filter(peer -> peer.getClusterId().equals(clusterId))
         .mapToLong(ProbeResponse::getAppliedIndex)
         .max();
+  }
+
+  /** The highest applied index that a peer reports; empty if no leader vouches for it. */
+  private OptionalLong newestIndex(Map<String, ProbeResponse> answers) {
+    if (leaderIndex(answers).isEmpty() && !leads()) {
+      return OptionalLong.empty();
+    }
+    ByteString clusterId = clusterId();
+    return OptionalLong.of(
+        answers.values().stream()
+            .filter(peer -> peer.getClusterId().equals(clusterId))
+            .mapToLong(ProbeResponse::getAppliedIndex)
+            .max()
+            .orElse(-1));
   }
 
   private void observeProgress(RaftMember member, OptionalLong leaderIndex) {
@@ -432,6 +449,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /** Whether this node takes part, and is not stalled behind the others. */
   public boolean ready() {
     return notReady().isEmpty();
+  }
+
+  /**
+   * Whether this node may lack events that another had applied 5 s ago: it is behind, has only just
+   * started, or reaches no leader. Never blocks.
+   */
+  public boolean isLagging() {
+    return lag.seconds() > MAX_LAG_SECONDS;
   }
 
   /** Explains why this node is not ready; empty if it is. Never blocks. */
