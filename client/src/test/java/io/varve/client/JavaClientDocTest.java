@@ -351,6 +351,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   @Test
   void handlesErrors() {
     FakeNode node = leader("n1");
+    node.script = (n, append) -> FakeNode.Reaction.INTERNAL;
     VarveClient client = client(node);
     AppendRequest request = AppendRequest.builder().event(event("s", "a")).build();
     // snippet: errors
@@ -367,7 +368,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
       print(refused.code() + " " + refused.field());
     }
     // end
-    assertThat(printed).isEmpty();
+    assertThat(printed).singleElement().asString().startsWith("unknown: ");
   }
 
   @Test

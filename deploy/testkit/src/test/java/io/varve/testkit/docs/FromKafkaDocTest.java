@@ -98,10 +98,9 @@ class FromKafkaDocTest {
   void decides(VarveClient client) {
     client.append(NewEvent.builder("order-42", "OrderPlaced").build());
     // snippet: decide
-    long version;
+    long version = 0;
     boolean cancelled = false;
     try (EventStream events = client.read(ReadOptions.ofSource("order-42"))) {
-      version = 0;
       for (Event event : events) {
         cancelled |= event.type().equals("OrderCancelled");
         version = event.version();
