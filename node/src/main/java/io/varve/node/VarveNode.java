@@ -175,11 +175,14 @@ public final class VarveNode implements AutoCloseable {
 
   private AppendPipeline startPipeline() {
     PipelineOptions given = config.pipeline();
-    return AppendPipeline.start(
-        cluster,
-        new SchemaGuard(schemas, metrics),
-        given.withClocksAndSalts(cluster.clock(), given.nanoTime(), given.saltSeeds()),
-        metrics);
+    AppendPipeline started =
+        AppendPipeline.start(
+            cluster,
+            new SchemaGuard(schemas, metrics),
+            given.withClocksAndSalts(cluster.clock(), given.nanoTime(), given.saltSeeds()),
+            metrics);
+    cluster.watchPipeline(started::isBlocked);
+    return started;
   }
 
   private AppendRouter newRouter() {

@@ -75,6 +75,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +111,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final SharedSettings settings;
   private final Formation formation;
   private final ClusterWatch watch;
+  private final LeaderWatchdog watchdog;
   private final RestoreWait restore;
   private final DiskDamage damage;
   private final DiskSpaceMonitor diskSpace;
@@ -179,6 +181,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 halt),
             identity);
     this.restore = new RestoreWait(store.reader(), members, this::raft);
+    this.watchdog = new LeaderWatchdog(config.nodeId(), peers);
     this.watch =
         new ClusterWatch(
             config,
@@ -187,13 +190,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             diskSpace,
             this::raft,
             answers -> {
+              raft().ifPresent(member -> watchdog.check(member, answers));
               OptionalLong leaderIndex = leaderIndex(answers);
               raft().ifPresentOrElse(member -> observeProgress(member, leaderIndex), stall::reset);
               lag.observe(newestIndex(answers), raft().map(RaftMember::appliedIndex).orElse(-1L));
               snapshotSpace.learn(answers);
               settings.compare(answers);
-              restore.look();
             },
+            restore::look,
             pause -> store.core().pauseCompactions(pause));
     ClusterMetrics.register(
         metrics,
@@ -384,6 +388,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         () ->
             ProbeResponse.newBuilder()
                 .setPurge(purge)
+                .setSpeed(watchdog.speed())
                 .setSnapshotSpaceBytes(watch.snapshotSpaceBytes())
                 .setClockMillis(peerClocks.ownMillis())
                 .build(),
@@ -408,6 +413,15 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /** Exposes the store to code that rewrites its files. */
   public LiveStore store() {
     return store;
+  }
+
+  /**
+   * Makes a blocked append pipeline count as a slow leader.
+   *
+   * @param blocked polled on another thread; must not block
+   */
+  public void watchPipeline(BooleanSupplier blocked) {
+    watchdog.watchPipeline(blocked);
   }
 
   /** Sets the purge progress that this node reports to its peers. */
@@ -446,7 +460,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return whyNotTakingPart().isEmpty();
   }
 
-  /** Whether this node takes part, and is not stalled behind the others. */
+  /** Whether this node takes part, and is not stalled. */
   public boolean ready() {
     return notReady().isEmpty();
   }
@@ -461,7 +475,10 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
 
   /** Explains why this node is not ready; empty if it is. Never blocks. */
   public Optional<String> notReady() {
-    return lackOfSnapshotSpace().or(this::whyNotTakingPart).or(stall::reason);
+    return lackOfSnapshotSpace()
+        .or(() -> raft().flatMap(member -> member.delays().stall()))
+        .or(this::whyNotTakingPart)
+        .or(stall::reason);
   }
 
   private Optional<String> lackOfSnapshotSpace() {

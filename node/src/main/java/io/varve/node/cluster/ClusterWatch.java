@@ -22,25 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Probes the peers and checks the local disk twice a second. A leader whose disk is full or hangs
- * transfers leadership to a member with free space. Appends are rejected while no majority has
- * space. A follower about to run out of space stops participating if the others can continue.
- * Thread-safe.
+ * Probes the peers and checks the local disk twice a second, on separate threads because the disk
+ * may hang. A leader whose disk is full transfers leadership to a member with free space. Appends
+ * are rejected while no majority has space. A follower about to run out of space stops
+ * participating if the others can continue. Thread-safe.
  */
 final class ClusterWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
-  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** Minimum interval between leadership transfers, which pause appends. */
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  /**
-   * Checks without sync progress before the disk counts as hung: 5 s, far longer than a slow sync.
-   * Counts checks rather than time because the process may have been paused.
-   */
-  private static final int HUNG_DISK_CHECKS = 10;
 
   private final ClusterConfig config;
   private final Members members;
@@ -48,8 +42,10 @@ final class ClusterWatch implements AutoCloseable {
   private final DiskSpaceMonitor diskSpace;
   private final Supplier<Optional<RaftMember>> raft;
   private final Consumer<Map<String, ProbeResponse>> listener;
+  private final Runnable storeCheck;
   private final Consumer<Boolean> pauseCompactions;
-  private final Job job = Scheduler.SYSTEM.job("cluster-watch");
+  private final Job peerJob = Scheduler.SYSTEM.job("cluster-watch");
+  private final Job diskJob = Scheduler.SYSTEM.job("disk-watch");
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
   private volatile long snapshotSpaceBytes;
@@ -57,16 +53,12 @@ final class ClusterWatch implements AutoCloseable {
   /** The nanoTime of the last attempt to transfer leadership. */
   private long offeredNanos = System.nanoTime() - OFFER_NANOS;
 
-  /** The synced Raft index at the previous check. */
-  private long syncedIndex;
-
-  private int hungDiskChecks;
-
   private DiskSpaceMonitor.Level told = DiskSpaceMonitor.Level.AMPLE;
 
   /**
    * @param raft the running Raft server, if there is one
-   * @param listener receives each round's probe responses
+   * @param listener receives each round's probe responses; must not use the disk
+   * @param storeCheck runs with each check of the disk
    */
   ClusterWatch(
       ClusterConfig config,
@@ -75,7 +67,9 @@ final class ClusterWatch implements AutoCloseable {
       DiskSpaceMonitor diskSpace,
       Supplier<Optional<RaftMember>> raft,
       Consumer<Map<String, ProbeResponse>> listener,
+      Runnable storeCheck,
       Consumer<Boolean> pauseCompactions) {
+    this.storeCheck = storeCheck;
     this.pauseCompactions = pauseCompactions;
     this.config = config;
     this.members = members;
@@ -87,7 +81,8 @@ final class ClusterWatch implements AutoCloseable {
   }
 
   void start() {
-    job.every(INTERVAL, this::look);
+    peerJob.every(INTERVAL, this::probe);
+    diskJob.every(INTERVAL, this::checkDisk);
   }
 
   /** The reason to reject appends, present while no majority has disk space. Never blocks. */
@@ -104,18 +99,22 @@ final class ClusterWatch implements AutoCloseable {
     return snapshotSpaceBytes;
   }
 
-  private void look() {
+  private void probe() {
+    answers = peers.probe(PROBE_DEADLINE);
+    members.learn(answers.values());
+    listener.accept(answers);
+  }
+
+  private void checkDisk() {
     try {
-      answers = peers.probe(PROBE_DEADLINE);
-      members.refresh().learn(answers.values());
-      listener.accept(answers);
+      members.refresh();
+      storeCheck.run();
       DiskSpaceMonitor.State own = diskSpace.look();
       tell(own);
       full = judge(own);
       if (own.level() != DiskSpaceMonitor.Level.AMPLE && full.isEmpty()) {
         raft.get().ifPresent(member -> makeWay(member, own));
       }
-      raft.get().ifPresent(this::transferLeadershipIfDiskHangs);
       pauseCompactions.accept(own.level() != DiskSpaceMonitor.Level.AMPLE);
       long partial = raft.get().map(member -> member.snapshots().partialBytes()).orElse(0L);
       snapshotSpaceBytes = Math.max(0, diskSpace.snapshotBytes() + partial);
@@ -123,7 +122,7 @@ final class ClusterWatch implements AutoCloseable {
     } catch (IOException | UncheckedIOException e) {
       LOG.warn("cannot determine the free disk space of {}", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {
-      LOG.debug("skipped a cluster check: the store is unavailable", e);
+      LOG.debug("skipped a disk check: the store is unavailable", e);
     }
   }
 
@@ -161,24 +160,13 @@ final class ClusterWatch implements AutoCloseable {
   /** Handles low local disk space while a majority can continue without this node. */
   private void makeWay(RaftMember member, DiskSpaceMonitor.State own) {
     if (member.leads()) {
-      handOver(member, "not enough disk space for more appends");
+      handOver(member);
     } else if (own.level() == DiskSpaceMonitor.Level.OUT) {
       member.disk().onDiskFailure("the disk is full", new IOException(own.text()));
     }
   }
 
-  /** No append succeeds while the leader cannot sync, but other disks may be healthy. */
-  private void transferLeadershipIfDiskHangs(RaftMember member) {
-    long synced = member.syncedIndex();
-    boolean hangs = member.leads() && synced == syncedIndex && synced < member.lastIndex();
-    hungDiskChecks = hangs ? hungDiskChecks + 1 : 0;
-    syncedIndex = synced;
-    if (hungDiskChecks >= HUNG_DISK_CHECKS) {
-      handOver(member, "no disk sync has completed for several seconds");
-    }
-  }
-
-  private void handOver(RaftMember leader, String why) {
+  private void handOver(RaftMember leader) {
     if (System.nanoTime() - offeredNanos < OFFER_NANOS) {
       return;
     }
@@ -189,13 +177,14 @@ final class ClusterWatch implements AutoCloseable {
         .map(ProbeResponse::getNodeId)
         .ifPresent(
             id -> {
-              LOG.warn("{}: handing leadership over to {}", why, id);
+              LOG.warn("not enough disk space for more appends: handing leadership over to {}", id);
               leader.handOver(id);
             });
   }
 
   @Override
   public void close() {
-    job.close();
+    peerJob.close();
+    diskJob.close();
   }
 }

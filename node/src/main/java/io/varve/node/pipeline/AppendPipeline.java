@@ -34,6 +34,8 @@ public final class AppendPipeline implements AutoCloseable {
   private static final Unknown CLOSED_IN_FLIGHT =
       new Unknown("this node shut down after the append was handed to the cluster");
 
+  private static final long BLOCKED_NANOS = Duration.ofMillis(250).toNanos();
+
   private final PipelineOptions options;
   private final Doorbell doorbell = new Doorbell();
 
@@ -47,6 +49,9 @@ public final class AppendPipeline implements AutoCloseable {
 
   /** Set when the thread exits, so that a racing submit rejects its own append. */
   private volatile boolean stopped;
+
+  /** The nanoTime at which the running turn began; null between turns. */
+  private volatile @Nullable Long turnStartNanos;
 
   private AppendPipeline(
       Replicator replicator, AppendCheck check, PipelineOptions options, Metrics metrics) {
@@ -103,6 +108,12 @@ public final class AppendPipeline implements AutoCloseable {
     return closeByNanos == null;
   }
 
+  /** Whether the pipeline's thread is stuck, for example in a read from a hung disk. */
+  public boolean isBlocked() {
+    Long start = turnStartNanos;
+    return start != null && options.nanoTime().getAsLong() - start > BLOCKED_NANOS;
+  }
+
   /** How many appends wait in the queue. */
   public int queued() {
     return batcher.queued();
@@ -137,7 +148,9 @@ public final class AppendPipeline implements AutoCloseable {
   private void run() {
     try {
       while (closeByNanos == null) {
+        turnStartNanos = options.nanoTime().getAsLong();
         batcher.turn();
+        turnStartNanos = null;
         doorbell.await(
             batcher.hearsArrivals(),
             batcher.sleepNanos(),

@@ -57,7 +57,11 @@ final class AppendOrder {
 
   /** Wraps a server so that AppendEntries passes the backlog limit, this ordering and the guard. */
   static RaftServer keptBy(
-      RaftServer server, CommitGuard guard, ApplyBacklog backlog, long maxWaitingBytes) {
+      RaftServer server,
+      CommitGuard guard,
+      ApplyBacklog backlog,
+      MemberDelays delays,
+      long maxWaitingBytes) {
     Follower guarded =
         request -> {
           guard.check(request);
@@ -67,10 +71,13 @@ final class AppendOrder {
     AppendOrder order = new AppendOrder(guarded, maxWaitingBytes);
     Follower paced =
         request -> {
-          if (request.getEntriesCount() > 0) {
-            backlog.awaitCapacity(request);
+          if (request.getEntriesCount() == 0) {
+            return order.append(request);
           }
-          return order.append(request);
+          backlog.awaitCapacity(request);
+          CompletableFuture<AppendEntriesReplyProto> reply = order.append(request);
+          delays.onWrite(reply);
+          return reply;
         };
     return RatisInternals.interceptAppends(server, paced);
   }

@@ -111,6 +111,11 @@ public final class ClusterMetrics {
         "varve_raft_pending_entries",
         "Entries that this node has proposed to Raft, with no result yet.",
         pending::size);
+    gauge(
+        metrics,
+        "varve_raft_commit_wait_seconds",
+        "On the leader: how long an entry that it proposed has been waiting to be applied.",
+        member -> member.delays().commitWait().toNanos() / 1e9);
   }
 
   private void peers(Metrics metrics, Supplier<List<String>> otherMembers) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>A follower that loses a connection connects to the leader's port. A refusal means that the
  * host is up and the process is gone; a paused or partitioned leader does not refuse. Once a
  * majority has seen the refusal, the one among them with the most up-to-date log becomes a
- * candidate. Otherwise the usual timeout applies.
+ * candidate; of equal logs, one that is not slow. Otherwise the usual timeout applies.
  */
 public final class EarlyElection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -52,12 +53,14 @@ public final class EarlyElection implements AutoCloseable {
   private static final Comparator<ProbeResponse> BY_LOG =
       Comparator.comparingLong((ProbeResponse one) -> one.getLeaderLoss().getLastTerm())
           .thenComparingLong(one -> one.getLeaderLoss().getLastIndex())
+          .thenComparing(one -> !one.getLeaderLoss().getSlow())
           .thenComparing(ProbeResponse::getNodeId);
 
   private final RaftServer.Division division;
   private final Members members;
   private final PeerCalls peers;
   private final Predicate<Set<String>> isMajority;
+  private final BooleanSupplier slow;
   private final Semaphore connectionsEnded;
   private final Thread thread;
 
@@ -70,6 +73,7 @@ public final class EarlyElection implements AutoCloseable {
    * Starts the monitoring thread.
    *
    * @param isMajority whether the given voters and this node form a majority
+   * @param slow whether this node should leave elections to others
    * @param connectionsEnded released whenever a peer's connection to this node closes
    */
   EarlyElection(
@@ -77,11 +81,13 @@ public final class EarlyElection implements AutoCloseable {
       Members members,
       PeerCalls peers,
       Predicate<Set<String>> isMajority,
+      BooleanSupplier slow,
       Semaphore connectionsEnded) {
     this.division = division;
     this.members = members;
     this.peers = peers;
     this.isMajority = isMajority;
+    this.slow = slow;
     this.connectionsEnded = connectionsEnded;
     this.thread = new Thread(this::run, "varve-early-election-" + division.getId());
     thread.setDaemon(true);
@@ -99,6 +105,7 @@ public final class EarlyElection implements AutoCloseable {
                 LeaderLoss.newBuilder()
                     .setLastTerm(last.getTerm())
                     .setLastIndex(last.getIndex())
+                    .setSlow(slow.getAsBoolean())
                     .build());
   }
 

@@ -1,17 +1,21 @@
 package io.varve.node.raft;
 
+import com.google.common.util.concurrent.Futures;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -24,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pings peers over Ratis's connections, and replaces a connection that gets no reply.
+ * Pings each peer over both of Ratis's connections, and replaces them if one gets no reply.
  *
  * <p>Ratis's connections have no keepalive. If a host vanishes without closing them, TCP
  * retransmits for about fifteen minutes, even if the peer is back at another address. Reconnecting
@@ -124,10 +128,11 @@ final class PeerKeepAlive implements AutoCloseable {
       reconnect(peer.id);
     }
     peer.misses = 0;
-    peer.answer = leads ? Peer.ANSWERED : ask(peer.id);
+    peer.answers.forEach(answer -> answer.cancel(true));
+    peer.answers = leads ? List.of() : ask(peer.id);
   }
 
-  private CompletableFuture<ReadIndexReplyProto> ask(RaftPeerId peer) {
+  private List<Future<?>> ask(RaftPeerId peer) {
     RaftGroupMemberId self = division.getMemberId();
     // Well formed, in case the peer has just become the leader.
     RaftClientRequest read =
@@ -137,18 +142,19 @@ final class PeerKeepAlive implements AutoCloseable {
             .setGroupId(self.getGroupId())
             .setType(RaftClientRequest.readRequestType())
             .build();
+    ReadIndexRequestProto ping =
+        ReadIndexRequestProto.newBuilder()
+            .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(self, peer))
+            .setClientRequest(ClientProtoUtils.toRaftClientRequestProto(read))
+            .build();
     try {
-      return server
-          .getServerRpc()
-          .async()
-          .readIndexAsync(
-              ReadIndexRequestProto.newBuilder()
-                  .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(self, peer))
-                  .setClientRequest(ClientProtoUtils.toRaftClientRequestProto(read))
-                  .build());
+      return RatisInternals.channels(server, peer).stream()
+          .<Future<?>>map(
+              channel -> RaftServerProtocolServiceGrpc.newFutureStub(channel).readIndex(ping))
+          .toList();
     } catch (IOException | RuntimeException e) {
       // The server is closing.
-      return CompletableFuture.failedFuture(Status.UNAVAILABLE.withCause(e).asException());
+      return List.of(CompletableFuture.failedFuture(Status.UNAVAILABLE.withCause(e).asException()));
     }
   }
 
@@ -168,13 +174,10 @@ final class PeerKeepAlive implements AutoCloseable {
   }
 
   private static final class Peer {
-    private static final CompletableFuture<ReadIndexReplyProto> ANSWERED =
-        CompletableFuture.completedFuture(ReadIndexReplyProto.getDefaultInstance());
-
     private final RaftPeerId id;
 
-    /** The reply to the latest ping. */
-    private CompletableFuture<ReadIndexReplyProto> answer = ANSWERED;
+    /** The replies to the latest pings. */
+    private List<Future<?>> answers = List.of();
 
     /** How many checks have found no reply. */
     private int misses;
@@ -189,13 +192,18 @@ final class PeerKeepAlive implements AutoCloseable {
       this.id = id;
     }
 
-    /** Whether the peer replied, even with an error. */
+    /** Whether the peer replied on both connections, even with an error. */
     boolean isAnswering() {
-      if (!answer.isDone()) {
-        return false;
+      return answers.stream().allMatch(answer -> answer.isDone() && isReply(answer));
+    }
+
+    private static boolean isReply(Future<?> done) {
+      Status status = Status.OK;
+      try {
+        Futures.getDone(done);
+      } catch (ExecutionException e) {
+        status = Status.fromThrowable(e);
       }
-      Status status =
-          answer.handle((reply, e) -> e == null ? Status.OK : Status.fromThrowable(e)).join();
       return switch (status.getCode()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> false;
         default -> true;

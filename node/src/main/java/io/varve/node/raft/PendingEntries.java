@@ -97,6 +97,11 @@ public final class PendingEntries implements ApplyListener {
     applied.restart();
   }
 
+  /** Completes once this node has applied a Raft index. */
+  CompletableFuture<Void> applied(long index) {
+    return applied.await(index);
+  }
+
   int size() {
     return pending.size();
   }

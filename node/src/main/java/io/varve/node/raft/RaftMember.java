@@ -44,7 +44,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -73,6 +72,9 @@ public final class RaftMember implements LocalRaftServer {
   private final LogCache logCache;
   private final InstantSource clock;
   private final EarlyElection earlyElection;
+  private final LeadershipTransfers transfers;
+  private final MemberDelays delays;
+  private final ElectionTimeouts timeouts;
 
   /** A member's dependencies outside Raft. */
   public record Surroundings(
@@ -87,6 +89,7 @@ public final class RaftMember implements LocalRaftServer {
       RaftGroupId groupId,
       RaftServer server,
       Surroundings surroundings,
+      MemberDelays delays,
       Semaphore connectionsEnded)
       throws IOException {
     this.config = config;
@@ -105,12 +108,16 @@ public final class RaftMember implements LocalRaftServer {
         PeerKeepAlive.start(server, division, 2 * config.tuning().electionTimeoutMin().toMillis());
     this.logCache = new LogCache(division.getRaftLog());
     this.clock = surroundings.clock();
+    this.transfers = new LeadershipTransfers(division, pending);
+    this.delays = delays;
+    this.timeouts = (ElectionTimeouts) division.properties();
     this.earlyElection =
         new EarlyElection(
             division,
             surroundings.members(),
             surroundings.peers(),
             this::isMajority,
+            timeouts::defers,
             connectionsEnded);
   }
 
@@ -134,6 +141,7 @@ public final class RaftMember implements LocalRaftServer {
       Surroundings surroundings) {
     LogAppenders appenders = new LogAppenders(surroundings.snapshotSpace());
     Semaphore connectionsEnded = new Semaphore(0);
+    MemberDelays delays = new MemberDelays(System::nanoTime);
     VarveStateMachine stateMachine =
         new VarveStateMachine(
             store,
@@ -155,7 +163,8 @@ public final class RaftMember implements LocalRaftServer {
               .setGroup(RaftGroup.valueOf(groupId, peers))
               .setProperties(RaftProps.of(config))
               .setParameters(
-                  TrackingRpcType.parameters(config, appenders, disk, connectionsEnded::release))
+                  TrackingRpcType.parameters(
+                      config, appenders, disk, delays, connectionsEnded::release))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setStateMachineRegistry(
                   id -> {
@@ -170,6 +179,10 @@ public final class RaftMember implements LocalRaftServer {
         RaftServer.Division division = server.getDivision(groupId);
         // Evaluated lazily: the log does not exist yet.
         disk.follow(() -> division.getRaftLog().getFlushIndex());
+        RatisInternals.setTimeouts(
+            division,
+            new ElectionTimeouts(
+                division.properties(), division.getInfo(), delays::local, System::nanoTime));
         server.start();
         return new RaftMember(
             config,
@@ -180,6 +193,7 @@ public final class RaftMember implements LocalRaftServer {
             groupId,
             server,
             surroundings,
+            delays,
             connectionsEnded);
       } catch (IOException | RuntimeException e) {
         server.close();
@@ -233,11 +247,6 @@ public final class RaftMember implements LocalRaftServer {
   public long lastIndex() {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     return last == null ? 0 : last.getIndex();
-  }
-
-  /** The highest index that is durable on this node. */
-  public long syncedIndex() {
-    return division.getRaftLog().getFlushIndex();
   }
 
   /** Closes the open log segment; returns the last index in a closed segment. */
@@ -395,6 +404,7 @@ public final class RaftMember implements LocalRaftServer {
                   + config.tuning().entryBytes()));
     }
     Pending entry = pending.add();
+    delays.onProposal(entry.future());
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(pending.clientId())
@@ -474,22 +484,35 @@ public final class RaftMember implements LocalRaftServer {
     return agreed > voters.size() / 2;
   }
 
+  public MemberDelays delays() {
+    return delays;
+  }
+
+  /**
+   * Updates the {@link #delays} and the election timeouts. One thread must call this twice a
+   * second.
+   *
+   * @param pipelineBlocked whether appends cannot get as far as a proposal
+   * @return the time from proposal to apply since the last call; empty if nothing was proposed
+   */
+  public Optional<Duration> sampleDelays(boolean pipelineBlocked) {
+    if (timeouts.termsWithoutLeader() > 1) {
+      RatisInternals.endFirstElection(division);
+    }
+    return delays.sample(
+        pending.applied(division.getRaftLog().getLastCommittedIndex()),
+        division.getInfo().isLeader() && (pipelineBlocked || !division.getInfo().isLeaderReady()));
+  }
+
   @Override
   public void handOver(String id) {
-    long timeout = config.tuning().electionTimeoutMax().toMillis();
-    try {
-      var unused =
-          server.transferLeadershipAsync(
-              new TransferLeadershipRequest(
-                  pending.clientId(),
-                  division.getId(),
-                  groupId,
-                  pending.nextCallId(),
-                  RaftPeerId.valueOf(id),
-                  timeout));
-    } catch (IOException e) {
-      LOG.warn("cannot hand leadership over to {}", id, e);
-    }
+    transfers.transfer(id);
+  }
+
+  /** Gives up leadership, to the successor if possible, and stays out of the next election. */
+  public void resign(Optional<String> successor) {
+    timeouts.deferNextElection();
+    transfers.transferOrStepDown(successor);
   }
 
   public void announceCommit() {

@@ -2,21 +2,28 @@ package io.varve.node.raft;
 
 import static java.lang.invoke.MethodType.methodType;
 
+import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.util.AutoCloseableLock;
 
 /**
@@ -36,6 +43,13 @@ public final class RatisInternals {
       method(ROLE.getType(), "shutdownLeaderState", CompletableFuture.class, boolean.class);
   private static final Method START_ELECTION =
       method(impl("RaftServerImpl"), "changeToCandidate", void.class, boolean.class);
+  private static final Field PROPERTIES =
+      field(impl("RaftServerImpl"), "divisionProperties", DivisionProperties.class);
+  private static final Field FIRST_ELECTION =
+      field(impl("RaftServerImpl"), "firstElectionSinceStartup", AtomicBoolean.class);
+  private static final Class<?> PEER_CLIENT = type("grpc.server.GrpcServerProtocolClient");
+  private static final Field CHANNEL = field(PEER_CLIENT, "channel", Channel.class);
+  private static final Field HEARTBEAT_CHANNEL = field(PEER_CLIENT, "hbChannel", Channel.class);
   private static final Method CATCH_UP = method(impl("FollowerInfoImpl"), "catchUp", void.class);
 
   private static final Field CACHE = field(SegmentedRaftLog.class, "cache", Object.class);
@@ -98,6 +112,26 @@ public final class RatisInternals {
     }
   }
 
+  /** Replaces the timeouts of a division that has not started. */
+  static void setTimeouts(RaftServer.Division division, DivisionProperties timeouts) {
+    try {
+      PROPERTIES.set(division, timeouts);
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot write " + PROPERTIES, e);
+    }
+  }
+
+  /** Ends the short timeouts of a member's first election, which a candidate would keep. */
+  static void endFirstElection(RaftServer.Division division) {
+    ((AtomicBoolean) get(FIRST_ELECTION, division)).set(false);
+  }
+
+  /** The two connections to a peer: for heartbeats, and for everything else. */
+  static List<Channel> channels(RaftServer server, RaftPeerId peer) throws IOException {
+    Object client = ((GrpcServicesImpl) server.getServerRpc()).getProxies().getProxy(peer);
+    return List.of((Channel) get(HEARTBEAT_CHANNEL, client), (Channel) get(CHANNEL, client));
+  }
+
   /** Makes the leader stop treating a follower as bootstrapping. */
   static void markCaughtUp(FollowerInfo follower) {
     invoke(CATCH_UP, follower);
@@ -149,7 +183,11 @@ public final class RatisInternals {
   }
 
   static Class<?> impl(String simpleName) {
-    String name = "org.apache.ratis.server.impl." + simpleName;
+    return type("server.impl." + simpleName);
+  }
+
+  private static Class<?> type(String relativeName) {
+    String name = "org.apache.ratis." + relativeName;
     try {
       return Class.forName(name, false, RaftServer.class.getClassLoader());
     } catch (ClassNotFoundException e) {

@@ -4,17 +4,20 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.RaftTuning;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
+import org.apache.ratis.util.TimeDuration;
 
 /**
  * Extends Ratis's gRPC transport with {@link TrackedAppender} (the only way to send a commit index
@@ -24,8 +27,11 @@ final class TrackingRpcType implements RpcType {
 
   private static final String KEY = "varve.appenders";
   private static final String DISK = "varve.disk";
+  private static final String DELAYS = "varve.delays";
   private static final String TUNING = "varve.tuning";
   private static final int KEEPALIVE_SECONDS = 30;
+  private static final TimeDuration VOTE_TIMEOUT =
+      TimeDuration.valueOf(ElectionTimeouts.MAX_MILLIS, TimeUnit.MILLISECONDS);
 
   /** How many AppendEntries requests of maximum size may wait for the disk. */
   private static final int WAITING_MESSAGES = 4;
@@ -38,10 +44,15 @@ final class TrackingRpcType implements RpcType {
    *
    * @param appenders collects the server's log appenders
    * @param disk makes this node's votes durable
+   * @param delays times this node's writes as a follower
    * @param onConnectionEnded called on a network thread when a peer's connection closes
    */
   static Parameters parameters(
-      ClusterConfig config, LogAppenders appenders, MemberDisk disk, Runnable onConnectionEnded) {
+      ClusterConfig config,
+      LogAppenders appenders,
+      MemberDisk disk,
+      MemberDelays delays,
+      Runnable onConnectionEnded) {
     Parameters parameters = new Parameters();
     config
         .tls()
@@ -67,6 +78,7 @@ final class TrackingRpcType implements RpcType {
                 .intercept(votes));
     parameters.put(TUNING, config.tuning(), RaftTuning.class);
     parameters.put(DISK, disk, MemberDisk.class);
+    parameters.put(DELAYS, delays, MemberDelays.class);
     parameters.put(KEY, appenders, LogAppenders.class);
     return parameters;
   }
@@ -80,17 +92,28 @@ final class TrackingRpcType implements RpcType {
   public GrpcFactory newFactory(Parameters parameters) {
     LogAppenders appenders = parameters.getNonNull(KEY, LogAppenders.class);
     MemberDisk disk = parameters.getNonNull(DISK, MemberDisk.class);
+    MemberDelays delays = parameters.getNonNull(DELAYS, MemberDelays.class);
     RaftTuning tuning = parameters.getNonNull(TUNING, RaftTuning.class);
     return new GrpcFactory(parameters) {
       @Override
       public GrpcServices newRaftServerRpc(RaftServer server) {
-        long message = GrpcConfigKeys.messageSizeMax(server.getProperties(), size -> {}).getSize();
-        return super.newRaftServerRpc(
-            AppendOrder.keptBy(
-                server,
-                new CommitGuard(server, disk),
-                new ApplyBacklog(server, tuning.pendingBytes()),
-                WAITING_MESSAGES * message));
+        RaftProperties properties = server.getProperties();
+        long message = GrpcConfigKeys.messageSizeMax(properties, size -> {}).getSize();
+        // The transport reads this setting once, as the deadline for votes, which must cover the
+        // longest election timeout. Log appenders read it later.
+        TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, VOTE_TIMEOUT);
+        try {
+          return super.newRaftServerRpc(
+              AppendOrder.keptBy(
+                  server,
+                  new CommitGuard(server, disk),
+                  new ApplyBacklog(server, tuning.pendingBytes()),
+                  delays,
+                  WAITING_MESSAGES * message));
+        } finally {
+          RaftServerConfigKeys.Rpc.setRequestTimeout(properties, requestTimeout);
+        }
       }
 
       @Override

@@ -7,8 +7,11 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A loopback TCP proxy whose connections can go dead: they stay open, and nothing comes through any
@@ -47,6 +50,12 @@ public final class SilentProxy implements AutoCloseable {
     int silenced = alive();
     lines.forEach(line -> line.dead = true);
     return silenced;
+  }
+
+  /** Like {@link #silence}, but spares the connection whose client has sent the most. */
+  public void silenceAllButTheBusiest() {
+    Line busiest = Collections.max(lines, Comparator.comparingLong(line -> line.sent.get()));
+    lines.stream().filter(line -> !line.equals(busiest)).forEach(line -> line.dead = true);
   }
 
   /** From now on what the listener's clients say arrives, and what they are answered does not. */
@@ -111,6 +120,7 @@ public final class SilentProxy implements AutoCloseable {
   private static final class Line {
     private final Socket client;
     private final Socket server;
+    private final AtomicLong sent = new AtomicLong();
     private volatile boolean dead;
     private volatile boolean mute;
 
@@ -128,6 +138,7 @@ public final class SilentProxy implements AutoCloseable {
         OutputStream out = to.getOutputStream();
         int count = in.read(buffer);
         while (count >= 0) {
+          sent.addAndGet(from == client ? count : 0);
           // What is said into a dead line is lost, its end too.
           if (!dead && !(mute && from == server)) {
             out.write(buffer, 0, count);

@@ -134,6 +134,22 @@ class VanishedPeerTest {
   }
 
   @Test
+  void deadHeartbeatConnectionIsReplaced() {
+    start(TestCluster.STEADY);
+    String leader = cluster.awaitLeader();
+    String follower = cluster.othersThan(leader).get(0);
+    cluster.awaitHead(follower, cluster.append("a", 500_000).lastPosition());
+
+    proxies.get(follower).silenceAllButTheBusiest();
+
+    // Only a heartbeat can confirm the leadership for a read of an idle log.
+    cluster.stop(cluster.othersThan(leader).get(1));
+    Eventually.holds(
+        "a linearizable read",
+        () -> cluster.node(leader).readBarrier().handle((done, e) -> e == null).join());
+  }
+
+  @Test
   void aFollowerThatCameBackIsFoundAgain() {
     start(TestCluster.QUICK);
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);

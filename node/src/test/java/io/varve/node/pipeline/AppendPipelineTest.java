@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +66,26 @@ class AppendPipelineTest {
       pipeline.submit(append);
     }
     return appends;
+  }
+
+  @Test
+  void reportsThatItsThreadIsBlockedButNotThatItIsIdle() throws Exception {
+    CompletableFuture<byte[]> salt = new CompletableFuture<>();
+    restart(options.withClocksAndSalts(InstantSource.fixed(NOW), nanoTime::get, salt::join));
+    try {
+      submit("a");
+      Eventually.holds(
+          "a blocked pipeline",
+          () -> {
+            nanoTime.addAndGet(Duration.ofMillis(100).toNanos());
+            return pipeline.isBlocked();
+          });
+    } finally {
+      salt.complete(SALT);
+    }
+
+    assertThat(raft.take().names()).containsExactly("a");
+    Eventually.holds("an idle pipeline", () -> !pipeline.isBlocked());
   }
 
   @Test

@@ -59,7 +59,11 @@ class CommitGuardTest extends WithOwnCluster {
     RaftServer server = follower.division().getRaftServer();
     RaftServer guarded =
         AppendOrder.keptBy(
-            server, new CommitGuard(server, follower.disk()), new ApplyBacklog(server, MIB), MIB);
+            server,
+            new CommitGuard(server, follower.disk()),
+            new ApplyBacklog(server, MIB),
+            follower.delays(),
+            MIB);
 
     assertThat(guarded.appendEntriesAsync(request.build()).join().getResult())
         .isEqualTo(AppendResult.SUCCESS);

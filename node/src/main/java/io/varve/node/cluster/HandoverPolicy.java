@@ -1,0 +1,134 @@
+package io.varve.node.cluster;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when a slow leader gives up leadership. It compares the time from proposal to apply with
+ * what the followers would need, so it covers any cause that the leader alone has, and none that
+ * all share. One instance serves one term, with a check twice a second. Not thread-safe.
+ */
+final class HandoverPolicy {
+  /** Shorter delays are not worth an election. */
+  private static final Duration MIN_DELAY = Duration.ofMillis(100);
+
+  /** From this delay on, a handover is worth trying even without a healthy majority. */
+  private static final Duration HUNG = Duration.ofSeconds(5);
+
+  /** A leader does more work than a follower, and its entries also wait for each other. */
+  private static final int RATIO = 4;
+
+  /** Slow checks, less fast ones. Not a time, because the process may have been paused. */
+  private static final int SLOW_CHECKS = 8;
+
+  /** Consecutive fast checks which show that the last handover helped. */
+  private static final int FAST_CHECKS = 10;
+
+  /** A follower is catching up if it lacks what the leader had applied this many checks ago. */
+  private static final int CATCH_UP_CHECKS = 10;
+
+  private static final Duration MIN_BACKOFF = Duration.ofSeconds(15);
+  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
+
+  /** An election costs little while nothing commits. */
+  private static final Duration MAX_HUNG_BACKOFF = Duration.ofMinutes(1);
+
+  /**
+   * A voter that could lead.
+   *
+   * @param delay its estimated time from proposal to apply
+   * @param appliedIndex empty if unknown
+   */
+  record Follower(String id, Duration delay, OptionalLong appliedIndex) {}
+
+  /** The decision to hand over; without a successor, to step down. */
+  record Handover(Optional<String> successor, Duration followersDelay) {}
+
+  private final LongSupplier nanoTime;
+  private final Deque<Long> appliedIndexes = new ArrayDeque<>();
+  private int handovers;
+  private long backoffStartNanos;
+  private int slowChecks;
+  private int fastChecks;
+
+  /**
+   * @param handovers the count of the previous leader
+   */
+  HandoverPolicy(LongSupplier nanoTime, int handovers) {
+    this.nanoTime = nanoTime;
+    this.handovers = handovers;
+    this.backoffStartNanos = nanoTime.getAsLong();
+  }
+
+  /** The number of consecutive handovers that are not known to have helped. */
+  int handovers() {
+    return handovers;
+  }
+
+  /**
+   * @param delay the leader's time from proposal to apply; empty if nothing was proposed
+   * @param majority the number of voters that commit an entry
+   */
+  Optional<Handover> check(
+      Optional<Duration> delay, long appliedIndex, int majority, List<Follower> followers) {
+    if (appliedIndexes.size() == CATCH_UP_CHECKS) {
+      appliedIndexes.remove();
+    }
+    appliedIndexes.add(appliedIndex);
+    if (delay.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean hung = delay.get().compareTo(HUNG) >= 0;
+    Duration limit = delay.get().dividedBy(RATIO);
+    List<Follower> faster =
+        followers.stream()
+            .filter(follower -> follower.delay().compareTo(limit) < 0 && isCurrent(follower))
+            .toList();
+    if (delay.get().compareTo(MIN_DELAY) < 0 || faster.size() < (hung ? 1 : majority)) {
+      slowChecks = Math.max(0, slowChecks - 1);
+      if (++fastChecks >= FAST_CHECKS) {
+        handovers = 0;
+      }
+      return Optional.empty();
+    }
+    fastChecks = 0;
+    slowChecks = Math.min(SLOW_CHECKS, slowChecks + 1);
+    if (slowChecks < SLOW_CHECKS || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
+      return Optional.empty();
+    }
+    handovers++;
+    slowChecks = 0;
+    backoffStartNanos = nanoTime.getAsLong();
+    return Optional.of(handoverToOneOf(faster));
+  }
+
+  private boolean isCurrent(Follower follower) {
+    return follower.appliedIndex().orElse(Long.MAX_VALUE) >= appliedIndexes.getFirst();
+  }
+
+  private boolean isBackingOff(Duration max) {
+    if (handovers == 0) {
+      return false;
+    }
+    Duration backoff = MIN_BACKOFF.multipliedBy(1L << Math.min(handovers - 1, 16));
+    return nanoTime.getAsLong() - backoffStartNanos < Comparators.min(backoff, max).toNanos();
+  }
+
+  private static Handover handoverToOneOf(List<Follower> faster) {
+    return new Handover(
+        faster.stream()
+            .filter(follower -> follower.appliedIndex().isPresent())
+            .max(
+                Comparator.comparingLong((Follower one) -> one.appliedIndex().getAsLong())
+                    .thenComparing(Follower::delay, Comparator.reverseOrder()))
+            .map(Follower::id),
+        faster.stream().map(Follower::delay).max(Comparator.naturalOrder()).orElseThrow());
+  }
+}

@@ -1,0 +1,96 @@
+package io.varve.node.raft;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * How long entries take on this member: from proposal to apply on a leader, and on the disk and the
+ * apply thread in any role. Thread-safe; one thread takes the samples.
+ */
+public final class MemberDelays {
+  /** A wait this long exceeds the clients' default timeout. */
+  private static final Duration STALL = Duration.ofSeconds(10);
+
+  /** Covers 3 s, because the leader's samples and a follower's are not simultaneous. */
+  private static final int WINDOW = 6;
+
+  private final DelayGauge proposals;
+  private final DelayGauge writes;
+  private final DelayGauge applies;
+  private final Deque<Duration> recent = new ArrayDeque<>();
+
+  /** Stands in for the next proposal while the leader is blocked. */
+  private CompletableFuture<Void> unblocked = CompletableFuture.completedFuture(null);
+
+  private volatile Duration local = Duration.ZERO;
+
+  MemberDelays(LongSupplier nanoTime) {
+    proposals = new DelayGauge(nanoTime);
+    writes = new DelayGauge(nanoTime);
+    applies = new DelayGauge(nanoTime);
+  }
+
+  void onProposal(CompletableFuture<?> applied) {
+    proposals.track(applied);
+  }
+
+  void onWrite(CompletableFuture<?> synced) {
+    writes.track(synced);
+  }
+
+  /**
+   * Takes a sample; call it twice a second.
+   *
+   * @param backlog completes once the entries committed so far are applied
+   * @param blocked whether this member leads but cannot propose, for example before it is ready
+   * @return the time from proposal to apply; empty if nothing was proposed
+   */
+  Optional<Duration> sample(CompletableFuture<?> backlog, boolean blocked) {
+    if (!blocked) {
+      unblocked.complete(null);
+    } else if (unblocked.isDone()) {
+      unblocked = new CompletableFuture<>();
+    }
+    if (!unblocked.isDone()) {
+      proposals.track(unblocked);
+    }
+    if (!backlog.isDone()) {
+      applies.track(backlog);
+    }
+    if (recent.size() == WINDOW) {
+      recent.remove();
+    }
+    recent.add(writes.sample().orElse(Duration.ZERO).plus(applies.sample().orElse(Duration.ZERO)));
+    local = Collections.max(recent);
+    return proposals.sample();
+  }
+
+  /** The longest recent time to write a leader's entries and to apply committed ones. */
+  public Duration local() {
+    return local;
+  }
+
+  /** How long a leader has been waiting to apply an entry that it proposed; else zero. */
+  public Duration commitWait() {
+    return proposals.age();
+  }
+
+  /** Describes a proposal or a write that has hung; empty if there is none. */
+  public Optional<String> stall() {
+    if (commitWait().compareTo(STALL) > 0) {
+      return Optional.of(
+          "appends cannot commit: as the leader, it has waited over %d s for an entry"
+              .formatted(STALL.toSeconds()));
+    }
+    return writes.age().compareTo(STALL) > 0
+        ? Optional.of(
+            "its disk hangs: a write to the Raft log has taken over %d s"
+                .formatted(STALL.toSeconds()))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,192 @@
+package io.varve.node.cluster;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.cluster.HandoverPolicy.Follower;
+import io.varve.node.cluster.HandoverPolicy.Handover;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the policy under a simulated clock. Each handover starts a new leader's policy. */
+class HandoverPolicyTest {
+  private static final Duration CHECK = ofMillis(500);
+  private static final Duration FAST = ofMillis(5);
+  private static final long APPLIED = 1_000;
+
+  private final List<Handover> handovers = new ArrayList<>();
+  private final List<Long> handoverSeconds = new ArrayList<>();
+  private Duration now = Duration.ZERO;
+  private HandoverPolicy policy = new HandoverPolicy(() -> now.toNanos(), 0);
+  private int majority = 2;
+  private List<Follower> followers = List.of(follower("b", FAST), follower("c", FAST));
+
+  private static Follower follower(String id, Duration delay) {
+    return new Follower(id, delay, OptionalLong.of(APPLIED));
+  }
+
+  private void run(Duration time, Duration delay) {
+    run(time, () -> Optional.of(delay));
+  }
+
+  private void run(Duration time, Supplier<Optional<Duration>> delay) {
+    for (Duration end = now.plus(time); now.compareTo(end) < 0; ) {
+      now = now.plus(CHECK);
+      Optional<Handover> handover = policy.check(delay.get(), APPLIED, majority, followers);
+      if (handover.isPresent()) {
+        handovers.add(handover.get());
+        handoverSeconds.add(now.toSeconds());
+        policy = new HandoverPolicy(() -> now.toNanos(), policy.handovers());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 500, 3_000, 60_000})
+  void slowLeaderHandsOverAfterFourSeconds(int millis) {
+    run(ofSeconds(10), ofMillis(millis));
+
+    assertThat(handoverSeconds).containsExactly(4L);
+  }
+
+  @Test
+  void successorIsTheFasterFollowerThatHasAppliedMost() {
+    majority = 3;
+    followers =
+        List.of(
+            new Follower("slow", ofSeconds(1), OptionalLong.of(APPLIED + 9)),
+            new Follower("ahead", ofMillis(9), OptionalLong.of(APPLIED + 1)),
+            new Follower("ahead and faster", ofMillis(8), OptionalLong.of(APPLIED + 1)),
+            follower("fastest", FAST));
+
+    run(ofSeconds(4), ofSeconds(1));
+
+    assertThat(handovers)
+        .singleElement()
+        .returns(Optional.of("ahead and faster"), Handover::successor);
+  }
+
+  @Test
+  void leaderStepsDownIfNoFollowerAnswersProbes() {
+    followers =
+        List.of(
+            new Follower("b", FAST, OptionalLong.empty()),
+            new Follower("c", FAST, OptionalLong.empty()));
+
+    run(ofSeconds(4), ofSeconds(1));
+
+    assertThat(handovers).singleElement().returns(Optional.empty(), Handover::successor);
+  }
+
+  @Test
+  void shortDelaysAreIgnored() {
+    run(ofMinutes(10), ofMillis(99));
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void equallySlowNodesKeepTheirLeader() {
+    followers = List.of(follower("b", ofSeconds(3)), follower("c", ofSeconds(3)));
+
+    run(ofMinutes(10), ofSeconds(9));
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void singleNodeNeverStepsDown() {
+    majority = 1;
+    followers = List.of();
+
+    run(ofMinutes(10), ofMinutes(1));
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void withoutAHealthyMajorityOnlyAHungLeaderHandsOver() {
+    followers = List.of(follower("b", FAST));
+
+    run(ofMinutes(10), ofSeconds(3));
+    assertThat(handovers).isEmpty();
+
+    run(ofSeconds(4), ofSeconds(5));
+    assertThat(handovers).hasSize(1);
+  }
+
+  @Test
+  void leaderThatWaitsForAFollowerToCatchUpStays() {
+    followers = List.of(new Follower("b", FAST, OptionalLong.of(APPLIED - 1)));
+
+    run(ofMinutes(10), ofMinutes(1));
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void occasionalPausesAreIgnored() {
+    for (int i = 0; i < 100; i++) {
+      run(ofSeconds(3), ofSeconds(2));
+      run(ofSeconds(3), FAST);
+    }
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void leaderThatIsMostlySlowHandsOver() {
+    Random random = new Random(68);
+
+    run(ofSeconds(15), () -> Optional.of(random.nextInt(5) == 0 ? FAST : ofSeconds(1)));
+
+    assertThat(handovers).hasSize(1);
+  }
+
+  @Test
+  void idleTimeNeitherTriggersNorPreventsAHandover() {
+    for (int append = 0; append < 8; append++) {
+      run(ofMinutes(1), Optional::empty);
+      assertThat(handovers).isEmpty();
+      run(CHECK, ofMillis(400));
+    }
+
+    assertThat(handovers).hasSize(1);
+  }
+
+  @Test
+  void handoversThatDoNotHelpBackOffUpToAnHour() {
+    run(ofMinutes(130), ofSeconds(1));
+
+    assertThat(handoverSeconds)
+        .containsExactly(4L, 19L, 49L, 109L, 229L, 469L, 949L, 1_909L, 3_829L, 7_429L);
+  }
+
+  @Test
+  void hungLeaderBacksOffForAMinuteAtMost() {
+    run(ofMinutes(5), ofSeconds(30));
+
+    assertThat(handoverSeconds).containsExactly(4L, 19L, 49L, 109L, 169L, 229L, 289L);
+  }
+
+  @Test
+  void handoverThatHelpedEndsTheBackoff() {
+    run(ofSeconds(109), ofSeconds(1));
+    handoverSeconds.clear();
+
+    run(ofSeconds(5), FAST);
+    run(ofSeconds(4), ofSeconds(1));
+
+    assertThat(handoverSeconds).containsExactly(118L);
+  }
+}

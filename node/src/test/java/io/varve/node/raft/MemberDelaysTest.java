@@ -1,0 +1,87 @@
+package io.varve.node.raft;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class MemberDelaysTest {
+  private static final CompletableFuture<?> NO_BACKLOG = CompletableFuture.completedFuture(null);
+
+  private Duration now = Duration.ZERO;
+  private final MemberDelays delays = new MemberDelays(() -> now.toNanos());
+
+  private void operation(Consumer<CompletableFuture<?>> start, Duration time) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    start.accept(done);
+    now = now.plus(time);
+    done.complete(null);
+  }
+
+  private Optional<Duration> sample() {
+    return delays.sample(NO_BACKLOG, false);
+  }
+
+  @Test
+  void sampleIsTheMeanOfTheProposalsSinceTheLastOne() {
+    operation(delays::onProposal, ofMillis(10));
+    operation(delays::onProposal, ofMillis(30));
+
+    assertThat(sample()).contains(ofMillis(20));
+    assertThat(sample()).isEmpty();
+  }
+
+  @Test
+  void hungProposalCountsFromItsStartAndIsReportedAfterTenSeconds() {
+    CompletableFuture<Void> hung = new CompletableFuture<>();
+    delays.onProposal(hung);
+    operation(delays::onProposal, ofSeconds(10));
+    assertThat(sample()).contains(ofSeconds(10));
+    assertThat(delays.stall()).isEmpty();
+
+    now = now.plusSeconds(1);
+    assertThat(delays.stall()).get().asString().startsWith("appends cannot commit");
+
+    hung.completeExceptionally(new IllegalStateException("not the leader"));
+    assertThat(delays.stall()).isEmpty();
+    assertThat(delays.commitWait()).isZero();
+  }
+
+  @Test
+  void hungWriteIsReported() {
+    delays.onWrite(new CompletableFuture<>());
+    now = now.plusSeconds(11);
+
+    assertThat(delays.stall()).get().asString().startsWith("its disk hangs");
+  }
+
+  @Test
+  void leaderThatIsNotReadyWaitsForItsFirstEntry() {
+    assertThat(delays.sample(NO_BACKLOG, true)).contains(Duration.ZERO);
+    now = now.plusSeconds(7);
+    assertThat(delays.sample(NO_BACKLOG, true)).contains(ofSeconds(7));
+
+    assertThat(sample()).contains(ofSeconds(7));
+    assertThat(sample()).isEmpty();
+  }
+
+  @Test
+  void localDelayAddsWritingAndApplyingAndExpiresAfterSixSamples() {
+    CompletableFuture<Void> backlog = new CompletableFuture<>();
+    assertThat(delays.sample(backlog, false)).isEmpty();
+    operation(delays::onWrite, ofMillis(300));
+    backlog.complete(null);
+
+    for (int i = 0; i < 6; i++) {
+      assertThat(sample()).isEmpty();
+      assertThat(delays.local()).isEqualTo(ofMillis(600));
+    }
+    assertThat(sample()).isEmpty();
+    assertThat(delays.local()).isZero();
+  }
+}
