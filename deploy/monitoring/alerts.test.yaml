@@ -1,5 +1,6 @@
 # For "promtool test rules": each alert is silent in a first hour that is well, and fires after two that are not.
 rule_files: [alerts.yaml]
+evaluation_interval: 30s
 tests:
   - interval: 1m
     input_series:
@@ -9,6 +10,20 @@ tests:
       - expr: count(ALERTS{alertname="VarveNoLeader",alertstate="firing"})
         eval_time: 3h
         exp_samples: [{labels: '{}', value: 1}]
+  # Two nodes fail for good after five minutes, and must be named within two. A failover and a pause are no reason.
+  - interval: 15s
+    input_series:
+      - {series: 'varve_raft_commit_wait_seconds{instance="hung"}', values: 0+0x20 15+15x20}
+      - {series: 'varve_appends_total{instance="full",outcome="appended"}', values: 0+100x20 2000+0x20}
+      - {series: 'varve_appends_total{instance="full",outcome="storage_full"}', values: 0+0x20 100+100x20}
+      - {series: 'varve_raft_commit_wait_seconds{instance="paused"}', values: 0+0x20 12 0+0x19}
+      - {series: 'varve_appends_total{instance="paused",outcome="appended"}', values: 0+100x20 2000+100x20}
+      - {series: 'varve_appends_total{instance="paused",outcome="unknown"}', values: 0+0x20 100+0x20}
+    alert_rule_test: [{eval_time: 5m, alertname: VarveAppendsFail, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count by (instance) (max_over_time(ALERTS{alertname="VarveAppendsFail",alertstate="firing"}[2m]))
+        eval_time: 7m
+        exp_samples: [{labels: '{instance="hung"}', value: 1}, {labels: '{instance="full"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'up{job="varve"}', values: 1+0x59 0+0x120}

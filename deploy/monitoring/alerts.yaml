@@ -9,6 +9,16 @@ groups:
         annotations:
           summary: "No node knows a leader, so nothing can be appended."
           runbook: docs/runbook.md#no-leader
+      - alert: VarveAppendsFail
+        expr: >-
+          max by (instance) (varve_raft_commit_wait_seconds) > 10
+          or sum by (instance) (rate(varve_appends_total{outcome=~"unknown|deadline_exceeded|storage_full"}[1m]))
+          > 9 * sum by (instance) (rate(varve_appends_total{outcome=~"appended|replayed|conflict|refused"}[1m]))
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Appends do not commit on {{ $labels.instance }}."
+          runbook: docs/runbook.md#appends-fail
       - alert: VarveProcessDown
         expr: up{job=~"varve|varve-gateway"} == 0
         for: 5m

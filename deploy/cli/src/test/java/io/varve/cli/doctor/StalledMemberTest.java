@@ -38,4 +38,29 @@ class StalledMemberTest {
       cluster.awaitReady();
     }
   }
+
+  @Test
+  void doctorNamesALeaderThatCannotCommit(@TempDir Path directory) {
+    try (TestCluster cluster = TestCluster.whole(directory, 1).start().awaitReady()) {
+      String leader = cluster.awaitLeader();
+      CompletableFuture<Void> released = new CompletableFuture<>();
+      cluster.node(leader).onApplied(head -> released.join());
+      try {
+        cluster.append("blocks-apply", 1);
+        var unused = cluster.submit(leader, "not-applied");
+        Eventually.holds("the stall to be detected", () -> !cluster.node(leader).ready());
+
+        Cli.Result doctor = new Cli().run("doctor", "--target", cluster.target());
+
+        assertThat(doctor.exit()).isOne();
+        assertThat(doctor.out())
+            .containsPattern(leader + ".*not ready: appends cannot commit")
+            .contains("docs/runbook.md#a-node-is-not-ready");
+        assertThat(cluster.node(leader).leads()).as("a single node never steps down").isTrue();
+      } finally {
+        released.complete(null);
+      }
+      cluster.awaitReady();
+    }
+  }
 }
