@@ -1,8 +1,10 @@
 package io.varve.node.raft;
 
 import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -12,6 +14,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Withholds a vote until it is durable. Ratis syncs the vote file but not its directory, so after a
  * power cut the node could vote twice in one term.
+ *
+ * <p>A pre-vote promises nothing, and is answered at once. If it timed out on a slow disk, no term
+ * would start, and {@link ElectionTimeouts} would never back off.
  */
 final class DurableVotes implements ServerInterceptor {
 
@@ -26,13 +31,24 @@ final class DurableVotes implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    boolean vote = VOTE.equals(call.getMethodDescriptor().getBareMethodName());
-    return next.startCall(new Answering<>(call, vote), headers);
+    Answering<Q, A> answering =
+        new Answering<>(call, VOTE.equals(call.getMethodDescriptor().getBareMethodName()));
+    ServerCall.Listener<Q> listener = next.startCall(answering, headers);
+    if (!answering.vote) {
+      return listener;
+    }
+    return new SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onMessage(Q request) {
+        answering.vote = !((RequestVoteRequestProto) request).getPreVote();
+        super.onMessage(request);
+      }
+    };
   }
 
   private final class Answering<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-    private final boolean vote;
+    private volatile boolean vote;
     private boolean refused;
 
     Answering(ServerCall<Q, A> call, boolean vote) {

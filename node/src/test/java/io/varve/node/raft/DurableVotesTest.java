@@ -25,31 +25,41 @@ class DurableVotesTest {
 
   @Test
   void voteIsSentIfTheDirectoryCanBeSynced() throws IOException {
-    vote(directory);
+    vote(directory, false);
 
     assertThat(sent).containsExactly(RequestVoteReplyProto.getDefaultInstance(), Status.Code.OK);
   }
 
   @Test
   void voteIsWithheldIfTheDirectoryCannotBeSynced() throws IOException {
-    vote(directory.resolve("missing"));
+    vote(directory.resolve("missing"), false);
 
     assertThat(sent).containsExactly(Status.Code.UNAVAILABLE);
   }
 
-  private void vote(Path raftDirectory) throws IOException {
+  @Test
+  void preVoteNeedsNoSync() throws IOException {
+    vote(directory.resolve("missing"), true);
+
+    assertThat(sent).containsExactly(RequestVoteReplyProto.getDefaultInstance(), Status.Code.OK);
+  }
+
+  private void vote(Path raftDirectory, boolean preVote) throws IOException {
     try (MemberDisk disk =
         new MemberDisk(new DataLayout(directory), raftDirectory, new DiskDamage(), () -> {})) {
-      var unused =
-          new DurableVotes(disk)
-              .interceptCall(
-                  new VoteCall(),
-                  new Metadata(),
-                  (call, headers) -> {
-                    call.sendMessage(RequestVoteReplyProto.getDefaultInstance());
-                    call.close(Status.OK, new Metadata());
-                    return new ServerCall.Listener<RequestVoteRequestProto>() {};
-                  });
+      new DurableVotes(disk)
+          .interceptCall(
+              new VoteCall(),
+              new Metadata(),
+              (call, headers) ->
+                  new ServerCall.Listener<RequestVoteRequestProto>() {
+                    @Override
+                    public void onMessage(RequestVoteRequestProto request) {
+                      call.sendMessage(RequestVoteReplyProto.getDefaultInstance());
+                      call.close(Status.OK, new Metadata());
+                    }
+                  })
+          .onMessage(RequestVoteRequestProto.newBuilder().setPreVote(preVote).build());
     }
   }
 
