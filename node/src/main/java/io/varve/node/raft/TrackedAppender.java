@@ -46,6 +46,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A snapshot goes only to a follower with enough disk space for it, by its latest report.
  *   <li>A corrupt snapshot or log segment is neither sent nor retried. The follower gets heartbeats
  *       until this node is repaired.
+ *   <li>While the window is full, heartbeats keep their interval. Ratis answers each heartbeat's
+ *       reply with the next, thousands per second to a follower whose disk hangs.
  *   <li>With no stream and nothing to send, the appender sleeps. Ratis spins until the next
  *       heartbeat.
  * </ul>
@@ -261,6 +263,9 @@ final class TrackedAppender extends GrpcLogAppender {
 
   private @Nullable AppendEntriesRequestProto request(long callId, boolean heartbeat)
       throws RaftLogIOException {
+    if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
+      return null;
+    }
     if (!heartbeat && (logDamaged || awaitsInstallation())) {
       return sentHeartbeatRecently() ? null : super.newAppendEntriesRequest(callId, true);
     }

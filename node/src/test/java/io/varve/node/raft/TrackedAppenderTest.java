@@ -20,7 +20,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.apache.ratis.thirdparty.io.grpc.HandlerRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
@@ -90,6 +92,32 @@ class TrackedAppenderTest extends WithOwnCluster {
       assertThat(logged.list)
           .extracting(ILoggingEvent::getFormattedMessage)
           .anyMatch(line -> line.contains("n2, which has not reported its current disk space"));
+    }
+  }
+
+  @Test
+  void followerWhoseDiskHangsGetsNoFloodOfHeartbeats() throws Exception {
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    RaftMember hung = cluster.node(cluster.othersThan(leader).get(0)).raft().orElseThrow();
+    RaftMember leading = cluster.node(leader).raft().orElseThrow();
+
+    // Holding this lock stalls every fsync of the log.
+    synchronized (hung.disk()) {
+      for (int entry = 0; entry < 20; entry++) {
+        cluster.append("fills-the-window", 1);
+      }
+      Field field = LogAppenders.class.getDeclaredField("appenders");
+      field.setAccessible(true);
+      Set<?> appenders = (Set<?>) field.get(appendersOf(leading));
+      LongSupplier sent =
+          () -> appenders.stream().mapToLong(one -> ((TrackedAppender) one).getCallId()).sum();
+      long before = sent.getAsLong();
+      Eventually.throughout(
+          "few requests",
+          Duration.ofSeconds(1),
+          () -> sent.getAsLong() - before < 100,
+          () -> (sent.getAsLong() - before) + " requests");
     }
   }
 
