@@ -20,7 +20,7 @@ final class ReplicationLag {
 
   private final LongSupplier nanoTime;
   private final Deque<Probe> pending = new ArrayDeque<>();
-  private @Nullable Probe reached;
+  private volatile @Nullable Probe reached;
   private long previousNanos;
 
   ReplicationLag(LongSupplier nanoTime) {
@@ -40,7 +40,8 @@ final class ReplicationLag {
       pending.add(new Probe(previousNanos, leaderIndex.getAsLong()));
     }
     previousNanos = nanoTime.getAsLong();
-    if (reached != null && reached.index() > appliedIndex) {
+    Probe before = reached;
+    if (before != null && before.index() > appliedIndex) {
       reached = null; // The store was cleared, or Raft has stopped.
     }
     while (!pending.isEmpty() && pending.getFirst().index() <= appliedIndex) {
@@ -48,10 +49,11 @@ final class ReplicationLag {
     }
   }
 
-  /** The lag; infinite until this process has reached a probe's index. */
-  synchronized double seconds() {
-    return reached == null
+  /** The lag; infinite until this process has reached a probe's index. Takes no lock. */
+  double seconds() {
+    Probe newest = reached;
+    return newest == null
         ? Double.POSITIVE_INFINITY
-        : (nanoTime.getAsLong() - reached.nanos()) / 1e9;
+        : (nanoTime.getAsLong() - newest.nanos()) / 1e9;
   }
 }

@@ -50,6 +50,9 @@ public final class EarlyElection implements AutoCloseable {
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final long NONE = -1;
 
+  /** Well above what a leader has in flight. */
+  private static final int MAX_BACKLOG_ENTRIES = 32;
+
   private static final Comparator<ProbeResponse> BY_LOG =
       Comparator.comparingLong((ProbeResponse one) -> one.getLeaderLoss().getLastTerm())
           .thenComparingLong(one -> one.getLeaderLoss().getLastIndex())
@@ -105,8 +108,14 @@ public final class EarlyElection implements AutoCloseable {
                 LeaderLoss.newBuilder()
                     .setLastTerm(last.getTerm())
                     .setLastIndex(last.getIndex())
-                    .setSlow(slow.getAsBoolean())
+                    .setSlow(slow.getAsBoolean() || hasBacklog())
                     .build());
+  }
+
+  /** A node that has just restarted has not yet measured how long its replay takes. */
+  private boolean hasBacklog() {
+    return division.getRaftLog().getLastCommittedIndex() - division.getInfo().getLastAppliedIndex()
+        > MAX_BACKLOG_ENTRIES;
   }
 
   private boolean follows(long term) {
