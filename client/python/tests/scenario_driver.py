@@ -38,7 +38,8 @@ class Driver:
         return {"source": call.get("source"), "filter": Filter(types=[call["type"]]) if "type" in call else None}
 
     def read_of(self, call):
-        return self.client.read(**self.selection(call), backward=call.get("backward", False), limit=call.get("limit"))
+        options = {key: call[key] for key in ("backward", "limit", "local") if key in call}
+        return self.client.read(**self.selection(call), **options)
 
     def report(self, text):
         self.pending_reports.append(text)

@@ -33,6 +33,7 @@ interface Call extends WorkerCall {
   type?: string;
   backward?: boolean;
   limit?: number;
+  local?: boolean;
 }
 
 const worker = new ScenarioWorker(codeOf);
@@ -65,7 +66,7 @@ async function perform(call: Call, results: string[]): Promise<void> {
   if (call.call === 'subscribe') subscription = log.subscribe(selectionOf(call));
   worker.perform(log, call, results);
   if (call.call === 'read') {
-    const events = log.read({ ...selectionOf(call), backward: call.backward, limit: call.limit });
+    const events = log.read({ ...selectionOf(call), backward: call.backward, limit: call.limit, local: call.local });
     for await (const event of events) results.push(String(event.position));
   }
   while (call.call === 'take' && results.length < call.count)

@@ -67,8 +67,9 @@ export class Read {
     for (let attemptMs = FIRST_ATTEMPT_MS; !this.complete;) {
       const cluster = await route.locate(signals, deadline);
       const address = cluster.nodes.any();
+      const began = performance.now();
       const patience = {
-        millis: Math.min(attemptMs, deadline - performance.now()),
+        millis: Math.min(attemptMs, deadline - began),
         isStuck: () => {
           attemptMs *= 2;
           return Promise.resolve(true);
@@ -95,7 +96,7 @@ export class Read {
       } catch (thrown) {
         const error = route.failed(cluster, thrown);
         if (!mayResume(error, this.lastPosition ?? 0n, log.knownHead)) throw error;
-        cluster.blame(address, error);
+        cluster.blameAttempt(address, error, patience.millis, performance.now() - began);
         const pause = backoff.next(error.retryAfterMs);
         if (performance.now() + pause >= deadline) throw error;
         await sleep(pause, signals);

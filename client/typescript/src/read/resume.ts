@@ -28,7 +28,7 @@ export async function* answersOf<Q, R>(
   signals: Signals,
 ): AsyncGenerator<R, void> {
   const call = cluster.stream(address, method, signals);
-  const state: { status?: StatusObject; stuck?: true; wake?: () => void } = {};
+  const state: { status?: StatusObject; abandoned?: 'silent' | 'lagging'; wake?: () => void } = {};
   let taken = 0;
   call.on('readable', () => state.wake?.());
   call.on('status', (status: StatusObject) => {
@@ -38,12 +38,16 @@ export async function* answersOf<Q, R>(
 
   async function check(): Promise<void> {
     const before = taken;
-    if ((await patience.isStuck(taken > 0)) && taken === before) {
-      state.stuck = true;
-      call.cancel();
-    }
+    if ((await patience.isStuck(taken > 0)) && taken === before) abandon('silent');
   }
 
+  function abandon(why: 'silent' | 'lagging'): void {
+    state.abandoned = why;
+    call.cancel();
+  }
+
+  const unwatch = cluster.watch.add(address, () => abandon('lagging'));
+  call.on('status', unwatch);
   try {
     call.end(request);
     for (;;) {
@@ -54,7 +58,7 @@ export async function* answersOf<Q, R>(
         yield answer;
       } else if (state.status) {
         if (state.status.code.valueOf() === 0) return;
-        throw state.stuck ? unavailable(`${address} is silent`) : fromStatus(address, state.status);
+        throw state.abandoned ? unavailable(`${address} is ${state.abandoned}`) : fromStatus(address, state.status);
       } else {
         const timer = setInterval(() => void check(), patience.millis);
         await new Promise<void>((resolve) => (state.wake = resolve));

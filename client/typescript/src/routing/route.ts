@@ -43,11 +43,12 @@ export async function callVia<Q, R>(route: Route, method: Method<Q, R>, request:
     const cluster = await route.locate(signals, deadline);
     const address = cluster.nodes.any();
     const began = performance.now();
-    const reply = await cluster.ask(address, method, request, Math.min(attemptMs, deadline - began), signals);
+    const timeoutMs = Math.min(attemptMs, deadline - began);
+    const reply = await cluster.ask(address, method, request, timeoutMs, signals);
     if (!reply.error) return reply.answer;
     const error = route.failed(cluster, reply.error);
     if (!isRetriable(error)) throw error;
-    cluster.blame(address, error);
+    cluster.blameAttempt(address, error, timeoutMs, performance.now() - began);
     if (performance.now() - began > attemptMs / 2) attemptMs *= 2;
     const pause = backoff.next(error.retryAfterMs);
     if (performance.now() + pause >= deadline) throw error;

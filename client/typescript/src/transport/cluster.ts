@@ -2,11 +2,13 @@ import { type ClientDuplexStream, Metadata, type StatusObject } from '@grpc/grpc
 import { DAY_MS, integer, invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
 import type { ClientOptions } from '../client-options.js';
+import { LogServiceService } from '../generated/varve/v1/log_service.js';
 import type { CallOptions } from '../options.js';
 import { NO_TRACING, type Tracing } from '../tracing/tracing.js';
 import { type Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
 import { type Connection, Connections } from './connections.js';
-import { fromStatus } from './failure.js';
+import { fromStatus, isRetriable } from './failure.js';
+import { NodeWatch, PROBE_MS } from './node-watch.js';
 import { Nodes } from './nodes.js';
 
 /** A method of a generated service. */
@@ -21,12 +23,15 @@ export type Reply<R> = { leader?: string } & ({ answer: R; error?: undefined } |
 
 /** After so long a call turns to another node. It doubles whenever it was used up, so that slow answers arrive too. */
 export const FIRST_ATTEMPT_MS = 3_000;
+/** A healthy node may miss a shorter timeout, which is therefore only a reason to check it. */
+const MIN_FAILOVER_MS = 250;
 /** After so many failures in a row, a call that never gives up warns. */
 const LOUD_FAILURES = 10;
 
 /** What all logs of one cluster share: the nodes, the connections and the settings. */
 export class Cluster {
   readonly nodes: Nodes;
+  readonly watch: NodeWatch;
   readonly appendWindow: number;
   readonly appendQueue: number;
   readonly warn: (warning: VarveError) => void;
@@ -38,6 +43,13 @@ export class Cluster {
 
   constructor(options: ClientOptions) {
     this.nodes = new Nodes(options.targets, options.learnAddresses ?? true);
+    this.watch = new NodeWatch(
+      this.nodes,
+      // An empty batch needs no right, leader or disk.
+      async (address) =>
+        (await this.ask(address, LogServiceService.readBatch, { reads: [] }, PROBE_MS, this.signals())).error,
+      (address, error) => isRetriable(error) && this.blame(address, error),
+    );
     this.appendWindow = integer('appendWindow', options.appendWindow ?? 1024, 1, 65_536);
     this.appendQueue = integer('appendQueue', options.appendQueue ?? 16_384, 0, 1_048_576);
     this.timeoutMs = integer('timeoutMs', options.timeoutMs ?? 10_000, 1, DAY_MS);
@@ -78,10 +90,10 @@ export class Cluster {
           unlisten();
           connection.calls--;
           if (!status) resolve({ answer: answer as R, leader });
-          else resolve({ error: fromStatus(address, status), leader: this.nodes.learn(status.metadata) ?? leader });
+          else resolve({ error: fromStatus(address, status), leader: this.learn(address, status.metadata) ?? leader });
         },
       );
-      call.on('metadata', (headers: Metadata) => (leader = this.nodes.learn(headers)));
+      call.on('metadata', (headers: Metadata) => (leader = this.learn(address, headers)));
       const unlisten = onAbort(signals, (error) => {
         reject(error);
         call.cancel();
@@ -103,11 +115,11 @@ export class Cluster {
       call.cancel();
     });
     call.on('error', () => undefined);
-    call.on('metadata', (headers: Metadata) => this.nodes.learn(headers));
+    call.on('metadata', (headers: Metadata) => this.learn(address, headers));
     call.on('status', (status: StatusObject) => {
       unlisten();
       connection.calls--;
-      this.nodes.learn(status.metadata);
+      this.learn(address, status.metadata);
     });
     return call;
   }
@@ -115,6 +127,12 @@ export class Cluster {
   /** Turns away from a node that has failed. One that is merely busy keeps its callers. */
   blame(address: string, error: VarveError): void {
     if (error.code !== 'OVERLOADED') this.nodes.failed(address);
+  }
+
+  /** Like `blame`, for an attempt with a timeout. A node gives up early, so half of it counts as used up. */
+  blameAttempt(address: string, error: VarveError, timeoutMs: number, elapsedMs: number): void {
+    if (timeoutMs < MIN_FAILOVER_MS && elapsedMs >= timeoutMs / 2) this.watch.check(address);
+    else this.blame(address, error);
   }
 
   /** Waits before the next attempt of a call that never gives up, and warns once if it keeps failing. */
@@ -134,6 +152,14 @@ export class Cluster {
   close(): void {
     this.closing.abort(new VarveError('CLIENT_CLOSED', 'the client is closed'));
     this.connections.closeIf(() => true);
+  }
+
+  /** Learns from a response's headers or trailers, and returns the leader that they name. */
+  private learn(address: string, headers: Metadata): string | undefined {
+    const leader = this.nodes.learn(headers);
+    this.nodes.learnLag(address, headers);
+    if (address === this.nodes.any() && this.nodes.isLagging(address)) this.watch.check(address);
+    return leader;
   }
 
   private connection(address: string): Connection {

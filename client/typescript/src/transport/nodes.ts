@@ -23,6 +23,8 @@ export class Nodes {
   private addresses: string[];
   private membersVersion = -1;
   private readonly failedAt = new Map<string, number>();
+  /** Whether each node lags, according to its last response. */
+  private readonly lagging = new Map<string, boolean>();
 
   constructor(
     targets: string | readonly string[],
@@ -49,16 +51,38 @@ export class Nodes {
   }
 
   leaderOrAny(): string {
-    const failedAt = this.failedAt.get(this.leader ?? '') ?? -Infinity;
-    return this.leader !== undefined && performance.now() - failedAt > AVOID_MS ? this.leader : this.any();
+    return this.leader !== undefined && !this.failedRecently(this.leader) ? this.leader : this.any();
   }
 
-  /** Turns to the next node. */
+  /** Turns to the next node, but to a lagging one only if all others have failed recently. */
   failed(address: string): void {
     if (address === this.leader) this.leader = undefined;
     if (!this.addresses.includes(address)) return;
+    const inUse = address === this.any();
     this.addresses = [...this.addresses.filter((other) => other !== address), address];
     this.failedAt.set(address, performance.now());
+    const next = this.addresses.find((other) => !this.isLagging(other) && !this.failedRecently(other));
+    if (inUse && next) this.use(next);
+  }
+
+  /** Records whether a response's headers or trailers say that its node lags. */
+  learnLag(address: string, headers: Metadata): void {
+    const reported = header(headers, 'varve-lagging');
+    if (reported) this.lagging.set(address, reported === 'true');
+  }
+
+  isLagging(address: string): boolean {
+    return this.lagging.get(address) === true;
+  }
+
+  /** Whether a node has said that it does not lag. One of a release before 0.6 says neither. */
+  isUpToDate(address: string): boolean {
+    return this.lagging.get(address) === false;
+  }
+
+  /** Replaces the node in use if it lags. */
+  replaceIfLagging(replacement: string): void {
+    if (this.isLagging(this.any())) this.use(replacement);
   }
 
   /** Learns from an answer's headers or trailers, and returns the leader that they name. */
@@ -72,6 +96,14 @@ export class Nodes {
     return leader;
   }
 
+  private use(address: string): void {
+    this.addresses = [...new Set([address, ...this.addresses])];
+  }
+
+  private failedRecently(address: string): boolean {
+    return performance.now() - (this.failedAt.get(address) ?? -Infinity) <= AVOID_MS;
+  }
+
   /** Only the newest list counts: a node that was cut off tells of an older one. */
   private learnMembers(told: string): void {
     const [version, named] = told.split(' ');
@@ -79,6 +111,7 @@ export class Nodes {
     this.membersVersion = Number(version);
     const members = new Set([...this.targets, ...named.split(',').filter(isAddress).slice(0, MAX_ADDRESSES)]);
     this.addresses = [...new Set([...this.addresses.filter((address) => members.has(address)), ...members])];
-    for (const address of this.failedAt.keys()) if (!members.has(address)) this.failedAt.delete(address);
+    for (const known of [this.failedAt, this.lagging])
+      for (const address of known.keys()) if (!members.has(address)) known.delete(address);
   }
 }

@@ -1,6 +1,7 @@
 """Combines concurrent small reads into one call, which is several times cheaper than a call each."""
 
 import asyncio
+from time import monotonic
 
 from .._errors import VarveError
 from .._protocol import Message, pb, rpc
@@ -18,14 +19,26 @@ class ReadBatches:
         #: The nodes that have announced the feature.
         self.supported: set[str] = set()
         self._cluster = cluster
-        self._waiting: list[tuple[Message, float, asyncio.Future[Message | None]]] = []
-        self._senders: set[asyncio.Task[None]] = set()
+        # Apart, so that local reads do not wait for a read index, which a minority never gets.
+        self._local, self._linearizable = _Queue(cluster, self.supported), _Queue(cluster, self.supported)
 
     async def first_page(self, request: Message, timeout: float) -> Message | None:
         """Returns the answer, or None if the read needs a call of its own, which also reports its errors."""
         self._cluster.check_usable()
         if self._cluster.nodes.any() not in self.supported:
             return None
+        return await (self._local if request.consistency.local else self._linearizable).read(request, timeout)
+
+
+class _Queue:
+    """Reads that can share a batch."""
+
+    def __init__(self, cluster: Cluster, supported: set[str]) -> None:
+        self._cluster, self._supported = cluster, supported
+        self._waiting: list[tuple[Message, float, asyncio.Future[Message | None]]] = []
+        self._senders: set[asyncio.Task[None]] = set()
+
+    async def read(self, request: Message, timeout: float) -> Message | None:
         loop = asyncio.get_running_loop()
         answer: asyncio.Future[Message | None] = loop.create_future()
         self._waiting.append((request, timeout, answer))
@@ -48,19 +61,22 @@ class ReadBatches:
             self._start_sender()
 
     async def _send(self) -> None:
-        batch, self._waiting = self._waiting[:_MAX_READS], self._waiting[_MAX_READS:]
+        # Reads that timed out or were cancelled would make the ones behind them time out too.
+        wanted = [(read, timeout, future) for read, timeout, future in self._waiting if not future.done()]
+        batch, self._waiting = wanted[:_MAX_READS], wanted[_MAX_READS:]
         if not batch:
             return
         request = pb.ReadBatchRequest(reads=[{"events": read, "first_page": True} for read, _, _ in batch])
         address = self._cluster.nodes.any()
+        began, longest = monotonic(), max(timeout for _, timeout, _ in batch)
         try:
-            call = UnaryCall(self._cluster, address, rpc.ReadBatch, request, max(timeout for _, timeout, _ in batch))
+            call = UnaryCall(self._cluster, address, rpc.ReadBatch, request, longest)
             for (_, _, future), answer in zip(batch, (await call.response()).answers, strict=False):
                 _settle(future, answer if answer.HasField("events") else None)
         except VarveError as error:
-            self.supported.discard(address)
+            self._supported.discard(address)
             if isinstance(error, RETRIABLE):
-                self._cluster.blame(address, error)
+                self._cluster.blame_attempt(address, error, longest, monotonic() - began)
         finally:
             for _, _, future in batch:
                 _settle(future, None)

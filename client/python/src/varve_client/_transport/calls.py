@@ -48,7 +48,7 @@ class _Call:
         try:
             if self.features is None:
                 headers = dict(tuple(await self._call.initial_metadata() or ()))
-                self.leader = self._cluster.nodes.learn(headers)
+                self.leader = self._cluster.learn(self.address, headers)
                 self.features = headers.get("varve-features", "").replace(" ", "").split(",")
             message = await response()
             if message is not grpc.aio.EOF:
@@ -56,7 +56,7 @@ class _Call:
             self.end()
         except grpc.RpcError as status:
             trailers = dict(tuple(status.trailing_metadata() or ()))
-            self.leader = self._cluster.nodes.learn(trailers) or self.leader
+            self.leader = self._cluster.learn(self.address, trailers) or self.leader
             self.end(from_status(self.address, status, trailers))
         except asyncio.CancelledError:
             # gRPC also raises this for a call that `end` has cancelled.
@@ -84,6 +84,11 @@ class ServerStream(_Call):
     def __init__(self, cluster: "Cluster", address: str, method: Method, request: Message) -> None:
         super().__init__(cluster, address, "unary_stream", method, request)
         self._reading: asyncio.Task[Message | None] | None = None
+        cluster.watch.add(self.end, address)
+
+    def end(self, failure: VarveError | None = None) -> None:
+        super().end(failure)
+        self._cluster.watch.remove(self.end)
 
     async def wait(self, timeout: float) -> bool:
         """Whether a response arrives, or the call ends, in time."""

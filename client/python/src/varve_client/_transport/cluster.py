@@ -9,18 +9,21 @@ from time import monotonic
 from typing import Any
 
 from .._errors import ClientClosedError, FailedPreconditionError, OverloadedError, VarveError, invalid
-from .._protocol import Message, Method
+from .._protocol import Message, Method, pb, rpc
 from .._values import seconds
 from .._waiting import Backoff
 from .calls import UnaryCall
 from .channels import Channels, Tls
 from .failure import RETRIABLE
+from .node_watch import PROBE_SECONDS, NodeWatch
 from .nodes import Nodes
 
 logger = logging.getLogger("varve_client")
 
 # After so many seconds a call tries another node. It doubles when used up, so that slow responses arrive too.
 FIRST_ATTEMPT = 3.0
+# A healthy node may miss a shorter timeout, which is therefore only a reason to check it.
+_MIN_FAILOVER_SECONDS = 0.25
 _FAILURES_PER_WARNING = 60
 _FAILURES_BEFORE_WARNING = 10
 
@@ -42,6 +45,7 @@ class Cluster:
         self, targets: str | Sequence[str], tls: Tls | None, token: str | None, timeout: float, learn_addresses: bool
     ) -> None:
         self.nodes = Nodes(targets, learn_addresses)
+        self.watch = NodeWatch(self.nodes, self._probe)
         self.channels = Channels(tls)
         self.headers = [("varve-features", "frames")]
         if token is not None:
@@ -78,10 +82,29 @@ class Cluster:
             except RETRIABLE as error:
                 await retries.pause(address, error)
 
+    async def _probe(self, address: str) -> None:
+        # An empty batch needs no right, leader or disk.
+        await UnaryCall(self, address, rpc.ReadBatch, pb.ReadBatchRequest(), PROBE_SECONDS).response()
+
+    def learn(self, address: str, headers: dict[str, Any]) -> str | None:
+        """Learns from a response's headers or trailers, and returns the leader that they name."""
+        leader = self.nodes.learn(headers)
+        self.nodes.learn_lag(address, headers)
+        if address == self.nodes.any() and self.nodes.is_lagging(address):
+            self.watch.check(address)
+        return leader
+
     def blame(self, address: str, error: VarveError) -> None:
         """Turns away from a node that has failed. One that is only busy keeps its callers."""
         if not isinstance(error, OverloadedError):
             self.nodes.failed(address)
+
+    def blame_attempt(self, address: str, error: VarveError, timeout: float, elapsed: float) -> None:
+        """Like `blame`, for an attempt with a timeout. A node gives up early, so half of it counts as used up."""
+        if timeout < _MIN_FAILOVER_SECONDS and elapsed >= timeout / 2:
+            self.watch.check(address)
+        else:
+            self.blame(address, error)
 
     def endless_delay(self, what: str, address: str, backoff: Backoff, error: VarveError) -> float:
         """Returns the delay before the next attempt of a call that never gives up, and warns while it keeps failing."""
@@ -96,6 +119,7 @@ class Cluster:
         for call in list(self.calls):
             call.end(ClientClosedError("the client is closed"))
         await self.channels.close()
+        await self.watch.wait_closed()
 
 
 class Retries:
@@ -105,7 +129,7 @@ class Retries:
         self._cluster = cluster
         self._timeout = cluster.timeout(timeout)
         self._attempt = FIRST_ATTEMPT
-        self._began = 0.0
+        self._began = self._allowed = 0.0
         self.restart()
 
     def restart(self) -> None:
@@ -115,11 +139,12 @@ class Retries:
     def begin(self) -> float:
         """Returns how many seconds the next response may take."""
         self._began = monotonic()
-        return max(0.001, min(self._attempt, self._deadline - self._began))
+        self._allowed = max(0.001, min(self._attempt, self._deadline - self._began))
+        return self._allowed
 
     async def pause(self, address: str, error: VarveError) -> None:
         """Waits before the next attempt, or raises the error if no time is left."""
-        self._cluster.blame(address, error)
+        self._cluster.blame_attempt(address, error, self._allowed, monotonic() - self._began)
         if monotonic() - self._began > self._attempt / 2:
             self._attempt *= 2
         delay = self._backoff.next(error.retry_after)

@@ -35,20 +35,49 @@ class Nodes:
         self._learn_addresses = learn_addresses
         self._members_version = -1
         self._avoid_until: dict[str, float] = {}
+        # Whether each node lags, according to its last response.
+        self._lagging: dict[str, bool] = {}
 
     def any(self) -> str:
         return self.addresses[0]
 
     def leader_or_any(self) -> str:
-        return self.leader if self.leader and monotonic() > self._avoid_until.get(self.leader, 0) else self.any()
+        return self.leader if self.leader and not self._failed_recently(self.leader) else self.any()
 
     def failed(self, address: str) -> None:
+        """Turns to the next node, but to a lagging one only if all others have failed recently."""
         if address == self.leader:
             self.leader = None
         if address in self.addresses:
+            in_use = address == self.any()
             self.addresses.remove(address)
             self.addresses.append(address)
             self._avoid_until[address] = monotonic() + _AVOID_SECONDS
+            better = [one for one in self.addresses if not self.is_lagging(one) and not self._failed_recently(one)]
+            if in_use and better:
+                self._use(better[0])
+
+    def learn_lag(self, address: str, headers: dict[str, str]) -> None:
+        if reported := headers.get("varve-lagging"):
+            self._lagging[address] = reported == "true"
+
+    def is_lagging(self, address: str) -> bool:
+        return self._lagging.get(address) is True
+
+    def is_up_to_date(self, address: str) -> bool:
+        """Whether a node has said that it does not lag. One of a release before 0.6 says neither."""
+        return self._lagging.get(address) is False
+
+    def replace_if_lagging(self, replacement: str) -> None:
+        """Replaces the node in use if it lags."""
+        if self.is_lagging(self.any()):
+            self._use(replacement)
+
+    def _use(self, address: str) -> None:
+        self.addresses = list(dict.fromkeys([address, *self.addresses]))
+
+    def _failed_recently(self, address: str) -> bool:
+        return monotonic() <= self._avoid_until.get(address, 0)
 
     def learn(self, headers: dict[str, Any]) -> str | None:
         """Learns from a response's headers, and returns the leader that they name."""

@@ -96,6 +96,9 @@ final class FakeNode implements AutoCloseable {
   private static final Metadata.Key<String> MEMBERS =
       Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> LAGGING =
+      Metadata.Key.of("varve-lagging", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Kept so that it stays silenced: a node that is meant to die says so at length. */
   private static final List<Logger> NOISE =
       List.of(
@@ -159,6 +162,7 @@ final class FakeNode implements AutoCloseable {
   final AtomicInteger openStreams = new AtomicInteger();
   final AtomicInteger reads = new AtomicInteger();
   final AtomicInteger batchCalls = new AtomicInteger();
+  final AtomicInteger probes = new AtomicInteger();
   final AtomicInteger subscriptions = new AtomicInteger();
   final AtomicInteger unaryCalls = new AtomicInteger();
   final List<ReadRequest> readRequests = Collections.synchronizedList(new ArrayList<>());
@@ -195,6 +199,12 @@ final class FakeNode implements AutoCloseable {
 
   /** Unary calls, reads and subscriptions get no answer at all. */
   volatile boolean silent;
+
+  /** Like {@link #silent}, but probes are answered. */
+  volatile boolean slow;
+
+  /** What the node says about its lag; null = nothing, like a release before 0.6. */
+  volatile @Nullable Boolean lagging = false;
 
   /** Answers batches of reads; null = the node announces no features. */
   volatile @Nullable BiConsumer<ReadBatchRequest, StreamObserver<ReadBatchResponse>> batches;
@@ -331,6 +341,10 @@ final class FakeNode implements AutoCloseable {
               if (told != null) {
                 to.put(MEMBERS, told);
               }
+              Boolean lags = lagging;
+              if (lags != null) {
+                to.put(LAGGING, lags.toString());
+              }
             }
           },
           headers);
@@ -372,7 +386,7 @@ final class FakeNode implements AutoCloseable {
                 FakeLog.error(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH, "another identity"));
       }
       error.ifPresent(value -> to.onError(status(value)));
-      return error.isPresent() || silent;
+      return error.isPresent() || silent || slow;
     }
 
     @Override
@@ -542,8 +556,14 @@ final class FakeNode implements AutoCloseable {
 
     @Override
     public void readBatch(ReadBatchRequest request, StreamObserver<ReadBatchResponse> to) {
-      batchCalls.incrementAndGet();
-      Objects.requireNonNullElse(batches, super::readBatch).accept(request, to);
+      if (request.getReadsCount() > 0) {
+        batchCalls.incrementAndGet();
+        Objects.requireNonNullElse(batches, super::readBatch).accept(request, to);
+      } else if (!silent) {
+        to.onNext(ReadBatchResponse.getDefaultInstance());
+        to.onCompleted();
+        probes.incrementAndGet();
+      }
     }
 
     @Override

@@ -90,6 +90,9 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
     if (call.has("backward")) {
       options.backward();
     }
+    if (call.has("local")) {
+      options.consistency(ReadConsistency.local());
+    }
     if (call.has("limit")) {
       options.limit(call.get("limit").asLong());
     }

@@ -75,10 +75,7 @@ final class ScenarioPlayer {
     String kind = step.fieldNames().next();
     JsonNode value = step.get(kind);
     switch (kind) {
-      case "call" ->
-          assertThat(driver.perform(step.<ObjectNode>deepCopy().without("expect")))
-              .as("%s", step)
-              .isEqualTo(texts(step.path("expect")));
+      case "call" -> perform(step);
       case "node" ->
           step.fieldNames().forEachRemaining(key -> set(node(value.asText()), key, step.get(key)));
       case "leader" -> nodes.values().forEach(node -> set(node, kind, value));
@@ -96,6 +93,8 @@ final class ScenarioPlayer {
       case "appendUntil" -> appendUntil(node(value.asText()));
       case "awaitAppend" ->
           Eventually.holds(step.toString(), () -> !node(value.asText()).received.isEmpty());
+      case "awaitProbe" ->
+          Eventually.holds(step.toString(), () -> node(value.asText()).probes.get() > 0);
       case "log" ->
           assertThat(log.events().stream().map(event -> event.getData().toStringUtf8()))
               .as("the log")
@@ -108,6 +107,16 @@ final class ScenarioPlayer {
             .isGreaterThanOrEqualTo(Duration.ofMillis(value.asLong()));
       }
       default -> groupSteps.step(kind, step);
+    }
+  }
+
+  private void perform(JsonNode step) throws Exception {
+    JsonNode call = step.<ObjectNode>deepCopy().without(List.of("expect", "eventually"));
+    List<String> expected = texts(step.path("expect"));
+    if (step.has("eventually")) {
+      Eventually.holds(step.toString(), () -> driver.perform(call).equals(expected));
+    } else {
+      assertThat(driver.perform(call)).as("%s", step).isEqualTo(expected);
     }
   }
 
@@ -125,6 +134,8 @@ final class ScenarioPlayer {
               Optional.of(
                   FakeLog.error(ErrorCode.valueOf("ERROR_CODE_" + value.asText()), "as scripted"));
       case "silent" -> node.silent = value.asBoolean();
+      case "slow" -> node.slow = value.asBoolean();
+      case "lagging" -> node.lagging = value.isNull() ? null : value.asBoolean();
       default -> throw new IllegalArgumentException("a node has no key '" + key + "'");
     }
   }

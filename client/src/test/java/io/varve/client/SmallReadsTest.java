@@ -11,6 +11,8 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.testing.Eventually;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -90,6 +92,27 @@ class SmallReadsTest extends ScriptedClusterTest {
         client.sourceAsync("a", ReadConsistency.linearizable());
     client.close();
     assertThat(failure(waiting)).isInstanceOf(ClientClosedException.class);
+  }
+
+  @Test
+  void shortDeadlineDoesNotEndTheBatchOfOtherReads() {
+    announce();
+    // A batch with a hurried read gets no response. Only a batch reports version 4.
+    node.batches =
+        (request, to) -> {
+          if (request.getReadsList().stream().noneMatch(SmallRead::hasEvents)) {
+            lengths(request, to);
+          }
+        };
+    ReadOptions hurried = ReadOptions.builder().limit(1).deadline(Duration.ofMillis(30)).build();
+    List<CompletableFuture<SourceState>> others = new ArrayList<>();
+
+    for (int i = 0; i < 20; i++) {
+      var unused = client.readAsync(hurried);
+      others.add(client.sourceAsync("four", ReadConsistency.linearizable()));
+    }
+
+    assertThat(others).allSatisfy(read -> assertThat(get(read).version()).isEqualTo(4));
   }
 
   /** Answers each read with the events at these positions, of a log whose head is 3. */

@@ -230,6 +230,27 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
+  void maximumOfSubscriptionsLeavesALaggingNodeWithoutRetries() {
+    log.fill("s", 1);
+    FakeNode lagging = leader("n1");
+    FakeNode other = node("n2");
+    lagging.toldMembers = "1 " + lagging.address() + "," + other.address();
+    VarveClient client = client(builder(lagging).retry(RetryPolicy.none()));
+    List<SubscriptionStream> streams = new ArrayList<>();
+    for (int i = 0; i < 256; i++) {
+      streams.add(closeLater(client.follow(SubscribeOptions.wholeLog())));
+      assertThat(take(streams.get(i), 1)).containsExactly(1L);
+    }
+
+    lagging.applied = 1;
+    lagging.lagging = true;
+    client.head(ReadConsistency.local());
+    log.fill("s", 1);
+
+    assertThat(streams).allSatisfy(items -> assertThat(take(items, 1)).containsExactly(2L));
+  }
+
+  @Test
   void staysWithANodeThatHasNothingToSay() {
     log.fill("s", 5);
     FakeNode node = leader("n1");

@@ -226,7 +226,7 @@ public final class VarveNode implements AutoCloseable {
             reads,
             RpcHandlers.of(
                 leader, administration, purgeStatus::get, rules, groups, schemas, validator),
-            new ClusterHeaders(router, cluster, addresses),
+            new ClusterHeaders(router, cluster, addresses, cluster::isLagging),
             List.of(cluster.peerService(), new BackupService(gates, router, copies)),
             health.service());
     services.handlers().moveStatus().measure(metrics);

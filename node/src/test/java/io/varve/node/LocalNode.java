@@ -142,7 +142,10 @@ public final class LocalNode implements AutoCloseable {
                     schemas,
                     validator),
                 new ClusterHeaders(
-                    router, new Alone(), new ClientAddresses("", "", Optional.empty())),
+                    router,
+                    new Alone(),
+                    new ClientAddresses("", "", Optional.empty()),
+                    () -> false),
                 List.of(),
                 health.service()),
             Optional.empty(),

@@ -26,6 +26,7 @@ import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
@@ -59,6 +60,9 @@ class NodeClusterTest {
   private static final Metadata.Key<String> LEADER =
       Metadata.Key.of("varve-leader", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> LAGGING =
+      Metadata.Key.of("varve-lagging", Metadata.ASCII_STRING_MARSHALLER);
+
   @TempDir private Path directory;
   private NodeCluster cluster;
 
@@ -81,6 +85,27 @@ class NodeClusterTest {
     List<RecordedEvent> events = new ArrayList<>();
     responses.forEachRemaining(response -> events.addAll(response.getEventsList()));
     return events;
+  }
+
+  @Test
+  void nodeWithoutPeersReportsThatItLags() {
+    String follower = cluster.follower();
+    Eventually.holds("up to date", () -> "false".equals(probe(follower).get(LAGGING)));
+
+    cluster.cluster().othersThan(follower).forEach(cluster.cluster()::stop);
+
+    Eventually.holds("lagging", () -> "true".equals(probe(follower).get(LAGGING)));
+  }
+
+  private Metadata probe(String node) {
+    AtomicReference<Metadata> headers = new AtomicReference<>();
+    var unused =
+        cluster
+            .stub(node)
+            .withInterceptors(
+                MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()))
+            .readBatch(ReadBatchRequest.getDefaultInstance());
+    return headers.get();
   }
 
   @Test

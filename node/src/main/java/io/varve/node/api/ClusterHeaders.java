@@ -9,10 +9,12 @@ import io.grpc.Status;
 import io.varve.node.membership.Administration;
 import io.varve.node.routing.AppendRouter;
 import io.varve.proto.features.Feature;
+import java.util.function.BooleanSupplier;
 
 /**
- * Adds the leader's and members' addresses to the headers and trailers of every response, and this
- * node's features to the headers. HTTP/2 compresses an unchanged header to one byte.
+ * Adds the leader's and members' addresses, and whether this node lags, to the headers and trailers
+ * of every response, and this node's features to the headers. HTTP/2 compresses an unchanged header
+ * to one byte.
  */
 public final class ClusterHeaders implements ServerInterceptor {
 
@@ -30,11 +32,24 @@ public final class ClusterHeaders implements ServerInterceptor {
   static final Metadata.Key<String> MEMBERS =
       Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);
 
+  /**
+   * "true" or "false". Sent in both cases, so that a client does not mistake a node of an older
+   * release for one that is up to date.
+   */
+  static final Metadata.Key<String> LAGGING =
+      Metadata.Key.of("varve-lagging", Metadata.ASCII_STRING_MARSHALLER);
+
   private final AppendRouter router;
   private final Administration cluster;
   private final ClientAddresses addresses;
+  private final BooleanSupplier lagging;
 
-  public ClusterHeaders(AppendRouter router, Administration cluster, ClientAddresses addresses) {
+  public ClusterHeaders(
+      AppendRouter router,
+      Administration cluster,
+      ClientAddresses addresses,
+      BooleanSupplier lagging) {
+    this.lagging = lagging;
     this.addresses = addresses;
     this.router = router;
     this.cluster = cluster;
@@ -61,6 +76,8 @@ public final class ClusterHeaders implements ServerInterceptor {
   }
 
   private void tell(Metadata metadata) {
+    metadata.discardAll(LAGGING);
+    metadata.put(LAGGING, Boolean.toString(lagging.getAsBoolean()));
     metadata.discardAll(MEMBERS);
     metadata.put(MEMBERS, addresses.told(cluster.memberAddresses()));
     router

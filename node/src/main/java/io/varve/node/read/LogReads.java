@@ -335,6 +335,10 @@ public final class LogReads implements AutoCloseable {
    */
   public CompletableFuture<ReadBatchResponse> batch(
       ReadBatchRequest request, BiPredicate<String, ByteString> isKnown, long deadlineNanos) {
+    if (request.getReadsCount() == 0) {
+      // A client's probe for lag, which must not queue behind reads from a hung disk.
+      return CompletableFuture.completedFuture(ReadBatchResponse.getDefaultInstance());
+    }
     return answer(
         "",
         log -> log.freshness().reached(BatchReads.consistency(request), deadlineNanos),

@@ -5,6 +5,7 @@ import io.varve.client.EventStream;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.BlockingWait;
+import io.varve.client.internal.transport.NodeWatch;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
@@ -97,6 +98,8 @@ final class DefaultEventStream implements EventStream {
       if (call.progress() != progress) {
         progress = call.progress();
         third = -1; // no match yet, but the node is scanning
+      } else if (deadlineNanos / 3 < NodeWatch.MIN_FAILOVER_NANOS) {
+        call.checkNode();
       } else if (third < 2) {
         call.restart("no progress");
       }

@@ -26,7 +26,7 @@ public final class HeadReads {
    *
    * @param atATime the maximum number of reads in flight, at least 1
    * @param call performs one read within the client's deadline
-   * @param deadline applies a timeout to a queued read
+   * @param deadline applies a timeout to a caller that waits for the next read
    */
   public HeadReads(
       int atATime,
@@ -50,7 +50,6 @@ public final class HeadReads {
       } else if (next == null) {
         shared = new CompletableFuture<>();
         next = shared;
-        deadline.accept(shared);
       } else {
         shared = next;
       }
@@ -58,6 +57,9 @@ public final class HeadReads {
     CompletableFuture<Head> own = ownOf(shared);
     if (first) {
       start(shared);
+    } else {
+      // Not on the shared read, which the first caller's deadline would fail for the later ones.
+      deadline.accept(own);
     }
     return own;
   }

@@ -145,18 +145,26 @@ public final class ReadBatches {
       reply.unanswered(deadline);
       return;
     }
-    Way way = new Way(nodes, node, local, request.getFirstPage());
+    int timeoutClass = Long.numberOfLeadingZeros(attemptNanos(deadline.toNanos()));
+    Way way = new Way(nodes, node, local, request.getFirstPage(), timeoutClass);
     arrivals.add(new Read(way, request, network.clock().nanoTime(), deadline.toNanos(), reply));
     if (closed || (active.compareAndSet(false, true) && !thread.execute(this::send))) {
       close();
     }
   }
 
+  private static long attemptNanos(long timeoutNanos) {
+    return Math.min(MAX_ATTEMPT_NANOS, timeoutNanos / 3);
+  }
+
   /**
    * The batching key. Local reads are kept apart so that they do not wait for a read index, and
    * small ones so that they do not wait for whole pages.
+   *
+   * @param timeoutClass equal for attempt timeouts within a factor of two, because the shortest
+   *     ends the whole batch
    */
-  private record Way(Nodes nodes, Address node, boolean local, boolean pages) {}
+  private record Way(Nodes nodes, Address node, boolean local, boolean pages, int timeoutClass) {}
 
   private record Read(
       Way way, SmallRead request, long beganNanos, long timeoutNanos, Reply reply) {}
@@ -232,7 +240,7 @@ public final class ReadBatches {
       long attempt = MAX_ATTEMPT_NANOS;
       for (Read read : reads) {
         request.addReads(read.request);
-        attempt = Math.min(attempt, read.timeoutNanos / 3);
+        attempt = Math.min(attempt, attemptNanos(read.timeoutNanos));
       }
       UnaryCall.start(nodes, node, BatchAnswer.METHOD, request.build(), attempt, this);
     }
@@ -261,6 +269,11 @@ public final class ReadBatches {
       } else if (failure.blamesNode()) {
         nodes.failed(node);
       }
+      answered(List.of(), leader);
+    }
+
+    @Override
+    public void expiredEarly(Failure failure, Optional<Address> leader) {
       answered(List.of(), leader);
     }
   }

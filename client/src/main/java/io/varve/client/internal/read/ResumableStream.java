@@ -14,6 +14,7 @@ import io.varve.client.VarveException;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.NodeWatch;
 import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server-streaming call that resumes on another node after a failure.
+ * A server-streaming call that resumes on another node after a failure, or if its node lags.
  *
  * <p>Flow control is manual: at most {@link #BUFFERED} responses are prefetched, and the consumer
  * calls {@link #consumed} for each. Subclasses track the resume position. Thread-safe: subclass
@@ -143,6 +144,13 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
+  /** Has the node checked, after a silence too short to fail over. */
+  final synchronized void checkNode() {
+    if (attempt != null) {
+      attempt.nodes.watch().check(attempt.address);
+    }
+  }
+
   /** Whether a call is open and the consumer has no buffered response. */
   final synchronized boolean isWaitingForNode() {
     return !over && attempt != null && buffered == 0;
@@ -183,6 +191,7 @@ abstract class ResumableStream<Q, R> {
     try {
       Attempt opened = new Attempt(nodes, address, nodes.lease(address));
       attempt = opened;
+      nodes.watch().add(opened, address);
       opened.call.start(opened, new Metadata());
       if (buffered < BUFFERED) {
         opened.call.request(BUFFERED - buffered);
@@ -252,6 +261,10 @@ abstract class ResumableStream<Q, R> {
       return;
     }
     attempt = null;
+    if (from.moving) {
+      open();
+      return;
+    }
     if (status.isOk() && !endless()) {
       if (!over) {
         over = true;
@@ -299,12 +312,13 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
-  private final class Attempt extends ClientCall.Listener<R> {
+  private final class Attempt extends ClientCall.Listener<R> implements NodeWatch.Movable {
     final Nodes nodes;
     final Address address;
     final ManagedChannel channel;
     final ClientCall<Q, R> call;
     volatile boolean broken;
+    volatile boolean moving;
 
     Attempt(Nodes nodes, Address address, ManagedChannel channel) {
       this.nodes = nodes;
@@ -313,10 +327,20 @@ abstract class ResumableStream<Q, R> {
       this.call = channel.newCall(method, CallOptions.DEFAULT);
     }
 
+    /** Resumes only once the call has closed, so that its connection no longer counts. */
+    @Override
+    public void move() {
+      synchronized (ResumableStream.this) {
+        moving = true;
+        call.cancel("the node is lagging", null);
+      }
+    }
+
     @Override
     public void onHeaders(Metadata headers) {
       nodes.learnFeatures(address, headers);
       nodes.learn(headers);
+      nodes.learnLag(address, headers);
     }
 
     @Override
@@ -326,7 +350,9 @@ abstract class ResumableStream<Q, R> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      nodes.watch().remove(this);
       nodes.learn(trailers);
+      nodes.learnLag(address, trailers);
       boolean lost =
           broken
               || !(status.isOk()

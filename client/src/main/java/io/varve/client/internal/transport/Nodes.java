@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,10 @@ public final class Nodes implements Route {
   private static final Metadata.Key<String> MEMBERS =
       Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Response header: "true" or "false". Releases before 0.6 do not send it. */
+  private static final Metadata.Key<String> LAGGING =
+      Metadata.Key.of("varve-lagging", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Bounds memory use if the cluster reports bogus addresses. */
   private static final int MAX_ADDRESSES = 64;
 
@@ -62,6 +67,9 @@ public final class Nodes implements Route {
   private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long MAX_AVOID_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /** For this long after a failure, a node is no better a choice than a lagging one. */
+  private static final long RECENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** How long a {@link Detour} stays valid. */
   private static final long DETOUR_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -81,7 +89,11 @@ public final class Nodes implements Route {
   private final Network network;
   private final boolean learnAddresses;
   private final DescribeCalls describeCalls = new DescribeCalls(this);
+  private final NodeWatch watch;
   private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
+
+  /** Whether each node lags, according to its last response. */
+  private final Map<Address, Boolean> lagging = new ConcurrentHashMap<>();
 
   // Guarded by this.
   private final Set<Address> addresses = new LinkedHashSet<>();
@@ -107,6 +119,7 @@ public final class Nodes implements Route {
     this.network = network;
     this.learnAddresses = learnAddresses;
     this.targets = List.copyOf(targets);
+    this.watch = new NodeWatch(this, network);
     List<Address> shuffled = new ArrayList<>(targets);
     // Spread clients with the same targets across the nodes.
     Collections.shuffle(shuffled, network.random());
@@ -164,11 +177,18 @@ public final class Nodes implements Route {
     return current;
   }
 
-  /** The leader if it is known and has not failed recently, otherwise any node. */
+  /** The leader if it is known, has not failed recently and does not lag, otherwise any node. */
   public Address leaderOrAny() {
     Address known = leader;
     if (known == null) {
       return any();
+    }
+    if (isLagging(known)) {
+      // Finds a node that is up to date, and notices when the leader has caught up.
+      watch.check(known);
+      if (!isLagging(any())) {
+        return any();
+      }
     }
     synchronized (this) {
       Failures failed = failures.get(known);
@@ -202,7 +222,11 @@ public final class Nodes implements Route {
           address, new Failures(before == null ? 1 : before.count + 1, network.clock().nanoTime()));
       if (address.equals(current)) {
         List<Address> all = all();
-        current = all.get(all.size() > 1 ? 1 : 0);
+        current =
+            all.stream()
+                .filter(other -> !isLagging(other) && !failedRecently(other))
+                .findFirst()
+                .orElse(all.get(all.size() > 1 ? 1 : 0));
         // Rotate: the one that failed goes to the end.
         addresses.remove(address);
         addresses.add(address);
@@ -212,6 +236,50 @@ public final class Nodes implements Route {
       leader = null;
     }
   }
+
+  private synchronized boolean failedRecently(Address address) {
+    Failures failed = failures.get(address);
+    return failed != null && network.clock().nanoTime() - failed.lastNanos < RECENT_FAILURE_NANOS;
+  }
+
+  // ---- lagging nodes ----
+
+  public NodeWatch watch() {
+    return watch;
+  }
+
+  /** Records whether a response's headers or trailers say that its node lags. */
+  public void learnLag(Address address, Metadata headers) {
+    String reported = headers.get(LAGGING);
+    if (reported == null) {
+      return;
+    }
+    boolean lags = Boolean.parseBoolean(reported);
+    lagging.put(address, lags);
+    if (lags && address.equals(any()) && all().size() > 1) {
+      watch.check(address);
+    }
+  }
+
+  boolean isLagging(Address address) {
+    return lagging.getOrDefault(address, false);
+  }
+
+  /** Whether a node has said that it does not lag. One of an older release says neither. */
+  boolean isUpToDate(Address address) {
+    return !lagging.getOrDefault(address, true);
+  }
+
+  /** Replaces the node in use if it lags, and returns whether it did. */
+  synchronized boolean replaceIfLagging(Address replacement) {
+    boolean replace = isLagging(current);
+    if (replace) {
+      current = replacement;
+    }
+    return replace;
+  }
+
+  // ---- discovery ----
 
   /** Adds addresses advertised by the cluster. */
   synchronized void learn(List<String> named) {
@@ -245,6 +313,7 @@ public final class Nodes implements Route {
     }
     failures.keySet().retainAll(members);
     takingBatches.retainAll(members);
+    lagging.keySet().retainAll(members);
   }
 
   /** Applies a response's headers or trailers, and returns the leader they name. */

@@ -7,6 +7,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
 import io.varve.client.retry.Backoff;
+import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -159,7 +160,9 @@ public final class Unary {
       cluster = nodes;
       address = to;
       long attempt = Math.min(remaining, Math.max(timeoutNanos / 3, MIN_ATTEMPT_NANOS));
-      UnaryCall.start(nodes, to, method, request.get(), attempt, this);
+      // The other services' calls run on the leader, however far the forwarding node lags.
+      boolean isRead = LogServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
+      UnaryCall.start(nodes, to, method, request.get(), attempt, this, isRead ? this::next : null);
     }
 
     @Override
@@ -182,6 +185,11 @@ public final class Unary {
         nodes.failed(address);
       }
       retry(failure);
+    }
+
+    @Override
+    public void expiredEarly(Failure failure, Optional<Address> leader) {
+      retry(route.afterFailure(Objects.requireNonNull(cluster), failure));
     }
 
     private void retry(Failure failure) {

@@ -22,7 +22,7 @@ import java.util.Random;
 import java.util.UUID;
 
 /** A client's way for appends, in virtual time. */
-final class SimulatedClient implements Network, TaskThread {
+public final class SimulatedClient implements Network, TaskThread {
 
   private final String name;
   private final VirtualTime time;
@@ -32,7 +32,8 @@ final class SimulatedClient implements Network, TaskThread {
   private final ClientSettings settings;
   private final Nodes nodes;
 
-  SimulatedClient(String name, List<String> targets, VirtualTime time, SimulatedNetwork network) {
+  public SimulatedClient(
+      String name, List<String> targets, VirtualTime time, SimulatedNetwork network) {
     this.name = name;
     this.time = time;
     this.network = network;

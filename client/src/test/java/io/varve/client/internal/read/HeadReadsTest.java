@@ -136,4 +136,17 @@ class HeadReadsTest {
     waiting.get(0).completeExceptionally(new IllegalStateException("late"));
     assertThat(second).isCompletedExceptionally();
   }
+
+  @Test
+  void oneCallersDeadlineDoesNotFailLaterCallers() {
+    CompletableFuture<Head> unused = reads.read();
+    CompletableFuture<Head> unusedToo = reads.read();
+    CompletableFuture<Head> later = reads.read();
+
+    waiting.get(0).completeExceptionally(new IllegalStateException("late"));
+    calls.get(0).complete(head(1));
+    calls.get(1).complete(head(2));
+
+    assertThat(later).isCompletedWithValue(head(2));
+  }
 }
