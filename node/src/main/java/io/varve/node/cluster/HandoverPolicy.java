@@ -1,13 +1,14 @@
 package io.varve.node.cluster;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.EvictingQueue;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,8 +26,11 @@ final class HandoverPolicy {
   /** A leader does more work than a follower, and its entries also wait for each other. */
   private static final int RATIO = 4;
 
-  /** Slow checks, less fast ones. Not a time, because the process may have been paused. */
+  /** Counts checks rather than time, because the process may have been paused. */
   private static final int SLOW_CHECKS = 8;
+
+  /** The checks under load among which those are counted. Packet loss delays entries in bursts. */
+  private static final int WINDOW = 24;
 
   /** Consecutive fast checks which show that the last handover helped. */
   private static final int FAST_CHECKS = 10;
@@ -52,10 +56,10 @@ final class HandoverPolicy {
   record Handover(Optional<String> successor, Duration followersDelay) {}
 
   private final LongSupplier nanoTime;
-  private final Deque<Long> appliedIndexes = new ArrayDeque<>();
+  private final Queue<Long> appliedIndexes = EvictingQueue.create(CATCH_UP_CHECKS);
+  private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
   private int handovers;
   private long backoffStartNanos;
-  private int slowChecks;
   private int fastChecks;
 
   /**
@@ -78,9 +82,6 @@ final class HandoverPolicy {
    */
   Optional<Handover> check(
       Optional<Duration> delay, long appliedIndex, int majority, List<Follower> followers) {
-    if (appliedIndexes.size() == CATCH_UP_CHECKS) {
-      appliedIndexes.remove();
-    }
     appliedIndexes.add(appliedIndex);
     if (delay.isEmpty()) {
       return Optional.empty();
@@ -91,26 +92,27 @@ final class HandoverPolicy {
         followers.stream()
             .filter(follower -> follower.delay().compareTo(limit) < 0 && isCurrent(follower))
             .toList();
-    if (delay.get().compareTo(MIN_DELAY) < 0 || faster.size() < (hung ? 1 : majority)) {
-      slowChecks = Math.max(0, slowChecks - 1);
+    boolean slow = delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= (hung ? 1 : majority);
+    slowChecks.add(slow);
+    if (!slow) {
       if (++fastChecks >= FAST_CHECKS) {
         handovers = 0;
       }
       return Optional.empty();
     }
     fastChecks = 0;
-    slowChecks = Math.min(SLOW_CHECKS, slowChecks + 1);
-    if (slowChecks < SLOW_CHECKS || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
+    if (Collections.frequency(slowChecks, true) < SLOW_CHECKS
+        || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
       return Optional.empty();
     }
     handovers++;
-    slowChecks = 0;
+    slowChecks.clear();
     backoffStartNanos = nanoTime.getAsLong();
     return Optional.of(handoverToOneOf(faster));
   }
 
   private boolean isCurrent(Follower follower) {
-    return follower.appliedIndex().orElse(Long.MAX_VALUE) >= appliedIndexes.getFirst();
+    return follower.appliedIndex().orElse(Long.MAX_VALUE) >= appliedIndexes.element();
   }
 
   private boolean isBackingOff(Duration max) {

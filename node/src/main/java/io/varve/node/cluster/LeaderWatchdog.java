@@ -1,5 +1,7 @@
 package io.varve.node.cluster;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.varve.node.cluster.HandoverPolicy.Follower;
 import io.varve.node.cluster.HandoverPolicy.Handover;
 import io.varve.node.membership.Members;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -38,6 +41,11 @@ final class LeaderWatchdog {
 
   private final String nodeId;
   private final Peers peers;
+
+  /** Each peer's last reported delay, which outlasts the probes that a sick network loses. */
+  private final Cache<String, Duration> delays =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(15)).build();
+
   private @Nullable HandoverPolicy policy;
   private volatile BooleanSupplier pipelineBlocked = () -> false;
   private volatile Speed speed = Speed.getDefaultInstance();
@@ -63,6 +71,12 @@ final class LeaderWatchdog {
     int majority = voters.size() / 2 + 1;
     Speed.Builder report = speed.toBuilder();
     report.setDelayMillis(member.delays().local().plus(roundTrip(voters, answers)).toMillis());
+    answers.forEach(
+        (id, answer) -> {
+          if (answer.hasSpeed()) {
+            delays.put(id, Duration.ofMillis(answer.getSpeed().getDelayMillis()));
+          }
+        });
     long term = member.term();
     Optional<Handover> handover = Optional.empty();
     if (member.role() == MemberRole.MEMBER_ROLE_LEADER) {
@@ -119,15 +133,13 @@ final class LeaderWatchdog {
         .toList();
   }
 
-  private static Optional<Follower> follower(String id, @Nullable ProbeResponse answer) {
+  private Optional<Follower> follower(String id, @Nullable ProbeResponse answer) {
+    Duration delay = Objects.requireNonNullElse(delays.getIfPresent(id), UNKNOWN_DELAY);
     if (answer == null) {
-      return Optional.of(new Follower(id, UNKNOWN_DELAY, OptionalLong.empty()));
+      return Optional.of(new Follower(id, delay, OptionalLong.empty()));
     }
-    if (!Members.votes(answer) || answer.getDiskFull()) {
-      return Optional.empty();
-    }
-    Duration delay =
-        answer.hasSpeed() ? Duration.ofMillis(answer.getSpeed().getDelayMillis()) : UNKNOWN_DELAY;
-    return Optional.of(new Follower(id, delay, OptionalLong.of(answer.getAppliedIndex())));
+    return Members.votes(answer) && !answer.getDiskFull()
+        ? Optional.of(new Follower(id, delay, OptionalLong.of(answer.getAppliedIndex())))
+        : Optional.empty();
   }
 }

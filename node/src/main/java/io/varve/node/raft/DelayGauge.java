@@ -14,7 +14,8 @@ final class DelayGauge {
   private boolean running;
   private long startNanos;
   private long totalNanos;
-  private int count;
+  private double totalSquaredNanos;
+  private boolean finished;
 
   DelayGauge(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -33,8 +34,10 @@ final class DelayGauge {
   }
 
   private synchronized void finish() {
-    totalNanos += age().toNanos();
-    count++;
+    long nanos = age().toNanos();
+    totalNanos += nanos;
+    totalSquaredNanos += (double) nanos * nanos;
+    finished = true;
     running = false;
   }
 
@@ -45,15 +48,17 @@ final class DelayGauge {
 
   /**
    * The mean duration of the operations that ended since the last call, or the running one's age if
-   * that is longer. Empty if there was no operation.
+   * that is longer. Empty if there was no operation. The mean is weighted by duration, because more
+   * callers arrive during a long operation.
    */
   synchronized Optional<Duration> sample() {
-    if (count == 0 && !running) {
+    if (!finished && !running) {
       return Optional.empty();
     }
-    long mean = totalNanos / Math.max(1, count);
+    long mean = Math.round(totalSquaredNanos / Math.max(1, totalNanos));
     totalNanos = 0;
-    count = 0;
+    totalSquaredNanos = 0;
+    finished = false;
     return Optional.of(Duration.ofNanos(Math.max(mean, age().toNanos())));
   }
 }

@@ -38,9 +38,12 @@ final class LeadershipTransfers {
     long term = member.getCurrentTerm();
     var unused =
         request(successor.map(RaftPeerId::valueOf).orElse(null))
-            .handleAsync(
-                (reply, failure) ->
-                    member.isLeader() && member.getCurrentTerm() == term ? request(null) : null);
+            .whenCompleteAsync(
+                (reply, failure) -> {
+                  if (member.isLeader() && member.getCurrentTerm() == term) {
+                    var unusedReply = request(null);
+                  }
+                });
   }
 
   /** Without a successor, Ratis steps down. */

@@ -1,10 +1,10 @@
 package io.varve.node.raft;
 
+import com.google.common.collect.EvictingQueue;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -22,7 +22,7 @@ public final class MemberDelays {
   private final DelayGauge proposals;
   private final DelayGauge writes;
   private final DelayGauge applies;
-  private final Deque<Duration> recent = new ArrayDeque<>();
+  private final Queue<Duration> recent = EvictingQueue.create(WINDOW);
 
   /** Stands in for the next proposal while the leader is blocked. */
   private CompletableFuture<Void> unblocked = CompletableFuture.completedFuture(null);
@@ -61,9 +61,6 @@ public final class MemberDelays {
     }
     if (!backlog.isDone()) {
       applies.track(backlog);
-    }
-    if (recent.size() == WINDOW) {
-      recent.remove();
     }
     recent.add(writes.sample().orElse(Duration.ZERO).plus(applies.sample().orElse(Duration.ZERO)));
     local = Collections.max(recent);

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,19 +137,20 @@ class HandoverPolicyTest {
   void occasionalPausesAreIgnored() {
     for (int i = 0; i < 100; i++) {
       run(ofSeconds(3), ofSeconds(2));
-      run(ofSeconds(3), FAST);
+      run(ofSeconds(9), FAST);
     }
 
     assertThat(handovers).isEmpty();
   }
 
   @Test
-  void leaderThatIsMostlySlowHandsOver() {
-    Random random = new Random(68);
+  void leaderThatIsSlowInBurstsHandsOver() {
+    for (int burst = 0; burst < 4; burst++) {
+      run(ofSeconds(1), ofMillis(400));
+      run(ofSeconds(2), FAST);
+    }
 
-    run(ofSeconds(15), () -> Optional.of(random.nextInt(5) == 0 ? FAST : ofSeconds(1)));
-
-    assertThat(handovers).hasSize(1);
+    assertThat(handoverSeconds).containsExactly(10L);
   }
 
   @Test

@@ -28,11 +28,11 @@ class MemberDelaysTest {
   }
 
   @Test
-  void sampleIsTheMeanOfTheProposalsSinceTheLastOne() {
+  void sampleIsTheTimeWeightedMeanOfTheProposalsSinceTheLastOne() {
     operation(delays::onProposal, ofMillis(10));
     operation(delays::onProposal, ofMillis(30));
 
-    assertThat(sample()).contains(ofMillis(20));
+    assertThat(sample()).contains(ofMillis(25));
     assertThat(sample()).isEmpty();
   }
 
