@@ -86,6 +86,9 @@ static int applies(enum operation operation, const char *path) {
       struct timespec delay = {rule->delay_millis / 1000, rule->delay_millis % 1000 * 1000000L};
       nanosleep(&delay, NULL);
     }
+    while (rule->delay_millis < 0 && __atomic_load_n(&rule->operations, __ATOMIC_ACQUIRE)) {
+      usleep(20000);
+    }
     error = rule->error ? rule->error : error;
   }
   return error;

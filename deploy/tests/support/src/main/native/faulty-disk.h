@@ -74,7 +74,7 @@ enum operation { WRITE = 1, SYNC = 2, CREATE = 4 };
 struct rule {
   int32_t operations;   /* bit mask; 0 = off, and written last */
   int32_t error;        /* errno; 0 = none, only the delay */
-  int32_t delay_millis; /* before the operation goes on or fails */
+  int32_t delay_millis; /* before the operation goes on or fails; negative = until the rule is off */
   int32_t left;         /* operations still to affect; negative = no limit */
   int64_t applied;      /* operations affected so far */
   char path[104];       /* a part of the file's path */

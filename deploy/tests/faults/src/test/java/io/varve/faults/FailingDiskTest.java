@@ -2,6 +2,7 @@ package io.varve.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.faults.LivenessChecker.Bound;
 import io.varve.testing.Eventually;
 import io.varve.testing.processes.AdminPort;
 import io.varve.testing.processes.Clusters;
@@ -33,7 +34,6 @@ class FailingDiskTest {
   private static final int ROUNDS = Effort.of(1, 10);
   private static final int WRITERS = 8;
   private static final int MAX_PAYLOAD_BYTES = 20_000;
-  private static final int HANGING_MILLIS = 60_000;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -72,7 +72,8 @@ class FailingDiskTest {
     int leaders = 0;
     boolean leads = false;
     try (Caller caller = Caller.of(cluster, history);
-        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history)) {
       for (int round = 0; round < ROUNDS; round++) {
         for (Failing failing : Failing.values()) {
           NodeProcess leader = cluster.awaitLeader(LIMIT).node();
@@ -82,6 +83,7 @@ class FailingDiskTest {
           Fault fault = failing.on(cluster.disk(victim));
           awaitAside(victim, failing);
           load.awaitMore(20, LIMIT);
+          fixedRate.assertRecovers(failing + " on " + victim, Bound.AFTER_OUTAGE);
           fault.end();
           assertThat(fault.count()).as("errors of %s on %s", failing, victim).isPositive();
           errors.merge(failing, fault.count(), Long::sum);
@@ -93,6 +95,7 @@ class FailingDiskTest {
         }
       }
       load.stop();
+      fixedRate.stop();
     }
     assertThat(cluster.nodes())
         .as("each in its first process")
@@ -118,22 +121,23 @@ class FailingDiskTest {
         clusters.create(Options.plain().onFaultyDisks(Metadata.IN_ORDER)).start();
     History history = new History();
     try (Caller caller = Caller.of(cluster, history);
-        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history)) {
       load.awaitMore(20, LIMIT);
       Leader leader = cluster.awaitLeader(LIMIT);
-      Fault hanging = cluster.disk(leader.node()).delay(HANGING_MILLIS, "log_", Operation.SYNC);
-      long began = System.nanoTime();
+      Fault hanging = cluster.disk(leader.node()).hang("log_", Operation.SYNC);
+
+      // The other writers keep latency high.
+      fixedRate.assertRecovers(
+          "a hung disk on the leader", Bound.ONE_SLOW_NODE.withLatency(Duration.ofSeconds(2)));
 
       Leader next = cluster.awaitLeaderAfter(leader, LIMIT);
-
       load.awaitMore(20, LIMIT);
-      long tookMillis = (System.nanoTime() - began) / 1_000_000;
       hanging.end();
       assertThat(hanging.count()).as("syncs that hung").isPositive();
       assertThat(next.node()).isNotEqualTo(leader.node());
-      assertThat(tookMillis).as("until appends went on").isLessThan(HANGING_MILLIS);
-      System.out.printf("appends went on %d ms after the leader's disk hung%n", tookMillis);
       load.stop();
+      fixedRate.stop();
     }
     Aftermath.assertNothingLost(cluster, history);
   }

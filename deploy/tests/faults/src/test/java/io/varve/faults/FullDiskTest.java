@@ -51,11 +51,14 @@ class FullDiskTest {
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onSmallDisks()).start();
     try (Caller caller = Caller.of(cluster, history);
-        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history)) {
       aFollower(cluster, load);
       theLeader(cluster, load);
       everybody(cluster, load);
       load.stop();
+      fixedRate.assertRecoversOnceHealthy(cluster);
+      fixedRate.stop();
     }
     assertThat(cluster.nodes())
         .as("each in its first process")

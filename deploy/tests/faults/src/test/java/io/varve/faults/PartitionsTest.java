@@ -136,6 +136,7 @@ class PartitionsTest {
     Map<Cut, Long> newTerms = new EnumMap<>(Cut.class);
     try (Caller caller = Caller.of(cluster, history);
         Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history);
         OneNodeClients clients = new OneNodeClients(cluster)) {
       for (Cut cut : cuts) {
         Leader leader = cluster.awaitLeader(LIMIT);
@@ -146,6 +147,8 @@ class PartitionsTest {
       }
       load.stop();
       clients.stop();
+      fixedRate.assertRecoversOnceHealthy(cluster);
+      fixedRate.stop();
       // A forwarded append can outlast its deadline by seconds in TCP's retransmission queue, and
       // would then commit after the log has been checked.
       for (Operation operation : history.operations()) {

@@ -57,7 +57,8 @@ class PowerCutsTest {
     Undone undone = Undone.NOTHING;
     int[] cutsOf = new int[4];
     try (Caller caller = Caller.of(cluster, history);
-        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history)) {
       for (int cut = 1; cut <= CUTS; cut++) {
         load.awaitMore(1 + random.nextInt(300), LIMIT);
         List<NodeProcess> victims = new ArrayList<>(cluster.nodes());
@@ -69,6 +70,8 @@ class PowerCutsTest {
       }
       load.awaitMore(100, LIMIT);
       load.stop();
+      fixedRate.assertRecoversOnceHealthy(cluster);
+      fixedRate.stop();
     }
     long head = Aftermath.assertNothingLost(cluster, history);
     System.out.printf(

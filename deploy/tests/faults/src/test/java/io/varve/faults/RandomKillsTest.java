@@ -34,7 +34,8 @@ class RandomKillsTest {
     Set<String> snapshotsSeen = new TreeSet<>();
     int leadersKilled = 0;
     try (Caller caller = Caller.of(cluster, history);
-        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history)) {
       for (int kill = 1; kill <= KILLS; kill++) {
         load.awaitMore(1 + random.nextInt(300), LIMIT);
         NodeProcess chosen = cluster.node(1 + random.nextInt(3));
@@ -56,6 +57,8 @@ class RandomKillsTest {
       }
       load.awaitMore(100, LIMIT);
       load.stop();
+      fixedRate.assertRecoversOnceHealthy(cluster);
+      fixedRate.stop();
     }
     long head = Aftermath.assertNothingLost(cluster, history);
     System.out.printf(

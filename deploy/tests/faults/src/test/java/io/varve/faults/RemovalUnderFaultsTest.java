@@ -63,6 +63,7 @@ class RemovalUnderFaultsTest {
     History history = new History();
     try (Caller caller = Caller.of(cluster, history);
         Load load = new Load(caller, 4, 4_000, random.split());
+        FixedRateLoad fixedRate = new FixedRateLoad(cluster, history);
         VarveClient client =
             VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
       for (int round = 0; round < ROUNDS; round++) {
@@ -91,6 +92,8 @@ class RemovalUnderFaultsTest {
         assertThat(erasing).succeedsWithin(LIMIT);
       }
       load.stop();
+      fixedRate.assertRecoversOnceHealthy(cluster);
+      fixedRate.stop();
       Eventually.holds(
           "the purge",
           LIMIT,

@@ -52,7 +52,9 @@ public final class AdminPort {
     try {
       HttpURLConnection connection =
           (HttpURLConnection)
-              URI.create("http://127.0.0.1:" + node.adminPort() + path).toURL().openConnection();
+              URI.create("http://" + node.host() + ":" + node.adminPort() + path)
+                  .toURL()
+                  .openConnection();
       connection.setConnectTimeout((int) limit.toMillis());
       connection.setReadTimeout((int) limit.toMillis());
       try {

@@ -4,7 +4,9 @@ import io.varve.statemachine.snapshot.FileTrees;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -13,22 +15,43 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * each node's status and log tail, and keeps the directories under {@code target/faults}. Otherwise
  * it deletes them, unless {@code varve.faults.keep} is set.
  */
-public final class Clusters implements BeforeEachCallback, AfterEachCallback {
+public final class Clusters
+    implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final int TAIL_LINES = 60;
 
   private final List<ProcessCluster> clusters = new ArrayList<>();
   private Path root = Path.of("target", "faults").toAbsolutePath();
+  private boolean perClass;
+  private boolean failed;
+
+  /** Returns an extension, for a static field, whose clusters last until the class's last test. */
+  public static Clusters perClass() {
+    Clusters extension = new Clusters();
+    extension.perClass = true;
+    return extension;
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    if (perClass) {
+      begin(context, "shared");
+    }
+  }
 
   @Override
   public void beforeEach(ExtensionContext context) {
+    if (!perClass) {
+      begin(context, context.getRequiredTestMethod().getName());
+    }
+  }
+
+  private void begin(ExtensionContext context, String name) {
+    failed = false;
     root =
         Path.of("target", "faults")
             .toAbsolutePath()
             .resolve(context.getRequiredTestClass().getSimpleName())
-            .resolve(
-                context.getRequiredTestMethod().getName()
-                    + "-"
-                    + Integer.toHexString(context.getUniqueId().hashCode()));
+            .resolve(name + "-" + Integer.toHexString(context.getUniqueId().hashCode()));
     FileTrees.delete(root);
   }
 
@@ -42,12 +65,32 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) {
-    boolean failed = context.getExecutionException().isPresent();
-    for (ProcessCluster cluster : clusters) {
-      if (failed) {
+    reportFailure(context);
+    if (!perClass) {
+      close();
+    }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    if (perClass) {
+      reportFailure(context);
+      close();
+    }
+  }
+
+  private void reportFailure(ExtensionContext context) {
+    if (context.getExecutionException().isPresent()) {
+      failed = true;
+      for (ProcessCluster cluster : clusters) {
         System.err.println("=== " + context.getDisplayName() + " failed: " + cluster.summary());
         System.err.println(cluster.logTails(TAIL_LINES));
       }
+    }
+  }
+
+  private void close() {
+    for (ProcessCluster cluster : clusters) {
       cluster.close();
       for (NodeProcess node : cluster.nodes()) {
         if (node.alive()) {

@@ -133,6 +133,11 @@ public final class FaultyDisk {
     return add(0, millis, path, -1, operations);
   }
 
+  /** Blocks operations until the fault is ended. */
+  public Fault hang(String path, Operation... operations) {
+    return delay(-1, path, operations);
+  }
+
   private Fault add(int error, int millis, String path, int times, Operation... operations) {
     int at = rules++ % MAX_RULES * RULE_BYTES;
     int bits = Arrays.stream(operations).mapToInt(operation -> operation.bit).sum();

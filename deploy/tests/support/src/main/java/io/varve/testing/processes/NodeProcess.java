@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class NodeProcess {
   private final int peerPort;
   private final int adminPort;
   private final Map<String, String> environment;
+  private Supplier<String> host = () -> "127.0.0.1";
   private volatile @Nullable Process process;
   private int starts;
 
@@ -74,6 +76,16 @@ public final class NodeProcess {
 
   public int clientPort() {
     return clientPort;
+  }
+
+  /** Returns the node's current IP address. */
+  String host() {
+    return host.get();
+  }
+
+  /** For a node that does not listen on loopback. */
+  void runsAt(Supplier<String> address) {
+    host = address;
   }
 
   int peerPort() {

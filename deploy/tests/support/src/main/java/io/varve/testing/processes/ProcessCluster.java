@@ -93,10 +93,7 @@ public final class ProcessCluster implements AutoCloseable {
       return with(Extra.PEER_PROXIES);
     }
 
-    /**
-     * Runs each node on one of the {@link Machines}. {@link #connection} and {@link #connect} reach
-     * such nodes; the proxies and {@link AdminPort} do not.
-     */
+    /** Runs each node on one of the {@link Machines}. The proxies do not reach such nodes. */
     public Options onMachines() {
       return with(Extra.MACHINES);
     }
@@ -178,6 +175,7 @@ public final class ProcessCluster implements AutoCloseable {
             member.peerPort(),
             member.adminPort(),
             disk.map(FaultyDisk::environment).orElse(Map.of()));
+    node.runsAt(() -> host(number(node)));
     disk.ifPresent(present -> disks.put(node, present));
     if (options.extras().contains(Extra.SMALL_DISKS)) {
       smallDisks.put(node, new SmallDisk(node.dataDirectory()));
@@ -304,6 +302,12 @@ public final class ProcessCluster implements AutoCloseable {
   /** Returns the nodes' machines. Requires {@link Options#onMachines}. */
   public Machines machines() {
     return machines.orElseThrow();
+  }
+
+  /** Returns a way to disturb a node's links to its peers. Requires {@link Options#onMachines}. */
+  public FaultyNetwork network(NodeProcess node) {
+    return new FaultyNetwork(
+        machines(), number(node), others(node).stream().map(NodeProcess::host).toList());
   }
 
   /** Returns a node's faulty disk. Requires {@link Options#onFaultyDisks}. */

@@ -1,0 +1,336 @@
+package io.varve.faults;
+
+import static io.varve.testing.processes.FaultyDisk.Operation.SYNC;
+import static io.varve.testing.processes.FaultyDisk.Operation.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.faults.LivenessChecker.Bound;
+import io.varve.faults.LivenessChecker.Call;
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.AdminPort;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.FaultyDisk.Fault;
+import io.varve.testing.processes.FaultyDisk.Metadata;
+import io.varve.testing.processes.FaultyNetwork;
+import io.varve.testing.processes.Machines;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Leader;
+import io.varve.testing.processes.ProcessCluster.Options;
+import io.varve.testing.processes.Release;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Disks and links become slow, hang or lose packets under a fixed-rate load. All cases share one
+ * cluster and one client, which must also recover after each fault ends. The whole history is then
+ * checked for safety.
+ */
+@Tag("faults")
+@ResourceLock(Machines.LOCK)
+@TestInstance(Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
+class PartialFailuresTest {
+  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration PROBE = Duration.ofSeconds(3);
+
+  /** For faults of all nodes, after which leadership transfers may be backing off. */
+  private static final int LAST = Order.DEFAULT + 1;
+
+  /** Small memtables make a hung store stall within seconds. */
+  private static final Options OPTIONS =
+      Options.untuned(Options.plain().jvmArgs().toArray(String[]::new))
+          .with("blockCacheBytes: 8MiB\nwriteBufferBytes: 1MiB")
+          .onFaultyDisks(Metadata.IN_ORDER)
+          .onMachines();
+
+  @RegisterExtension private static final Clusters CLUSTERS = Clusters.perClass();
+
+  private final History history = new History();
+  private final List<Runnable> undo = new ArrayList<>();
+  private final List<Fault> diskFaults = new ArrayList<>();
+  private ProcessCluster cluster;
+  private FixedRateLoad load;
+  private Leader leader;
+
+  /** The follower with the highest id, which wins a tie in an early election. */
+  private NodeProcess follower;
+
+  @BeforeAll
+  void start() {
+    cluster = CLUSTERS.create(OPTIONS);
+    Optional.ofNullable(System.getProperty("varve.faults.nodes"))
+        .map(Release::of)
+        .ifPresent(release -> cluster.nodes().forEach(release::install));
+    cluster.start();
+    load = new FixedRateLoad(cluster, history);
+    load.assertRecovers("startup", Bound.AFTER_OUTAGE);
+  }
+
+  @BeforeEach
+  void findRoles() {
+    leader = cluster.awaitLeader(LIMIT);
+    follower = cluster.others(leader.node()).get(1);
+  }
+
+  @AfterEach
+  void clientRecoversWhenTheFaultEnds() {
+    List<Long> affected = diskFaults.stream().map(Fault::count).toList();
+    diskFaults.forEach(Fault::end);
+    diskFaults.clear();
+    undo.forEach(Runnable::run);
+    undo.clear();
+    load.assertRecoversOnceHealthy(cluster);
+    assertThat(affected).as("operations that each disk fault affected").doesNotContain(0L);
+  }
+
+  @AfterAll
+  void nothingIsLost() throws Exception {
+    try {
+      load.stop();
+    } finally {
+      load.close();
+    }
+    Aftermath.assertNothingLost(cluster, history);
+  }
+
+  @Tag("sample")
+  @Test
+  void leaderWithSlowFsyncs() {
+    slowFsyncs(leader.node(), 500);
+
+    load.assertRecovers("500 ms fsyncs on the leader", Bound.ONE_SLOW_NODE);
+  }
+
+  @Test
+  void leaderWithVerySlowFsyncs() {
+    slowFsyncs(leader.node(), 3_000);
+
+    load.assertRecovers("3 s fsyncs on the leader", Bound.ONE_SLOW_NODE);
+  }
+
+  @Test
+  void leaderWithAHungStore() {
+    diskFaults.add(cluster.disk(leader.node()).hang(".sst", WRITE, SYNC));
+    undo.add(load.usePayloadsOf(10_000));
+    Eventually.holds(
+        "the store to stall",
+        () -> anAppendIsStuck() || cluster.awaitLeader(LIMIT).term() > leader.term());
+
+    load.assertRecovers("a hung store on the leader", Bound.ONE_SLOW_NODE);
+  }
+
+  @Test
+  void leaderWithLatencyOnItsLinks() {
+    network(leader.node()).delay(Duration.ofMillis(300));
+    Eventually.holds("appends to slow down", this::anAppendIsStuck);
+
+    load.assertRecovers("latency on the leader's links", Bound.ONE_SLOW_NODE);
+  }
+
+  @Test
+  void leaderWithLossyLinks() {
+    FaultyNetwork network = network(leader.node());
+    network.lose(0.3);
+
+    load.assertRecovers("packet loss on the leader's links", Bound.ONE_SLOW_NODE);
+    assertThat(network.affectedPackets()).isPositive();
+  }
+
+  @Test
+  void slowFollowerChangesNothing() {
+    slowFsyncs(follower, 3_000);
+
+    load.assertRecovers(
+        "3 s fsyncs on a follower",
+        new Bound(Duration.ofSeconds(2), Duration.ofSeconds(20), Bound.ONE_SLOW_NODE.latency()));
+    assertThat(cluster.awaitLeader(LIMIT)).isEqualTo(leader);
+  }
+
+  @Test
+  void leaderKilledWhileAFollowerReplays() {
+    follower.kill();
+    undo.add(this::startKilledNodes);
+    long killedAt = metric(leader.node(), "varve_raft_last_index").orElseThrow();
+    Eventually.holds(
+        () -> metric(leader.node(), "varve_raft_last_index").orElse(0L) > killedAt + 200);
+    // This file is written for each applied entry, so the replay takes about a minute.
+    diskFaults.add(cluster.disk(follower).delay(250, "raft-committed", WRITE));
+    follower.start();
+    // Without new entries, both followers get the same Raft log.
+    Runnable resume = load.suspend();
+    undo.add(resume);
+    Eventually.holds(
+        follower + " to have the whole Raft log",
+        () ->
+            metric(follower, "varve_raft_last_index")
+                .equals(metric(leader.node(), "varve_raft_last_index")));
+    assertThat(metric(follower, "varve_raft_apply_lag_entries").orElseThrow()).isGreaterThan(120);
+
+    leader.node().kill();
+    resume.run();
+
+    load.assertRecovers("a leader kill during a replay", Bound.ONE_SLOW_NODE);
+  }
+
+  /** The busiest connection carries the entries, and the others heartbeats or probes. */
+  @ParameterizedTest(name = "busiest: {0}")
+  @ValueSource(booleans = {true, false})
+  void connectionToAFollowerDiesSilently(boolean busiest) {
+    FaultyNetwork network = network(leader.node());
+    List<Integer> ports = network.connectionsTo(follower);
+    int last = ports.size() - 1;
+    List<Integer> victims = busiest ? List.of(ports.get(last)) : ports.subList(0, last);
+    assertThat(victims).isNotEmpty();
+    if (!busiest) {
+      // Entries would hide the missing heartbeats.
+      undo.add(load.suspend());
+    }
+
+    for (int port : victims) {
+      long before = network.affectedPackets();
+      network.dropConnection(port);
+      Eventually.holds("a packet to be dropped", () -> network.affectedPackets() > before);
+      assertFollowerIsBackInContact();
+    }
+    assertThat(cluster.awaitLeader(LIMIT)).isEqualTo(leader);
+  }
+
+  @Test
+  void readersLeaveAFollowerWhoseDiskHangs() {
+    Bound bound = Bound.ONE_SLOW_NODE.withLatency(Duration.ofSeconds(1));
+    String address = cluster.machines().address(cluster.number(follower));
+    try (LocalReaders readers = new LocalReaders(load, address + ":" + follower.clientPort())) {
+      long started = System.nanoTime();
+      LivenessChecker.assertRecovers("reads", readers::readsSince, started, Bound.AFTER_OUTAGE);
+      assertThat(metric(follower, "varve_streams_open{kind=\"subscription\"}")).contains(1L);
+
+      diskFaults.add(cluster.disk(follower).hang("", WRITE, SYNC));
+      long hung = System.nanoTime();
+
+      LivenessChecker.assertRecovers("the subscriber", readers::deliveriesSince, hung, bound);
+      LivenessChecker.assertRecovers("the local reader", readers::readsSince, hung, bound);
+      assertThat(readers.readsSince(hung).subList(0, 100))
+          .as("reads were served by the hung node")
+          .anyMatch(call -> !call.succeededWithin(Bound.ONE_SLOW_NODE.latency()));
+    }
+  }
+
+  /** Slow fsyncs make the round trip longer than what is left of the oldest retries' timeouts. */
+  @Order(LAST)
+  @Test
+  void pauseLongerThanTheCallTimeout() {
+    cluster.nodes().forEach(node -> slowFsyncs(node, 250));
+    load.assertRecovers("250 ms fsyncs everywhere", Bound.AFTER_OUTAGE);
+
+    cluster.nodes().forEach(NodeProcess::pause);
+    try {
+      Eventually.throughout(
+          "the nodes to be paused",
+          Duration.ofSeconds(12),
+          () -> cluster.nodes().stream().allMatch(node -> node.state().equals(Optional.of('T'))),
+          cluster::summary);
+    } finally {
+      cluster.nodes().forEach(NodeProcess::resume);
+    }
+
+    load.assertRecoversOnceHealthy(cluster);
+  }
+
+  @Order(LAST)
+  @Test
+  void equallySlowDisksChangeTheLeaderAtMostOnce() {
+    cluster.nodes().forEach(node -> slowFsyncs(node, 500));
+
+    load.assertRecovers(
+        "500 ms fsyncs everywhere",
+        new Bound(Duration.ofSeconds(15), Duration.ofSeconds(30), Duration.ofSeconds(5)));
+    assertThat(cluster.awaitLeader(LIMIT).term()).isLessThanOrEqualTo(leader.term() + 1);
+  }
+
+  @Order(LAST + 1)
+  @Test
+  void electionOnEquallySlowDisks() {
+    cluster.nodes().forEach(node -> slowFsyncs(node, 900));
+    Eventually.holds(() -> diskFaults.stream().allMatch(fault -> fault.count() > 0));
+
+    leader.node().kill();
+    undo.add(this::startKilledNodes);
+
+    load.assertRecovers(
+        "a leader kill with 900 ms fsyncs",
+        new Bound(Duration.ofSeconds(45), Duration.ofSeconds(5), Duration.ofSeconds(8)));
+  }
+
+  private void slowFsyncs(NodeProcess node, int millis) {
+    diskFaults.add(cluster.disk(node).delay(millis, "", SYNC));
+  }
+
+  private FaultyNetwork network(NodeProcess node) {
+    FaultyNetwork network = cluster.network(node);
+    undo.add(network::close);
+    return network;
+  }
+
+  private void startKilledNodes() {
+    cluster.nodes().stream().filter(node -> !node.alive()).forEach(NodeProcess::start);
+  }
+
+  /** Whether the append of half a second ago is still unacknowledged. */
+  private boolean anAppendIsStuck() {
+    List<Call> recent = load.callsSince(System.nanoTime() - Duration.ofMillis(500).toNanos());
+    return !recent.isEmpty() && recent.get(0).succeededNanos().isEmpty();
+  }
+
+  private void assertFollowerIsBackInContact() {
+    Bound bound = Bound.ONE_SLOW_NODE;
+    long began = System.nanoTime();
+    AtomicLong lastMissed = new AtomicLong(began);
+    Eventually.holds(
+        follower + " to be in contact with the leader for " + bound.window(),
+        bound.within().plus(bound.window()),
+        () -> {
+          if (!followerIsInContact()) {
+            lastMissed.set(System.nanoTime());
+          }
+          return System.nanoTime() - lastMissed.get() > bound.window().toNanos();
+        },
+        () -> AdminPort.notReady(follower, PROBE) + " " + cluster.describe(leader.node()));
+    System.out.printf(
+        "%s was back in contact after %d ms%n",
+        follower, Duration.ofNanos(lastMissed.get() - began).toMillis());
+  }
+
+  private boolean followerIsInContact() {
+    long committed = metric(leader.node(), "varve_raft_commit_index").orElseThrow();
+    return AdminPort.ready(follower, PROBE)
+        && cluster
+            .describe(leader.node())
+            .flatMap(view -> ProcessCluster.member(view, follower.id()))
+            .filter(member -> member.getReachable() && member.getLink().getSilentMillis() < 1_500)
+            .filter(member -> member.getAppliedIndex() > committed - 50)
+            .isPresent();
+  }
+
+  private static Optional<Long> metric(NodeProcess node, String name) {
+    return AdminPort.metrics(node, PROBE).map(samples -> samples.get(name)).map(Double::longValue);
+  }
+}
