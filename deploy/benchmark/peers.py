@@ -38,7 +38,7 @@ class Peers:
 
     @contextlib.contextmanager
     def etcd(self, mode):
-        """`mode` is "write" or "read"."""
+        """`mode` is "write", "read" or "fixed-rate"."""
         with (
             self.cluster("etcd", ETCD_PORTS, etcd_command) as (addresses, servers),
             client("-cp", self.client_classes, "io.varve.peers.Main", f"etcd-{mode}", addresses) as process,

@@ -78,6 +78,8 @@ class BenchmarkScriptsIT {
           """
           recovery failover --kills 1                      | kill to append, s:
           recovery size --events 1000                      | --data restored:
+          recovery outages --rounds 1 --peers              | overload, Varve, s:
+          recovery saturation --seconds 2                  | new terms:
           letting-go size --events 100 --kept 1000         | events that stay:
           letting-go steady --seconds 1 --watch 3          | at 100 %:
           move --events 1000 --rounds 1 --nodes 1          | pause ÷ import:

@@ -3,9 +3,10 @@ package io.varve.peers;
 import java.util.List;
 import java.util.Random;
 
-/** The {@link Driver} for etcd and Kafka. */
+/** The {@link Driver} or {@link FixedRateDriver} for etcd and Kafka. */
 public final class Main {
-  private static final String USAGE = "arguments: etcd-write|etcd-read|kafka ADDRESS,...";
+  private static final String USAGE =
+      "arguments: etcd-write|etcd-read|etcd-fixed-rate|kafka ADDRESS,...";
 
   private Main() {}
 
@@ -16,6 +17,10 @@ public final class Main {
     List<String> addresses = List.of(args[1].split(","));
     byte[] value = new byte[Driver.VALUE_BYTES];
     new Random(0).nextBytes(value);
+    if (args[0].equals("etcd-fixed-rate")) {
+      FixedRateDriver.serve(new EtcdPuts(new EtcdMembers(addresses), value));
+      System.exit(0);
+    }
     Driver.serve(
         shape ->
             switch (args[0]) {

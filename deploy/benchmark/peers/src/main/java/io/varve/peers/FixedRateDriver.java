@@ -1,0 +1,72 @@
+package io.varve.peers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.Scanner;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * An open-loop load: it starts operations at a fixed rate, whether or not earlier ones have ended.
+ * Answers each line of standard input with a line of JSON.
+ *
+ * <ul>
+ *   <li>"rate PER_SECOND" sets the rate, and counts the started and successful operations.
+ *   <li>"capacity MILLISECONDS" returns the result of a closed-loop {@link Run}.
+ * </ul>
+ */
+final class FixedRateDriver {
+  static final int KEYS = 8_192;
+  private static final int CAPACITY_IN_FLIGHT = 256;
+  private static final Duration TICK = Duration.ofMillis(5);
+
+  /** A generator that cannot keep up drops the operations that are this late. */
+  private static final double MAX_BACKLOG_SECONDS = 0.25;
+
+  private final Workload workload;
+  private final AtomicLong started = new AtomicLong();
+  private final AtomicLong succeeded = new AtomicLong();
+  private volatile long rate;
+
+  private FixedRateDriver(Workload workload) {
+    this.workload = workload;
+  }
+
+  /** The workload must ignore slots, since any number of operations may be in flight. */
+  static void serve(Workload workload) throws InterruptedException {
+    Driver.haltOnUncaughtException();
+    FixedRateDriver driver = new FixedRateDriver(workload);
+    new Thread(driver::generate, "generator").start();
+    Scanner in = new Scanner(System.in, UTF_8);
+    while (in.hasNext()) {
+      System.out.println(driver.answer(in.next(), in.nextLong()));
+    }
+  }
+
+  private String answer(String command, long argument) throws InterruptedException {
+    return switch (command) {
+      case "rate" -> {
+        rate = argument;
+        yield "{\"started\":" + started.get() + ",\"succeeded\":" + succeeded.get() + "}";
+      }
+      case "capacity" -> new Run(workload, CAPACITY_IN_FLIGHT).measure(Duration.ofMillis(argument));
+      default -> throw new IllegalArgumentException("unknown command: " + command);
+    };
+  }
+
+  private void generate() {
+    double due = 0;
+    long before = System.nanoTime();
+    while (true) {
+      LockSupport.parkNanos(TICK.toNanos());
+      long now = System.nanoTime();
+      due += rate * Math.min((now - before) / 1e9, MAX_BACKLOG_SECONDS);
+      before = now;
+      for (; due >= 1; due--) {
+        started.incrementAndGet();
+        workload.start(0, failure -> succeeded.addAndGet(failure == null ? 1 : 0));
+      }
+    }
+  }
+}
