@@ -52,6 +52,10 @@ final class LivenessChecker {
         new Bound(
             Duration.ofSeconds(15).plus(SLACK), Duration.ofSeconds(5), Duration.ofMillis(400));
 
+    Bound withWindow(Duration length) {
+      return new Bound(within, length, latency);
+    }
+
     Bound withLatency(Duration limit) {
       return new Bound(within, window, limit);
     }

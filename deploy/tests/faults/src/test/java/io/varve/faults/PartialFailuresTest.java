@@ -52,6 +52,9 @@ class PartialFailuresTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
 
+  /** For cases that identify connections by their traffic so far, which faults distort. */
+  private static final int FIRST = Order.DEFAULT - 1;
+
   /** For faults of all nodes, after which leadership transfers may be backing off. */
   private static final int LAST = Order.DEFAULT + 1;
 
@@ -151,7 +154,9 @@ class PartialFailuresTest {
     FaultyNetwork network = network(leader.node());
     network.lose(0.3);
 
-    load.assertRecovers("packet loss on the leader's links", Bound.ONE_SLOW_NODE);
+    // Loss is random, so a short window could pass by chance.
+    load.assertRecovers(
+        "packet loss on the leader's links", Bound.ONE_SLOW_NODE.withWindow(Duration.ofSeconds(20)));
     assertThat(network.affectedPackets()).isPositive();
   }
 
@@ -188,29 +193,28 @@ class PartialFailuresTest {
     leader.node().kill();
     resume.run();
 
-    load.assertRecovers("a leader kill during a replay", Bound.ONE_SLOW_NODE);
+    // The majority now includes the slow follower, so latency stays high.
+    load.assertRecovers("a leader kill during a replay", Bound.AFTER_OUTAGE);
+    assertThat(follower.logSinceStart()).noneMatch(line -> line.contains("CANDIDATE to LEADER"));
   }
 
-  /** The busiest connection carries the entries, and the others heartbeats or probes. */
-  @ParameterizedTest(name = "busiest: {0}")
+  /** Ratis has two connections to each follower: one for entries, and one for heartbeats. */
+  @Order(FIRST)
+  @ParameterizedTest(name = "carries entries: {0}")
   @ValueSource(booleans = {true, false})
-  void connectionToAFollowerDiesSilently(boolean busiest) {
+  void connectionToAFollowerDiesSilently(boolean carriesEntries) {
     FaultyNetwork network = network(leader.node());
     List<Integer> ports = network.connectionsTo(follower);
-    int last = ports.size() - 1;
-    List<Integer> victims = busiest ? List.of(ports.get(last)) : ports.subList(0, last);
-    assertThat(victims).isNotEmpty();
-    if (!busiest) {
+    assertThat(ports).hasSize(2);
+    if (!carriesEntries) {
       // Entries would hide the missing heartbeats.
       undo.add(load.suspend());
     }
 
-    for (int port : victims) {
-      long before = network.affectedPackets();
-      network.dropConnection(port);
-      Eventually.holds("a packet to be dropped", () -> network.affectedPackets() > before);
-      assertFollowerIsBackInContact();
-    }
+    network.dropConnection(ports.get(carriesEntries ? 1 : 0));
+    Eventually.holds("a packet to be dropped", () -> network.affectedPackets() > 0);
+
+    assertFollowerIsBackInContact();
     assertThat(cluster.awaitLeader(LIMIT)).isEqualTo(leader);
   }
 
