@@ -38,7 +38,8 @@ final class LocalReaders implements AutoCloseable {
     reader = VarveClient.builder().target(address).build();
     var unusedSubscription =
         subscriber.subscribe(
-            SubscribeOptions.builder().afterHead().build(), event -> noteSeen(deliveredNanos, event));
+            SubscribeOptions.builder().afterHead().build(),
+            event -> noteSeen(deliveredNanos, event));
     var unusedPolling =
         timer.scheduleAtFixedRate(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }

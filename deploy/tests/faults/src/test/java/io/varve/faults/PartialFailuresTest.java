@@ -156,7 +156,8 @@ class PartialFailuresTest {
 
     // Loss is random, so a short window could pass by chance.
     load.assertRecovers(
-        "packet loss on the leader's links", Bound.ONE_SLOW_NODE.withWindow(Duration.ofSeconds(20)));
+        "packet loss on the leader's links",
+        Bound.ONE_SLOW_NODE.withWindow(Duration.ofSeconds(20)));
     assertThat(network.affectedPackets()).isPositive();
   }
 
