@@ -6,6 +6,7 @@ import io.varve.node.membership.ChannelPool;
 import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PendingAppend;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,8 @@ import java.util.function.Supplier;
 
 /** Opens append sessions and owns their shared resources. Thread-safe. */
 public final class AppendRouter implements AutoCloseable {
+
+  private static final Duration LEADERSHIP_CHECK = Duration.ofMillis(250);
 
   private final String nodeId;
   private final Leadership leadership;
@@ -56,6 +59,20 @@ public final class AppendRouter implements AutoCloseable {
         new RouteFactory(
             nodeId, leadership, pipeline, channels, outstanding, logIdentity, answers, clock);
     this.shared = new AppendSession.Shared(routes, budget, answers, clock, options.tick());
+    watchLeadership(false);
+  }
+
+  /** Sessions on the leader do not tick, and the pipeline's thread may be stuck on the disk. */
+  private void watchLeadership(boolean led) {
+    clock.after(
+        LEADERSHIP_CHECK,
+        () -> {
+          boolean leads = leadership.isHere();
+          if (led && !leads) {
+            sessions.forEach(AppendSession::leadershipLost);
+          }
+          watchLeadership(leads);
+        });
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Appends are dispatched on arrival. If one is returned unappended (the leader changed),
  * dispatch pauses until all appends in flight have settled; it and its successors are then resent
- * in order to the new leader. An unknown outcome ends the session: later appends are no longer
- * dispatched, and those already dispatched get whatever outcome is known.
+ * in order to the new leader.
  *
- * <p>A dispatched append's deadline alone therefore does not make its outcome unknown: the session
- * waits for it as long as the longest timeout among its unanswered appends. Otherwise a client that
- * resends a backlog would never recover, because the oldest append always has almost no time left.
+ * <p>An unknown outcome ends the session: later appends are no longer dispatched. Those already
+ * dispatched still get their own outcomes, since they cannot overtake it on the same route.
  *
  * <p>Call {@link #append}, {@link #refuse} and {@link #finish} from one thread at a time, {@link
  * #cancel} from any. Processing is serialized without a lock: the thread that brings an update
@@ -37,6 +36,12 @@ import org.slf4j.LoggerFactory;
 public final class AppendSession implements RouteFactory.Results {
 
   private static final Logger LOG = LoggerFactory.getLogger(AppendSession.class);
+
+  /**
+   * How long a session with other appends outstanding waits for an outcome after its deadline, to
+   * avoid ending. Clients give up a stream whose oldest response is 2 s late.
+   */
+  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   /** Receives the responses. Called by one thread at a time; must not block. */
   public interface Sink {
@@ -83,6 +88,8 @@ public final class AppendSession implements RouteFactory.Results {
   private volatile boolean cancelled;
   private volatile boolean ticked;
   private volatile boolean returned;
+  private volatile boolean sawUnknown;
+  private volatile boolean holdsSeveral;
 
   // Confined to the caller.
   private boolean gathering;
@@ -90,7 +97,6 @@ public final class AppendSession implements RouteFactory.Results {
   // Confined to the thread running step().
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private final ArrayDeque<Slot> toHandOver = new ArrayDeque<>();
-  private final LongestTimeout longestTimeout = new LongestTimeout();
   private @Nullable AppendRoute route;
   private boolean pausing;
   private boolean refusing;
@@ -114,7 +120,7 @@ public final class AppendSession implements RouteFactory.Results {
   public void append(Destination destination, Append append, long deadlineNanos) {
     int bytes = append.getSerializedSize();
     if (node.budget().acquire(bytes)) {
-      arrive(new Slot(destination, append, bytes, node.clock().nanoTime(), deadlineNanos));
+      arrive(new Slot(destination, append, bytes, deadlineNanos));
     } else {
       String message = "this node holds at most " + node.budget().bounds();
       arrive(
@@ -151,6 +157,12 @@ public final class AppendSession implements RouteFactory.Results {
     work();
   }
 
+  /** Takes appends back from the local pipeline, because this node no longer leads. */
+  void leadershipLost() {
+    returned = true;
+    work();
+  }
+
   private void arrive(Slot slot) {
     arrivals.add(slot);
     if (!gathering) {
@@ -160,8 +172,13 @@ public final class AppendSession implements RouteFactory.Results {
 
   @Override
   public void resultCame(Slot slot, RouteResult result) {
+    boolean unknown = result instanceof Answered answered && answered.effect() == Effect.UNKNOWN;
+    if (unknown) {
+      sawUnknown = true;
+    }
     slot.setResult(result);
-    if (result instanceof Returned) {
+    // Only a timeout leaves the route intact.
+    if (result instanceof Returned || (unknown && !slot.expired(node.clock().nanoTime()))) {
       returned = true;
     }
     work();
@@ -174,7 +191,7 @@ public final class AppendSession implements RouteFactory.Results {
 
   @Override
   public boolean isOverdue(Slot slot, long nowNanos) {
-    return nowNanos - slot.arrivalNanos() >= longestTimeout.nanos();
+    return slot.expired(holdsSeveral ? nowNanos - GRACE_NANOS : nowNanos);
   }
 
   private void tick() {
@@ -207,7 +224,6 @@ public final class AppendSession implements RouteFactory.Results {
         release(arrived);
       } else {
         slots.add(arrived);
-        longestTimeout.add(arrived);
         if (arrived.result() == null) {
           toHandOver.add(arrived);
         }
@@ -220,6 +236,7 @@ public final class AppendSession implements RouteFactory.Results {
       giveUp();
       return;
     }
+    holdsSeveral = slots.size() > 1;
     if (ticked) {
       ticked = false;
       ticking = false;
@@ -231,13 +248,16 @@ public final class AppendSession implements RouteFactory.Results {
     handOver();
     answerInOrder();
     sink.flush();
-    if (!ended && last && slots.isEmpty()) {
+    if ((last || sawUnknown) && slots.isEmpty()) {
       end();
     }
     tickWhileNeeded();
   }
 
   private void handOver() {
+    if (sawUnknown) {
+      refuseAfterUnknown();
+    }
     if (returned || pausing || toHandOver.isEmpty()) {
       return;
     }
@@ -246,8 +266,7 @@ public final class AppendSession implements RouteFactory.Results {
       return;
     }
     if (route != null && slots.size() == toHandOver.size() && !route.leadsToLeader()) {
-      route.finish();
-      route = null;
+      closeRoute();
     }
     if (route == null) {
       Optional<AppendRoute> found = node.routes().open(this, forwarded, window);
@@ -276,6 +295,16 @@ public final class AppendSession implements RouteFactory.Results {
     Slot slot;
     while ((slot = toHandOver.poll()) != null) {
       slot.setResult(node.answers().doesNotLead());
+    }
+  }
+
+  private void refuseAfterUnknown() {
+    Slot slot;
+    while ((slot = toHandOver.poll()) != null) {
+      slot.setResult(
+          node.answers()
+              .error(
+                  AppendResponses.unavailable("an append before this one has an unknown outcome")));
     }
   }
 
@@ -318,10 +347,7 @@ public final class AppendSession implements RouteFactory.Results {
         toHandOver.add(slot);
       }
     }
-    if (route != null) {
-      route.finish();
-      route = null;
-    }
+    closeRoute();
     returned = false;
     // Wait a tick: the next leader is not known yet.
     pausing = true;
@@ -334,6 +360,7 @@ public final class AppendSession implements RouteFactory.Results {
     for (Slot slot : slots) {
       if (slot.result() == null && slot.expired(now)) {
         if (slot.isOutAtAnotherNode() && isOverdue(slot, now)) {
+          sawUnknown = true;
           slot.setResult(
               node.answers()
                   .unknown("the deadline passed after the append was forwarded to the leader"));
@@ -349,7 +376,7 @@ public final class AppendSession implements RouteFactory.Results {
     }
     if (route != null && !route.leadsToLeader()) {
       returned = true;
-      route.overtaken(now);
+      route.overtaken(slots, now);
     }
   }
 
@@ -358,53 +385,27 @@ public final class AppendSession implements RouteFactory.Results {
     while ((slot = slots.peek()) != null && slot.result() instanceof Answered answered) {
       slots.remove();
       release(slot);
-      answer(slot, answered);
-      if (answered.effect() == Effect.UNKNOWN) {
-        endAfterUnknown();
-        return;
-      }
+      sink.answer(node.answers().ofItsLog(answered.response(), slot.destination()), slot.bytes());
     }
+    holdsSeveral = slots.size() > 1;
   }
 
-  private void answer(Slot slot, Answered answered) {
-    sink.answer(node.answers().ofItsLog(answered.response(), slot.destination()), slot.bytes());
-  }
-
-  /** Ends the session, since no append may overtake one with an unknown outcome. */
-  private void endAfterUnknown() {
-    Slot slot;
-    while ((slot = slots.poll()) != null) {
-      Answered answer = lastAnswer(slot);
-      release(slot);
-      answer(slot, answer);
+  private void closeRoute() {
+    if (route == null) {
+      return;
     }
-    toHandOver.clear();
-    if (route != null) {
+    if (sawUnknown) {
+      // It may still hold appends that timed out.
       route.abandon();
-      route = null;
+    } else {
+      route.finish();
     }
-    end();
-  }
-
-  private Answered lastAnswer(Slot slot) {
-    boolean withdrawn = slot.withdraw();
-    RouteResult result = slot.result();
-    if (result instanceof Answered answered) {
-      return answered;
-    }
-    if (withdrawn || result instanceof Returned) {
-      return node.answers()
-          .error(AppendResponses.unavailable("an append before this one has an unknown outcome"));
-    }
-    return node.answers()
-        .unknown("the append was handed to the cluster after one whose outcome is unknown");
+    route = null;
   }
 
   private void end() {
     ended = true;
-    if (route != null) {
-      route.finish();
-    }
+    closeRoute();
     whenEnded.accept(this);
     sink.flush();
     sink.ended();
@@ -438,7 +439,6 @@ public final class AppendSession implements RouteFactory.Results {
   }
 
   private void release(Slot slot) {
-    longestTimeout.remove(slot);
     if (slot.held()) {
       node.budget().release(slot.bytes());
     }

@@ -29,9 +29,6 @@ import java.util.function.Supplier;
  */
 final class ForwardStream implements AppendRoute, Slot.Attempt {
 
-  /** How long a former leader has to answer outstanding appends. */
-  private static final long LAST_ANSWERS_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   /**
    * A stream's dependencies.
    *
@@ -136,7 +133,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
    * may leave its connections open, and callers should not wait for those to time out.
    */
   @Override
-  public void overtaken(long nowNanos) {
+  public void overtaken(Iterable<Slot> slots, long nowNanos) {
     boolean anotherLeads =
         context.leadership().isHere()
             || context.leadership().leader().filter(now -> !now.equals(leader)).isPresent();

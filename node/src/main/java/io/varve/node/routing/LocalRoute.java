@@ -2,6 +2,7 @@ package io.varve.node.routing;
 
 import io.varve.node.pipeline.PendingAppend;
 import io.varve.node.pipeline.PipelineAnswer;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** Routes appends to the local pipeline. */
@@ -11,6 +12,9 @@ final class LocalRoute implements AppendRoute {
   private final Consumer<PendingAppend> pipeline;
   private final AppendResponses answers;
   private final RouteFactory.Results results;
+
+  /** When this node was first seen not to lead. */
+  private OptionalLong overtakenNanos = OptionalLong.empty();
 
   LocalRoute(
       Leadership leadership,
@@ -35,9 +39,21 @@ final class LocalRoute implements AppendRoute {
     return leadership.isHere();
   }
 
-  /** Does nothing: the pipeline always answers. */
+  /** Answers in place of a pipeline whose thread is stuck, as in a read from a hung disk. */
   @Override
-  public void overtaken(long nowNanos) {}
+  public void overtaken(Iterable<Slot> slots, long nowNanos) {
+    if (overtakenNanos.isEmpty()) {
+      overtakenNanos = OptionalLong.of(nowNanos);
+    } else if (nowNanos - overtakenNanos.getAsLong() > LAST_ANSWERS_NANOS) {
+      for (Slot slot : slots) {
+        if (slot.isOut()) {
+          results.resultCame(
+              slot,
+              answers.unknown("the leader changed after the append was handed to the cluster"));
+        }
+      }
+    }
+  }
 
   @Override
   public void finish() {}

@@ -9,7 +9,6 @@ final class Slot {
   private final Destination destination;
   private final Append append;
   private final int bytes;
-  private final long arrivalNanos;
   private final long deadlineNanos;
   private final boolean held;
   private volatile @Nullable RouteResult result;
@@ -18,12 +17,11 @@ final class Slot {
   private @Nullable Attempt attempt;
 
   /** A slot for an append that holds a share of the node's budget. */
-  Slot(Destination destination, Append append, int bytes, long arrivalNanos, long deadlineNanos) {
+  Slot(Destination destination, Append append, int bytes, long deadlineNanos) {
     this.destination = destination;
     this.append = append;
     this.held = true;
     this.bytes = bytes;
-    this.arrivalNanos = arrivalNanos;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -33,7 +31,6 @@ final class Slot {
     this.append = Append.getDefaultInstance();
     this.held = false;
     this.bytes = bytes;
-    this.arrivalNanos = 0;
     this.deadlineNanos = 0;
     this.result = answered;
   }
@@ -53,14 +50,6 @@ final class Slot {
 
   int bytes() {
     return bytes;
-  }
-
-  long arrivalNanos() {
-    return arrivalNanos;
-  }
-
-  long timeoutNanos() {
-    return deadlineNanos - arrivalNanos;
   }
 
   long deadlineNanos() {

@@ -52,6 +52,8 @@ public final class SimulatedNode {
   private final UnaryOperator<Replicator> between;
   private @Nullable Life life;
   private boolean endsStreamsAtFirstTimeout;
+  private boolean pipelineHangs;
+  private int responses;
 
   /**
    * A node whose process does not run.
@@ -77,6 +79,16 @@ public final class SimulatedNode {
   /** Behaves like nodes before 0.6: once an append times out, all behind it are unknown too. */
   public void endStreamsAtFirstTimeout() {
     endsStreamsAtFirstTimeout = true;
+  }
+
+  /** Blocks the pipeline's thread for good, as a read from a hung disk does. */
+  public void hangPipeline() {
+    pipelineHangs = true;
+  }
+
+  /** How many appends it has answered. */
+  public int responses() {
+    return responses;
   }
 
   /** Whether its process runs. */
@@ -108,7 +120,7 @@ public final class SimulatedNode {
       PipelineOptions options =
           PipelineOptions.defaults()
               .withClocksAndSalts(() -> Instant.EPOCH, time::nanoTime, () -> new byte[16]);
-      SteppedPipeline pipeline = new SteppedPipeline(replicator, options, this::later);
+      SteppedPipeline pipeline = new SteppedPipeline(replicator, options, this::onPipelineThread);
       this.router =
           new AppendRouter(
               id,
@@ -119,6 +131,16 @@ public final class SimulatedNode {
               address -> network.channel(id, address),
               RoutingOptions.defaults(),
               this);
+    }
+
+    private void onPipelineThread(long nanos, Runnable task) {
+      later(
+          nanos,
+          () -> {
+            if (!pipelineHangs) {
+              task.run();
+            }
+          });
     }
 
     private void later(long nanos, Runnable task) {
@@ -281,6 +303,7 @@ public final class SimulatedNode {
       @Override
       public void answer(AppendStreamResponse response, int appendBytes) {
         answered++;
+        responses++;
         if (!headersSent) {
           headersSent = true;
           answers.headers(frames ? Feature.announceAll(namingTheLeader()) : namingTheLeader());

@@ -15,6 +15,9 @@ import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,10 +25,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamTimeoutsTest {
 
   private static final List<String> NODES = List.of("n1:1", "n2:1", "n3:1");
+  private static final String UNKNOWN = ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN.name();
+  private static final String UNAVAILABLE = ErrorCode.ERROR_CODE_UNAVAILABLE.name();
 
   private final VirtualTime time = new VirtualTime(1);
   private final SimulatedNetwork network = new SimulatedNetwork(time);
   private final ModelRaft raft = new ModelRaft(time, network, NODES);
+  private final Map<String, SimulatedNode> nodes = new TreeMap<>();
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -48,25 +54,47 @@ class StreamTimeoutsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void busyStreamEndsAfterItsLongestTimeoutWithoutAnOutcome(boolean forwarded) {
-    Appends appends = open(forwarded, Duration.ofHours(1));
+  void slowCommitTimesOutBeforeClientsGiveUpAndSparesLaterAppends(boolean forwarded) {
+    Appends appends = open(forwarded, Duration.ofMillis(2_500));
 
     appends.send(100);
-    for (int i = 0; i < 4; i++) {
-      appends.send(5_000);
-      time.pass(Duration.ofSeconds(1));
+    // The first of these fills the pipeline, and the others queue.
+    for (int i = 0; i < 3; i++) {
+      time.pass(Duration.ofMillis(100));
+      appends.send(10_000);
     }
-    assertThat(appends.responses).isEmpty();
-    time.pass(Duration.ofMillis(1_100));
+    // Released clients abandon a stream 2 s after its oldest append's deadline.
+    time.pass(Duration.ofMillis(1_700));
+    assertThat(appends.outcomes()).containsExactly(UNKNOWN);
+    appends.send(10_000);
+    time.pass(Duration.ofSeconds(5));
 
-    assertThat(appends.responses.get(0).getError().getCode())
-        .isEqualTo(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
+    assertThat(appends.outcomes()).containsExactly(UNKNOWN, "2", "3", "4", UNAVAILABLE);
     assertThat(appends.ended).isTrue();
+    assertThat(raft.log().events()).hasSize(4);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void timeoutOfAnAnsweredAppendNoLongerCounts(boolean forwarded) {
+  void appendsBehindAnUnknownOneAreNotSentToTheNextLeader(boolean forwarded) {
+    Appends appends = open(forwarded, Duration.ofHours(1));
+
+    for (int millis : new int[] {100, 100, 10_000}) {
+      appends.send(millis);
+      time.pass(Duration.ofMillis(100));
+    }
+    time.pass(Duration.ofSeconds(2));
+    electAnotherThan(raft.leader().orElseThrow());
+    time.pass(Duration.ofSeconds(2));
+
+    assertThat(appends.outcomes()).containsExactly(UNKNOWN, UNKNOWN, UNAVAILABLE);
+    assertThat(appends.ended).isTrue();
+    assertThat(raft.log().events()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyUnansweredAppendTimesOutAtItsDeadline(boolean forwarded) {
     Appends appends = open(forwarded, Duration.ofSeconds(1));
 
     appends.send(60_000);
@@ -74,16 +102,41 @@ class StreamTimeoutsTest {
     appends.send(500);
     time.pass(Duration.ofMillis(600));
 
-    assertThat(appends.responses)
-        .extracting(response -> response.getError().getCode())
-        .containsExactly(ErrorCode.ERROR_CODE_UNSPECIFIED, ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
+    assertThat(appends.outcomes()).containsExactly("1", UNKNOWN);
+  }
+
+  @Test
+  void formerLeaderWithAHungPipelineAnswersItsAppends() {
+    Appends appends = open(false, Duration.ofHours(1));
+    String leader = raft.leader().orElseThrow();
+    appends.send(60_000);
+    time.pass(Duration.ofSeconds(1));
+    nodes.get(leader).hangPipeline();
+    appends.send(60_000);
+    time.pass(Duration.ofSeconds(1));
+
+    electAnotherThan(leader);
+    time.pass(Duration.ofMillis(2_500));
+
+    assertThat(appends.outcomes()).containsExactly(UNKNOWN, UNAVAILABLE);
+    assertThat(appends.ended).isTrue();
+  }
+
+  private void electAnotherThan(String leader) {
+    do {
+      raft.stepDown();
+      time.runUntil(() -> raft.leader().isPresent(), Duration.ofSeconds(2));
+    } while (raft.leader().orElseThrow().equals(leader));
   }
 
   private Appends open(boolean forwarded, Duration latency) {
     for (String id : NODES) {
-      new SimulatedNode(id, NODES, time, network, raft, r -> new SlowReplicator(r, time, latency))
-          .start();
+      nodes.put(
+          id,
+          new SimulatedNode(
+              id, NODES, time, network, raft, r -> new SlowReplicator(r, time, latency)));
     }
+    nodes.values().forEach(SimulatedNode::start);
     time.pass(Duration.ofSeconds(2));
     int leader = NODES.indexOf(raft.leader().orElseThrow());
     Appends appends = new Appends(NODES.get((leader + (forwarded ? 1 : 0)) % NODES.size()));
@@ -106,6 +159,17 @@ class StreamTimeoutsTest {
     void send(int timeoutMillis) {
       call.sendMessage(
           streamed(append("s", "T")).toBuilder().setTimeoutMillis(timeoutMillis).build());
+    }
+
+    /** Each response's position or error code. */
+    List<String> outcomes() {
+      return responses.stream()
+          .map(
+              response ->
+                  response.hasAppended()
+                      ? String.valueOf(response.getAppended().getFirstPosition())
+                      : response.getError().getCode().name())
+          .toList();
     }
 
     @Override
