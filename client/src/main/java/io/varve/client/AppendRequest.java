@@ -124,7 +124,7 @@ public record AppendRequest(
     }
   }
 
-  /** No append id: the append is sent at most once, and a lost result cannot be recovered. */
+  /** No append id: the append lands at most once, and a lost result cannot be recovered. */
   public enum None implements Identity {
     /** The singleton. */
     INSTANCE
@@ -202,8 +202,9 @@ public record AppendRequest(
     }
 
     /**
-     * Sends the append without an append id, and so only once, unless a move of its log rejects it.
-     * If the response is lost, the append fails with {@link OutcomeUnknownException}.
+     * Sends the append without an append id, and so only once, unless a move of its log or the
+     * orderly end of its stream keeps it from being appended. If the response is lost, the append
+     * fails with {@link OutcomeUnknownException}.
      */
     public Builder withoutAppendId() {
       this.identity = None.INSTANCE;

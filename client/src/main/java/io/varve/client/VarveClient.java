@@ -21,7 +21,7 @@ import java.util.concurrent.Flow;
  * <p><b>Retries.</b> Calls that are safe to retry are retried until the deadline, on another node
  * if necessary. Appends carry an append id or an {@link Origin}, so they land once however often
  * they are sent. An append {@linkplain AppendRequest.Builder#withoutAppendId() without one} is sent
- * again only if a move of its log rejected it.
+ * again only if a move of its log, or the orderly end of its stream, kept it from being appended.
  *
  * <p><b>Order.</b> Appends are sent in submission order on one stream to the leader, and land in
  * that order, even when resent after lost responses. Only an append that a node rejected as

@@ -40,6 +40,7 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
   private boolean ready;
   private boolean ending;
   private boolean answeredAny;
+  private boolean endedNormally;
   private boolean flushScheduled;
   private long leaderCheckedNanos;
   private @Nullable AppendFrame gathered;
@@ -70,6 +71,11 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
 
   boolean answeredAny() {
     return answeredAny;
+  }
+
+  /** Whether the node closed the call with OK, so that no unanswered append has landed. */
+  boolean endedNormally() {
+    return endedNormally;
   }
 
   /** Whether no further stream may join. */
@@ -191,11 +197,13 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
   public void onClose(Status status, Metadata trailers) {
     nodes.learn(trailers);
     onThread(
-        () ->
-            end(
-                status.isOk()
-                    ? Failure.local(address + " ended the stream")
-                    : Failure.of(status, trailers)));
+        () -> {
+          endedNormally = status.isOk();
+          end(
+              endedNormally
+                  ? Failure.local(address + " ended the stream")
+                  : Failure.of(status, trailers));
+        });
   }
 
   private void end(Failure failure) {

@@ -30,7 +30,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     EXPLICIT,
     /** By its events' sequence numbers in a local buffer. */
     ORIGIN,
-    /** Not identified, and therefore sent again only if a move has rejected it. */
+    /** Not identified, and therefore sent again only if a move or an ending stream rejected it. */
     NONE
   }
 
@@ -57,7 +57,10 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   /** When the response to the current attempt is due. */
   long answerDueNanos;
 
-  /** How often the append was sent under its id, not counting rejections by a move. */
+  /**
+   * How often the append was sent under its id, not counting rejections by a move or an ending
+   * stream.
+   */
   int sends;
 
   /** All attempts, including those that found no node. */

@@ -5,6 +5,7 @@ import io.grpc.Deadline;
 import io.varve.client.ClientClosedException;
 import io.varve.client.InternalException;
 import io.varve.client.OverloadedException;
+import io.varve.client.UnavailableException;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Alarm;
 import io.varve.client.internal.transport.ClientSettings;
@@ -393,8 +394,10 @@ public final class Appender implements AppendStream.Owner {
     boolean moved = failure.retriable() && !reported.retriable();
     boolean sealed =
         reported.exception() instanceof OverloadedException && error.getField().equals("log");
-    if ((moved || sealed) && !op.maybeLanded) {
-      // The node appended nothing, so even an append without an id can wait for the move.
+    boolean streamIsEnding =
+        endReason != null && reported.exception() instanceof UnavailableException;
+    if ((moved || sealed || streamIsEnding) && !op.maybeLanded) {
+      // The node appended nothing, so even an append without an id can be sent again.
       op.sends = 0;
     }
     if (moved) {
@@ -407,7 +410,7 @@ public final class Appender implements AppendStream.Owner {
     // An internal error also leaves the outcome unknown.
     op.maybeLanded |= unknown || error.getCode() == ErrorCode.ERROR_CODE_INTERNAL;
     if (unknown) {
-      // The node will reject all later appends and then end the stream.
+      // The node answers the appends it has dispatched, rejects later ones, and ends the stream.
       endReason = failure;
       draining = true;
     }
@@ -596,7 +599,10 @@ public final class Appender implements AppendStream.Owner {
         results.fail(op, failure.exception());
         continue;
       }
-      op.maybeLanded = true;
+      op.maybeLanded |= !ended.call().endedNormally();
+      if (!op.maybeLanded) {
+        op.sends = 0;
+      }
       if (AppendRetry.unanswered(op, maxAttempts) == AppendRetry.Next.SEND_AGAIN) {
         line.again().add(op);
       } else {

@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One append's deadline must not fail the others. Runs in virtual time. */
 class AppendRecoveryTest {
@@ -56,6 +57,25 @@ class AppendRecoveryTest {
 
     time.pass(TIMEOUT);
     assertThat(withoutId.join().orThrow().firstPosition()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void appendsWithoutIdSurviveTheEndOfTheirStream(boolean earlierOneInFlight) {
+    SimulatedNode node = start(Duration.ofSeconds(2), false);
+    AppendOp hurried = append(Duration.ofMillis(200), AppendRequest.Automatic.INSTANCE);
+    List<AppendOp> withoutId = new ArrayList<>();
+    if (earlierOneInFlight) {
+      withoutId.add(append(TIMEOUT, AppendRequest.None.INSTANCE));
+    }
+    // The next append and the unknown outcome cross on the network.
+    assertThat(time.runUntil(() -> node.responses() > 0, TIMEOUT)).isTrue();
+    withoutId.add(append(TIMEOUT, AppendRequest.None.INSTANCE));
+    time.pass(TIMEOUT);
+
+    assertThat(hurried).isCompletedExceptionally();
+    assertThat(withoutId).extracting(op -> op.join().orThrow().firstPosition()).isSorted();
+    assertThat(raft.log().events()).doesNotHaveDuplicates();
   }
 
   private SimulatedNode start(Duration latency, boolean oldNode) {
