@@ -37,6 +37,7 @@ final class Coordinator {
 
   private final LeaderContext leader;
   private final LongSupplier nanoTime;
+  private final long maxGapNanos;
   private final GroupCounters counters;
 
   /** In the order in which they use a round's budget. */
@@ -44,14 +45,34 @@ final class Coordinator {
 
   private @Nullable GroupJournal journal;
   private boolean hasWritten;
+  private long lastNanos;
   private long seenIndex;
   private long seenMoveEpoch;
   private long seenDefaultChanges;
 
-  Coordinator(LeaderContext leader, LongSupplier nanoTime, GroupCounters counters) {
+  /**
+   * Creates a coordinator without running groups.
+   *
+   * @param maxGapNanos time beyond this between two of its steps counts as a stall of the leader
+   */
+  Coordinator(
+      LeaderContext leader, LongSupplier nanoTime, long maxGapNanos, GroupCounters counters) {
     this.leader = leader;
     this.nanoTime = nanoTime;
+    this.maxGapNanos = maxGapNanos;
     this.counters = counters;
+    this.lastNanos = nanoTime.getAsLong();
+  }
+
+  /** Reads the clock, and reports a stall to the groups before anything can expire by it. */
+  private long now() {
+    long now = nanoTime.getAsLong();
+    long stall = now - lastNanos - maxGapNanos;
+    lastNanos = now;
+    if (stall > 0) {
+      running.values().forEach(group -> group.stalled(stall));
+    }
+    return now;
   }
 
   // ---- consumers ----
@@ -63,9 +84,9 @@ final class Coordinator {
     }
     try {
       if (request.hasJoin()) {
-        groupToJoin(worker).join(worker, request.getJoin().getClaimsList(), nanoTime.getAsLong());
+        groupToJoin(worker).join(worker, request.getJoin().getClaimsList(), now());
       }
-      groupOf(worker).ifPresent(group -> group.hear(worker, request, nanoTime.getAsLong()));
+      groupOf(worker).ifPresent(group -> group.hear(worker, request, now()));
     } catch (ErrorException refused) {
       worker.fail(refused.error());
       lose(worker);
@@ -108,7 +129,7 @@ final class Coordinator {
 
   void lose(ConsumerSession worker) {
     worker.fail(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the call has ended"));
-    groupOf(worker).ifPresent(group -> group.lose(worker, nanoTime.getAsLong()));
+    groupOf(worker).ifPresent(group -> group.lose(worker, now()));
   }
 
   private Optional<RunningGroup> groupOf(ConsumerSession worker) {
@@ -131,8 +152,7 @@ final class Coordinator {
   }
 
   private RunningGroup load(GroupKey key, Group definition) {
-    RunningGroup group =
-        new RunningGroup(definition, journal(), counters, leader::now, nanoTime.getAsLong());
+    RunningGroup group = new RunningGroup(definition, journal(), counters, leader::now, now());
     running.put(key, group);
     return group;
   }
@@ -188,14 +208,14 @@ final class Coordinator {
     followMoves();
     Optional<Set<String>> moved = moved();
     RoundBudget budget = new RoundBudget();
-    long planned = nanoTime.getAsLong();
+    long planned = now();
     for (RunningGroup group : running.values()) {
       group.lanes().moved(moved);
       group.plan(budget, planned);
     }
     write(running.values().stream().anyMatch(RunningGroup::hasNews));
 
-    long now = nanoTime.getAsLong();
+    long now = now();
     long rest = LONGEST_REST_NANOS;
     for (RunningGroup group : running.values()) {
       group.release(now);

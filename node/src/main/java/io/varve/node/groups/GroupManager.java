@@ -82,7 +82,12 @@ public final class GroupManager implements AutoCloseable {
 
   private GroupManager(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
     this.leader = leader;
-    this.coordinator = new Coordinator(leader, System::nanoTime, GroupCounters.in(metrics));
+    this.coordinator =
+        new Coordinator(
+            leader,
+            System::nanoTime,
+            2 * Coordinator.LONGEST_REST_NANOS,
+            GroupCounters.in(metrics));
     this.changes = new GroupChanges(leader, coordinator);
     this.moves = new GroupMoves(coordinator, changes);
     this.thread = new GroupThread(leader, coordinator);

@@ -1,5 +1,6 @@
 package io.varve.node.groups;
 
+import com.google.common.collect.Iterables;
 import io.varve.node.wire.Fields;
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Claim;
@@ -33,6 +34,9 @@ final class OpenDeliveries {
   /** How long a resumable consumer can claim its deliveries. */
   static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** A stall this long can make a handler's own calls to the cluster fail. */
+  private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
   /** A delivery without its events. */
   private static final class Open {
     final long number;
@@ -44,6 +48,9 @@ final class OpenDeliveries {
 
     /** Whether only this delivery can have caused its loss or timeout. */
     boolean isolated;
+
+    /** Whether an outage or a leader change may cause it to fail. That costs no attempt. */
+    boolean interrupted;
 
     long deadlineNanos;
 
@@ -129,7 +136,12 @@ final class OpenDeliveries {
   private void claimHeld(ConsumerSession worker, Claim claim, Lane lane, long nowNanos) {
     lanes.touch(lane);
     lane.claim(claim)
-        .ifPresent(parcel -> keep(new Open(claim.getDelivery(), lane, parcel, worker), nowNanos));
+        .ifPresent(
+            parcel -> {
+              Open held = new Open(claim.getDelivery(), lane, parcel, worker);
+              held.interrupted = true;
+              keep(held, nowNanos);
+            });
   }
 
   private void keep(Open delivery, long nowNanos) {
@@ -208,6 +220,15 @@ final class OpenDeliveries {
     }
   }
 
+  /** Extends all timeouts by a stall of the leader. */
+  void stalled(long nanos) {
+    boolean outage = nanos >= Math.min(OUTAGE_NANOS, answerNanos / 2);
+    for (Open delivery : Iterables.concat(open.values(), detached.values())) {
+      delivery.deadlineNanos += nanos;
+      delivery.interrupted |= outage;
+    }
+  }
+
   /** Fails overdue deliveries, and ends backoffs. */
   void expire(long nowNanos) {
     // The hold counts towards the backoff.
@@ -252,7 +273,7 @@ final class OpenDeliveries {
 
   /** Keeps the coming failure from counting towards parking if another event may have caused it. */
   private static void suspect(Open delivery) {
-    if (!delivery.isolated) {
+    if (!delivery.isolated && !delivery.interrupted) {
       PendingSource source = delivery.source;
       source.losses++;
       source.suspect = source.losses >= Isolation.LOSSES_OF_SUSPECT;
@@ -282,6 +303,9 @@ final class OpenDeliveries {
     counters.failed().inc();
     Lane lane = delivery.lane;
     PendingSource source = delivery.source;
+    if (delivery.interrupted) {
+      source.losses++;
+    }
     lane.failed(source, shortened(error));
     if (source.failures - source.losses < group.getAttempts()) {
       double doubled =

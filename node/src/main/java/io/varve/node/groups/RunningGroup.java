@@ -41,10 +41,12 @@ final class RunningGroup {
   private final Lanes lanes;
   private final OpenDeliveries deliveries;
   private final Isolation isolation;
-  private final long loadedNanos;
 
   /** In the order in which they are offered deliveries. */
   private final Deque<ConsumerSession> workers = new ArrayDeque<>();
+
+  /** Until this time, consumers can claim the deliveries of the previous leader. */
+  private long holdsUntilNanos;
 
   private long usedNanos;
 
@@ -62,7 +64,7 @@ final class RunningGroup {
     this.deliveries = new OpenDeliveries(group, lanes, counters, this::wallMicros);
     this.isolation =
         new Isolation(lanes, workers, this::deliver, GroupRequests.nanos(group.getTimeToAnswer()));
-    this.loadedNanos = nowNanos;
+    this.holdsUntilNanos = nowNanos + OpenDeliveries.HOLD_NANOS;
     this.usedNanos = nowNanos;
   }
 
@@ -149,12 +151,18 @@ final class RunningGroup {
     }
   }
 
+  /** Takes the time in which the leader could not hear its consumers out of their timeouts. */
+  void stalled(long nanos) {
+    holdsUntilNanos += nanos;
+    deliveries.stalled(nanos);
+  }
+
   // ---- a round ----
 
   /** Expires overdue deliveries and backoffs, then assigns deliveries as credit allows. */
   void plan(RoundBudget budget, long nowNanos) {
     deliveries.expire(nowNanos);
-    if (nowNanos - loadedNanos >= OpenDeliveries.HOLD_NANOS) {
+    if (nowNanos - holdsUntilNanos >= 0) {
       lanes.stopHolding();
     }
     lanes.retryParked(wallMicros());

@@ -30,6 +30,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -175,10 +176,15 @@ final class SimulatedLeader implements Replicator {
   /** Applies a command, or throws. */
   Function<Command.Builder, List<AppendOutcome>> raft;
 
+  /** A leader that never stalls, however far the test moves the clock between rounds. */
   SimulatedLeader(World world) {
+    this(world, Duration.ofDays(1_000));
+  }
+
+  SimulatedLeader(World world, Duration maxGap) {
     LeaderContext leading =
         new LeaderContext(this, world.core.reader(), world.core.logs(), world::now);
-    this.coordinator = new Coordinator(leading, () -> world.nanos, counters);
+    this.coordinator = new Coordinator(leading, () -> world.nanos, maxGap.toNanos(), counters);
     this.changes = new GroupChanges(leading, coordinator);
     this.raft = world::apply;
   }
