@@ -47,6 +47,7 @@ public final class ApiServer implements AutoCloseable {
   private final ForwardedConsumers consumers = new ForwardedConsumers();
   private final ApiOptions options;
   private final LeaderRouter leader;
+  private final ConsumerWatch consumerWatch;
   private final Dispatcher dispatcher;
   private final Server server;
 
@@ -54,9 +55,11 @@ public final class ApiServer implements AutoCloseable {
       throws IOException {
     this.options = options;
     this.leader = new LeaderRouter(services.router());
+    this.consumerWatch = new ConsumerWatch(services.router());
     this.dispatcher = new Dispatcher(services.handlers(), leader, options.blockingThreads());
     addServices(transport, services);
     this.server = transport.build().start();
+    consumerWatch.start();
   }
 
   /**
@@ -114,7 +117,8 @@ public final class ApiServer implements AutoCloseable {
     List<ServerServiceDefinition> forClients =
         List.of(
             new LogService(services.gates(), services.router(), services.reads()).definition(),
-            new GroupService(handlers.groups(), handlers.groupRequests(), leader, consumers)
+            new GroupService(
+                    handlers.groups(), handlers.groupRequests(), leader, consumers, consumerWatch)
                 .bindService(),
             new ClusterServiceGrpc.ClusterServiceImplBase() {}.bindService(),
             new MoveServiceGrpc.MoveServiceImplBase() {}.bindService(),
@@ -157,6 +161,7 @@ public final class ApiServer implements AutoCloseable {
       server.shutdownNow();
       Thread.currentThread().interrupt();
     }
+    consumerWatch.close();
     dispatcher.close();
   }
 }

@@ -16,6 +16,7 @@ final class ConsumerSink<T> implements MessageSink<T> {
   private final Optional<AuthenticatedCall<?, ?>> caller = AuthenticatedCall.current();
 
   private boolean over;
+  private volatile boolean refused;
   private volatile Runnable onBroken = () -> {};
 
   ConsumerSink(ServerCallStreamObserver<T> call) {
@@ -56,9 +57,14 @@ final class ConsumerSink<T> implements MessageSink<T> {
     }
   }
 
-  /** Fails the call because of an invalid request. Its handler sees a cancellation. */
+  synchronized boolean isOver() {
+    return over || sink.isCancelled();
+  }
+
+  /** Fails the call. Its handler sees a cancellation. */
   void refuse(Error error) {
     failed(error);
+    refused = true;
     onBroken.run();
   }
 
@@ -71,5 +77,8 @@ final class ConsumerSink<T> implements MessageSink<T> {
   public void onCancel(Runnable action) {
     onBroken = action;
     sink.onCancel(action);
+    if (refused) {
+      action.run();
+    }
   }
 }

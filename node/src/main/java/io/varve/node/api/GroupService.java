@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRequests;
 import io.varve.node.read.MessageSink;
+import io.varve.node.routing.Leader;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
 import io.varve.proto.v1.AnswerDeliveriesResponse;
@@ -30,16 +31,19 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
   private final GroupRequests requests;
   private final LeaderRouter leader;
   private final ForwardedConsumers forwarded;
+  private final ConsumerWatch watch;
 
   GroupService(
       GroupManager groups,
       GroupRequests requests,
       LeaderRouter leader,
-      ForwardedConsumers forwarded) {
+      ForwardedConsumers forwarded,
+      ConsumerWatch watch) {
     this.groups = groups;
     this.requests = requests;
     this.leader = leader;
     this.forwarded = forwarded;
+    this.watch = watch;
   }
 
   @Override
@@ -48,7 +52,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
         (ServerCallStreamObserver<ConsumeResponse>) responses;
     ConsumerSink<ConsumeResponse> sink = new ConsumerSink<>(call);
     Predicate<String> mayUse = CallContext.visibleLogs();
-    Optional<Channel> elsewhere = leader.elsewhere();
+    Optional<Channel> elsewhere = route(sink);
     return new ConsumeServerCall(
         call,
         sink,
@@ -101,10 +105,16 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
       sink.failed(refused.error());
       return;
     }
-    leader
-        .elsewhere()
+    route(sink)
         .ifPresentOrElse(
             channel -> forwarded.call(channel, method, request, sink),
             () -> here.accept(new GatheringSink<>(sink, response)));
+  }
+
+  /** Returns the channel on which to forward a call; empty if it stays here. */
+  private Optional<Channel> route(ConsumerSink<?> call) {
+    Optional<Leader> elsewhere = leader.elsewhere();
+    watch.add(call, elsewhere);
+    return elsewhere.map(leader::channelTo);
   }
 }

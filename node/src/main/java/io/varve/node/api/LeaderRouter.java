@@ -12,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.varve.node.routing.AppendRouter;
+import io.varve.node.routing.Leader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,9 @@ final class LeaderRouter {
     while (true) {
       try {
         return elsewhere()
-            .map(leader -> ClientCalls.blockingUnaryCall(leader, method, options, request))
+            .map(
+                leader ->
+                    ClientCalls.blockingUnaryCall(channelTo(leader), method, options, request))
             .orElseGet(here);
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() != Status.Code.UNAVAILABLE
@@ -59,16 +62,17 @@ final class LeaderRouter {
     }
   }
 
-  /** The channel on which the current call is forwarded; empty if it stays here. Never blocks. */
-  Optional<Channel> elsewhere() {
+  /** The node to which the current call is forwarded; empty if it stays here. Never blocks. */
+  Optional<Leader> elsewhere() {
     return router
         .leader()
-        .filter(leader -> !leader.id().equals(router.nodeId()) && !CallContext.isForwarded())
-        .map(
-            leader ->
-                ClientInterceptors.intercept(
-                    router.channelTo(leader),
-                    MetadataUtils.newAttachHeadersInterceptor(
-                        CallContext.forwardingHeaders(router.nodeId()))));
+        .filter(leader -> !leader.id().equals(router.nodeId()) && !CallContext.isForwarded());
+  }
+
+  /** Returns a channel that forwards as the current call's caller. */
+  Channel channelTo(Leader leader) {
+    return ClientInterceptors.intercept(
+        router.channelTo(leader),
+        MetadataUtils.newAttachHeadersInterceptor(CallContext.forwardingHeaders(router.nodeId())));
   }
 }

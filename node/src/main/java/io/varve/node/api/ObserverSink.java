@@ -57,6 +57,10 @@ final class ObserverSink<T> implements MessageSink<T> {
     }
   }
 
+  boolean isCancelled() {
+    return cancelled;
+  }
+
   @Override
   public String caller() {
     return caller;
