@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -50,6 +51,9 @@ final class AppendEndpoint implements Endpoint {
 
   private static final Pattern VERSION = Pattern.compile("0|[1-9][0-9]{0,18}");
   private static final Pattern KEY = Pattern.compile("\"([^\"]*)\"|([^\"]*)");
+
+  /** A caller that disconnects sooner has not timed out, but may be a page that is closing. */
+  private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Workers parsing;
   private final AppendMetrics metrics;
@@ -190,23 +194,44 @@ final class AppendEndpoint implements Endpoint {
             client ->
                 (known.isPresent()
                         ? CompletableFuture.completedFuture(known.getAsLong())
-                        : client.recentHeadAsync())
-                    .thenCompose(
+                        : unlessAbandoned(exchange, client.recentHeadAsync()))
+                    .thenApply(
                         position ->
-                            client.appendAsync(
-                                new AppendRequest(
-                                    body.events().stream()
-                                        .map(exchange.caller()::attributed)
-                                        .toList(),
-                                    conditions,
-                                    new AppendRequest.Explicit(new AppendId(id, position)),
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    body.reaction(),
-                                    body.timers().stream()
-                                        .map(timer -> timer.mapEvent(exchange.caller()::attributed))
-                                        .toList())))
+                            request(exchange.caller(), body, conditions, new AppendId(id, position)))
+                    .thenCompose(request -> unlessAbandoned(exchange, client.appendAsync(request)))
                     .thenApply(result -> answer(client, source, result)));
+  }
+
+  private static AppendRequest request(
+      Caller caller, AppendBody body, List<Condition> conditions, AppendId id) {
+    return new AppendRequest(
+        body.events().stream().map(caller::attributed).toList(),
+        conditions,
+        new AppendRequest.Explicit(id),
+        Optional.empty(),
+        Optional.empty(),
+        body.reaction(),
+        body.timers().stream().map(timer -> timer.mapEvent(caller::attributed)).toList());
+  }
+
+  /**
+   * Cancels a step if the caller gives up waiting, so that a backlog holds no work for callers that
+   * have gone. An append that was already sent still commits.
+   */
+  private static <T> CompletableFuture<T> unlessAbandoned(
+      Exchange exchange, CompletableFuture<T> step) {
+    long began = exchange.context().log().partial().requestStartTimeNanos();
+    var unused =
+        exchange
+            .context()
+            .whenRequestCancelling()
+            .thenRun(
+                () -> {
+                  if (System.nanoTime() - began >= MIN_WAIT_NANOS) {
+                    step.cancel(false);
+                  }
+                });
+    return step;
   }
 
   private HttpResponse answer(VarveClient client, Optional<String> source, AppendResult result) {
