@@ -197,7 +197,8 @@ final class AppendEndpoint implements Endpoint {
                         : unlessAbandoned(exchange, client.recentHeadAsync()))
                     .thenApply(
                         position ->
-                            request(exchange.caller(), body, conditions, new AppendId(id, position)))
+                            request(
+                                exchange.caller(), body, conditions, new AppendId(id, position)))
                     .thenCompose(request -> unlessAbandoned(exchange, client.appendAsync(request)))
                     .thenApply(result -> answer(client, source, result)));
   }
