@@ -552,6 +552,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   @Override
+  public long applyNanosPerAppend() {
+    return pending.applyNanosPerAppend();
+  }
+
+  @Override
   public Optional<String> holdsBack() {
     return restore.why();
   }

@@ -45,6 +45,11 @@ public interface Replicator {
     return Optional.empty();
   }
 
+  /** The time per append that applying the last entry took; 0 if unknown. Never blocks. */
+  default long applyNanosPerAppend() {
+    return 0;
+  }
+
   /** The leader's id, if known. */
   Optional<String> leader();
 

@@ -228,7 +228,7 @@ final class Batcher {
 
   private void handOverWhatHasQueued() {
     while (mayHandOver() && !queue.isEmpty()) {
-      Optional<InFlightEntry> entry = entries.next();
+      Optional<InFlightEntry> entry = entries.next(replicator.applyNanosPerAppend());
       if (entry.isEmpty()) {
         return;
       }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Builds the next Raft entry from queued appends, with its timestamp and salt seed. */
@@ -19,6 +20,12 @@ final class EntryBuilder {
   private static final NotAppended EXPIRED =
       new NotAppended(
           Reason.DEADLINE_EXCEEDED, "the deadline passed while the append was still queued");
+
+  /** Entries that take much longer to apply would outlast their callers' deadlines. */
+  private static final long MAX_APPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** A stall of the store is no cost per append, and must not end batching. */
+  private static final int MIN_APPENDS = 16;
 
   private final AppendQueue queue;
   private final AdmissionCheck admission;
@@ -45,9 +52,15 @@ final class EntryBuilder {
     this.metrics = metrics;
   }
 
-  /** The next entry; empty if no queued append is eligible. */
-  Optional<InFlightEntry> next() {
-    List<PendingAppend> taken = new ArrayList<>(Math.min(queue.size(), options.maxEntryAppends()));
+  /**
+   * The next entry; empty if no queued append is eligible.
+   *
+   * @param applyNanosPerAppend the expected cost of an append; 0 if unknown
+   */
+  Optional<InFlightEntry> next(long applyNanosPerAppend) {
+    long affordable = Math.max(MIN_APPENDS, MAX_APPLY_NANOS / Math.max(1, applyNanosPerAppend));
+    int maxAppends = (int) Math.min(options.maxEntryAppends(), affordable);
+    List<PendingAppend> taken = new ArrayList<>(Math.min(queue.size(), maxAppends));
     AppendBatch.Builder batch = AppendBatch.newBuilder();
     long now = options.nanoTime().getAsLong();
     long revision = admission.revision();
@@ -55,7 +68,7 @@ final class EntryBuilder {
     long earliestDeadline = 0;
     long bytes = 0;
     PendingAppend append;
-    while (taken.size() < options.maxEntryAppends() && (append = queue.peek()) != null) {
+    while (taken.size() < maxAppends && (append = queue.peek()) != null) {
       if (!taken.isEmpty() && bytes + append.bytes() > options.maxEntryBytes()) {
         break;
       }

@@ -33,6 +33,10 @@ public final class PendingEntries implements ApplyListener {
   private final List<LongConsumer> headListeners = new CopyOnWriteArrayList<>();
   private final AppliedIndexWaiters applied;
   private volatile @Nullable Histogram applyTime;
+  private volatile long applyNanosPerAppend;
+
+  /** Of the entry whose outcomes come next. Confined to the apply thread. */
+  private long applyNanos;
 
   static final class Pending {
     private final long callId;
@@ -111,6 +115,11 @@ public final class PendingEntries implements ApplyListener {
     applyTime = histogram;
   }
 
+  /** The time per append that applying the last entry with appends took; 0 before the first. */
+  public long applyNanosPerAppend() {
+    return applyNanosPerAppend;
+  }
+
   public void addHeadListener(LongConsumer listener) {
     headListeners.add(listener);
   }
@@ -127,6 +136,9 @@ public final class PendingEntries implements ApplyListener {
 
   @Override
   public void onOutcomes(ClientInvocationId id, List<AppendOutcome> outcomes) {
+    if (!outcomes.isEmpty()) {
+      applyNanosPerAppend = applyNanos / outcomes.size();
+    }
     if (id.getClientId().equals(clientId)) {
       Pending entry = pending.remove(id.getLongId());
       if (entry != null) {
@@ -137,6 +149,7 @@ public final class PendingEntries implements ApplyListener {
 
   @Override
   public void onApplyTime(long nanos) {
+    applyNanos = nanos;
     Histogram histogram = applyTime;
     if (histogram != null) {
       histogram.update(nanos);

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class AppendPipelineTest {
@@ -219,6 +221,19 @@ class AppendPipelineTest {
     GatedReplicator.Entry third = raft.take();
     assertThat(third.names()).containsExactly("n" + options.maxEntryAppends());
     third.land();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 50", "1000, 16"})
+  void expensiveAppendsGetSmallerEntries(int millisPerAppend, int perEntry) throws Exception {
+    submit("first");
+    GatedReplicator.Entry first = raft.take();
+    submit(IntStream.range(0, 100).mapToObj(i -> "n" + i).toArray(String[]::new));
+
+    raft.applyNanosPerAppend = Duration.ofMillis(millisPerAppend).toNanos();
+    first.land();
+
+    assertThat(raft.take().names()).hasSize(perEntry);
   }
 
   @Test

@@ -46,6 +46,7 @@ final class GatedReplicator implements Replicator {
   private final BlockingQueue<Entry> handedOver = new LinkedBlockingQueue<>();
   private final AtomicInteger announcements = new AtomicInteger();
   private volatile boolean leads = true;
+  volatile long applyNanosPerAppend;
 
   /** The next entry handed over; fails the test when none comes. */
   Entry take() throws InterruptedException {
@@ -72,6 +73,11 @@ final class GatedReplicator implements Replicator {
   @Override
   public boolean leads() {
     return leads;
+  }
+
+  @Override
+  public long applyNanosPerAppend() {
+    return applyNanosPerAppend;
   }
 
   @Override
