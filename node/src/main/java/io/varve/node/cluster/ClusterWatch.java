@@ -81,7 +81,7 @@ final class ClusterWatch implements AutoCloseable {
   }
 
   void start() {
-    peerJob.every(INTERVAL, this::probe);
+    peerJob.repeat(INTERVAL, this::probe);
     diskJob.every(INTERVAL, this::checkDisk);
   }
 
@@ -99,10 +99,15 @@ final class ClusterWatch implements AutoCloseable {
     return snapshotSpaceBytes;
   }
 
-  private void probe() {
+  /**
+   * Returns the pause before the next round, so that a slow network does not delay the listener.
+   */
+  private Duration probe() {
+    long began = peerJob.nanoTime();
     answers = peers.probe(PROBE_DEADLINE);
     members.learn(answers.values());
     listener.accept(answers);
+    return INTERVAL.minusNanos(peerJob.nanoTime() - began);
   }
 
   private void checkDisk() {

@@ -189,7 +189,9 @@ class PartialFailuresTest {
         () ->
             metric(follower, "varve_raft_last_index")
                 .equals(metric(leader.node(), "varve_raft_last_index")));
-    assertThat(metric(follower, "varve_raft_apply_lag_entries").orElseThrow()).isGreaterThan(120);
+    Eventually.holds(
+        follower + " to learn the commit index",
+        () -> metric(follower, "varve_raft_apply_lag_entries").orElseThrow() > 120);
 
     leader.node().kill();
     resume.run();
