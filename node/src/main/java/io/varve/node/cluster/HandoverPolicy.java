@@ -32,9 +32,6 @@ final class HandoverPolicy {
   /** The checks under load among which those are counted. Packet loss delays entries in bursts. */
   private static final int WINDOW = 24;
 
-  /** Consecutive fast checks which show that the last handover helped. */
-  private static final int FAST_CHECKS = 10;
-
   /** A follower is catching up if it lacks what the leader had applied this many checks ago. */
   private static final int CATCH_UP_CHECKS = 10;
 
@@ -60,7 +57,6 @@ final class HandoverPolicy {
   private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
   private int handovers;
   private long backoffStartNanos;
-  private int fastChecks;
 
   /**
    * @param handovers the count of the previous leader
@@ -94,15 +90,11 @@ final class HandoverPolicy {
             .toList();
     boolean slow = delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= (hung ? 1 : majority);
     slowChecks.add(slow);
-    if (!slow) {
-      if (++fastChecks >= FAST_CHECKS) {
-        handovers = 0;
-      }
-      return Optional.empty();
+    int slowCount = Collections.frequency(slowChecks, true);
+    if (slowCount == 0 && slowChecks.size() == WINDOW) {
+      handovers = 0;
     }
-    fastChecks = 0;
-    if (Collections.frequency(slowChecks, true) < SLOW_CHECKS
-        || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
+    if (!slow || slowCount < SLOW_CHECKS || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
       return Optional.empty();
     }
     handovers++;

@@ -173,6 +173,16 @@ class HandoverPolicyTest {
   }
 
   @Test
+  void burstsOfOverloadDoNotEndTheBackoff() {
+    for (int burst = 0; burst < 60; burst++) {
+      run(ofSeconds(4), ofSeconds(1));
+      run(ofSeconds(6), FAST);
+    }
+
+    assertThat(handovers).hasSize(6);
+  }
+
+  @Test
   void hungLeaderBacksOffForAMinuteAtMost() {
     run(ofMinutes(5), ofSeconds(30));
 
@@ -184,9 +194,9 @@ class HandoverPolicyTest {
     run(ofSeconds(109), ofSeconds(1));
     handoverSeconds.clear();
 
-    run(ofSeconds(5), FAST);
+    run(ofSeconds(12), FAST);
     run(ofSeconds(4), ofSeconds(1));
 
-    assertThat(handoverSeconds).containsExactly(118L);
+    assertThat(handoverSeconds).containsExactly(125L);
   }
 }
