@@ -172,6 +172,9 @@ public final class AppendSession implements RouteFactory.Results {
 
   @Override
   public void resultCame(Slot slot, RouteResult result) {
+    if (result instanceof Returned && slot.result() != null) {
+      return; // It has timed out, and must not be queued again.
+    }
     boolean unknown = result instanceof Answered answered && answered.effect() == Effect.UNKNOWN;
     if (unknown) {
       sawUnknown = true;

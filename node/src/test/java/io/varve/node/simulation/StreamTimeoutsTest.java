@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,20 @@ class StreamTimeoutsTest {
     time.pass(Duration.ofMillis(2_500));
 
     assertThat(appends.outcomes()).containsExactly(UNKNOWN, UNAVAILABLE);
+    assertThat(appends.ended).isTrue();
+  }
+
+  @Test
+  void appendThatExpiresWhileConnectingToAFormerLeaderIsAnswered() {
+    Appends appends = open(true, Duration.ZERO);
+    String leader = raft.leader().orElseThrow();
+    NODES.forEach(node -> network.cut(leader, node));
+
+    appends.send(1_500);
+    time.pass(Duration.ofSeconds(2));
+
+    assertThat(raft.leader()).isPresent().isNotEqualTo(Optional.of(leader));
+    assertThat(appends.outcomes()).containsExactly(UNKNOWN);
     assertThat(appends.ended).isTrue();
   }
 
