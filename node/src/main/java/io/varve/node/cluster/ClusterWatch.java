@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -46,6 +47,7 @@ final class ClusterWatch implements AutoCloseable {
   private final Consumer<Boolean> pauseCompactions;
   private final Job peerJob = Scheduler.SYSTEM.job("cluster-watch");
   private final Job diskJob = Scheduler.SYSTEM.job("disk-watch");
+  private final Semaphore probed = new Semaphore(0);
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
   private volatile long snapshotSpaceBytes;
@@ -82,7 +84,7 @@ final class ClusterWatch implements AutoCloseable {
 
   void start() {
     peerJob.repeat(INTERVAL, this::probe);
-    diskJob.every(INTERVAL, this::checkDisk);
+    diskJob.every(Duration.ZERO, this::checkDiskAfterProbe);
   }
 
   /** The reason to reject appends, present while no majority has disk space. Never blocks. */
@@ -106,8 +108,20 @@ final class ClusterWatch implements AutoCloseable {
     long began = peerJob.nanoTime();
     answers = peers.probe(PROBE_DEADLINE);
     members.learn(answers.values());
+    probed.release();
     listener.accept(answers);
     return INTERVAL.minusNanos(peerJob.nanoTime() - began);
+  }
+
+  /** Whether a majority has disk space depends on the peers' latest responses. */
+  private void checkDiskAfterProbe() {
+    try {
+      probed.acquire();
+    } catch (InterruptedException closed) {
+      return;
+    }
+    probed.drainPermits();
+    checkDisk();
   }
 
   private void checkDisk() {
