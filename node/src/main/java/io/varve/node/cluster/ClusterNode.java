@@ -181,7 +181,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 halt),
             identity);
     this.restore = new RestoreWait(store.reader(), members, this::raft);
-    this.watchdog = new LeaderWatchdog(config.nodeId(), peers);
+    this.watchdog = new LeaderWatchdog(members, peers);
     this.watch =
         new ClusterWatch(
             config,

@@ -3,6 +3,7 @@ package io.varve.node.cluster;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -24,13 +25,18 @@ final class HandoverPolicy {
   private static final Duration HUNG = Duration.ofSeconds(5);
 
   /** A leader does more work than a follower, and its entries also wait for each other. */
-  private static final int RATIO = 4;
+  static final int RATIO = 4;
 
   /** Counts checks rather than time, because the process may have been paused. */
   private static final int SLOW_CHECKS = 8;
 
   /** The checks under load among which those are counted. Packet loss delays entries in bursts. */
   private static final int WINDOW = 24;
+
+  /**
+   * A delay is judged this many checks late, when the followers' reports cover the same entries.
+   */
+  private static final int REPORT_CHECKS = 2;
 
   /** A follower is catching up if it lacks what the leader had applied this many checks ago. */
   private static final int CATCH_UP_CHECKS = 10;
@@ -50,11 +56,12 @@ final class HandoverPolicy {
   record Follower(String id, Duration delay, OptionalLong appliedIndex) {}
 
   /** The decision to hand over; without a successor, to step down. */
-  record Handover(Optional<String> successor, Duration followersDelay) {}
+  record Handover(Optional<String> successor, Duration delay, Duration followersDelay) {}
 
   private final LongSupplier nanoTime;
   private final Queue<Long> appliedIndexes = EvictingQueue.create(CATCH_UP_CHECKS);
   private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
+  private final Queue<Optional<Duration>> unjudged = new ArrayDeque<>();
   private int handovers;
   private long backoffStartNanos;
 
@@ -73,12 +80,21 @@ final class HandoverPolicy {
   }
 
   /**
-   * @param delay the leader's time from proposal to apply; empty if nothing was proposed
+   * @param sample the leader's time from proposal to apply; empty if nothing was proposed
    * @param majority the number of voters that commit an entry
+   * @param sendsSnapshot whether a transfer is running, which competes for the network and would
+   *     start again under another leader
    */
   Optional<Handover> check(
-      Optional<Duration> delay, long appliedIndex, int majority, List<Follower> followers) {
+      Optional<Duration> sample,
+      long appliedIndex,
+      int majority,
+      List<Follower> followers,
+      boolean sendsSnapshot) {
     appliedIndexes.add(appliedIndex);
+    unjudged.add(sample);
+    Optional<Duration> delay =
+        unjudged.size() > REPORT_CHECKS ? unjudged.remove() : Optional.empty();
     if (delay.isEmpty()) {
       return Optional.empty();
     }
@@ -88,7 +104,10 @@ final class HandoverPolicy {
         followers.stream()
             .filter(follower -> follower.delay().compareTo(limit) < 0 && isCurrent(follower))
             .toList();
-    boolean slow = delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= (hung ? 1 : majority);
+    boolean slow =
+        hung
+            ? !faster.isEmpty()
+            : !sendsSnapshot && delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= majority;
     slowChecks.add(slow);
     int slowCount = Collections.frequency(slowChecks, true);
     if (slowCount == 0 && slowChecks.size() == WINDOW) {
@@ -100,7 +119,7 @@ final class HandoverPolicy {
     handovers++;
     slowChecks.clear();
     backoffStartNanos = nanoTime.getAsLong();
-    return Optional.of(handoverToOneOf(faster));
+    return Optional.of(handoverToOneOf(faster, delay.get()));
   }
 
   private boolean isCurrent(Follower follower) {
@@ -115,7 +134,7 @@ final class HandoverPolicy {
     return nanoTime.getAsLong() - backoffStartNanos < Comparators.min(backoff, max).toNanos();
   }
 
-  private static Handover handoverToOneOf(List<Follower> faster) {
+  private static Handover handoverToOneOf(List<Follower> faster, Duration delay) {
     return new Handover(
         faster.stream()
             .filter(follower -> follower.appliedIndex().isPresent())
@@ -123,6 +142,7 @@ final class HandoverPolicy {
                 Comparator.comparingLong((Follower one) -> one.appliedIndex().getAsLong())
                     .thenComparing(Follower::delay, Comparator.reverseOrder()))
             .map(Follower::id),
+        delay,
         faster.stream().map(Follower::delay).max(Comparator.naturalOrder()).orElseThrow());
   }
 }

@@ -9,6 +9,7 @@ import io.varve.node.membership.Peers;
 import io.varve.node.raft.RaftMember;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.Speed;
+import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import java.time.Duration;
 import java.util.Comparator;
@@ -37,9 +38,12 @@ final class LeaderWatchdog {
   private static final Duration UNKNOWN_DELAY = Duration.ofMillis(250);
 
   /** A follower that has not replied to Raft for this long cannot take over. */
-  private static final Duration MAX_SILENCE = Duration.ofSeconds(3);
+  private static final long MAX_SILENCE_MILLIS = 3_000;
 
-  private final String nodeId;
+  /** From this time to write and apply an entry, a node leaves elections to faster ones. */
+  private static final Duration SLOW = Duration.ofMillis(400);
+
+  private final Members members;
   private final Peers peers;
 
   /** Each peer's last reported delay, which outlasts the probes that a sick network loses. */
@@ -50,8 +54,8 @@ final class LeaderWatchdog {
   private volatile BooleanSupplier pipelineBlocked = () -> false;
   private volatile Speed speed = Speed.getDefaultInstance();
 
-  LeaderWatchdog(String nodeId, Peers peers) {
-    this.nodeId = nodeId;
+  LeaderWatchdog(Members members, Peers peers) {
+    this.members = members;
     this.peers = peers;
   }
 
@@ -66,39 +70,61 @@ final class LeaderWatchdog {
 
   /** Runs one check, with the responses to a probe that has just ended. */
   void check(RaftMember member, Map<String, ProbeResponse> answers) {
-    Optional<Duration> delay = member.sampleDelays(pipelineBlocked.getAsBoolean());
-    List<String> voters = member.configuration().voters();
-    int majority = voters.size() / 2 + 1;
-    Speed.Builder report = speed.toBuilder();
-    report.setDelayMillis(member.delays().local().plus(roundTrip(voters, answers)).toMillis());
     answers.forEach(
         (id, answer) -> {
           if (answer.hasSpeed()) {
             delays.put(id, Duration.ofMillis(answer.getSpeed().getDelayMillis()));
           }
         });
-    long term = member.term();
-    Optional<Handover> handover = Optional.empty();
+    Optional<Duration> delay = member.sampleDelays(pipelineBlocked.getAsBoolean());
+    Duration local = member.delays().local();
+    List<String> voters = member.configuration().voters();
+    speed =
+        speed.toBuilder().setDelayMillis(local.plus(roundTrip(voters, answers)).toMillis()).build();
+    member.setSlow(local.compareTo(SLOW) >= 0 && hasFasterFollower(answers, local));
     if (member.role() == MemberRole.MEMBER_ROLE_LEADER) {
-      if (policy == null || term != speed.getLeaderTerm()) {
-        policy = new HandoverPolicy(System::nanoTime, lastHandovers(answers));
-      }
-      handover =
-          policy.check(delay, member.appliedIndex(), majority, followers(member, voters, answers));
-      report.setLeaderTerm(term).setHandovers(policy.handovers());
+      checkLeader(member, delay, voters, answers);
     }
+  }
+
+  private boolean hasFasterFollower(Map<String, ProbeResponse> answers, Duration local) {
+    Duration limit = local.dividedBy(HandoverPolicy.RATIO);
+    return answers.values().stream()
+        .filter(peer -> Members.votes(peer) && peer.getRole() != MemberRole.MEMBER_ROLE_LEADER)
+        .anyMatch(peer -> delayOf(peer.getNodeId()).compareTo(limit) < 0);
+  }
+
+  private void checkLeader(
+      RaftMember leader,
+      Optional<Duration> delay,
+      List<String> voters,
+      Map<String, ProbeResponse> answers) {
+    long term = leader.term();
+    if (policy == null || term != speed.getLeaderTerm()) {
+      policy = new HandoverPolicy(System::nanoTime, lastHandovers(answers));
+    }
+    Map<String, MemberLink> links = leader.links(members.otherIds());
+    List<Follower> followers =
+        voters.stream()
+            .filter(id -> isInContact(links.get(id)))
+            .flatMap(id -> follower(id, answers.get(id)).stream())
+            .toList();
+    boolean sendsSnapshot = links.values().stream().anyMatch(link -> link.getRefillBytes() > 0);
+    Optional<Handover> handover =
+        policy.check(delay, leader.appliedIndex(), voters.size() / 2 + 1, followers, sendsSnapshot);
     // Before the handover, so that the successor sees the new count.
-    speed = report.build();
-    if (handover.isPresent()) {
-      Optional<String> successor = handover.get().successor();
-      LOG.warn(
-          "entries take {} ms to commit under this leader, and would take about {} ms under"
-              + " another: {}",
-          delay.orElseThrow().toMillis(),
-          handover.get().followersDelay().toMillis(),
-          successor.map(id -> "handing leadership over to " + id).orElse("stepping down"));
-      member.resign(successor);
-    }
+    speed = speed.toBuilder().setLeaderTerm(term).setHandovers(policy.handovers()).build();
+    handover.ifPresent(decided -> resign(leader, decided));
+  }
+
+  private static void resign(RaftMember leader, Handover handover) {
+    LOG.warn(
+        "entries take {} ms to commit under this leader, and would take about {} ms under"
+            + " another: {}",
+        handover.delay().toMillis(),
+        handover.followersDelay().toMillis(),
+        handover.successor().map(id -> "handing leadership over to " + id).orElse("stepping down"));
+    leader.resign(handover.successor());
   }
 
   /** The time to hear from enough voters for a majority with this node. */
@@ -122,19 +148,16 @@ final class LeaderWatchdog {
         .getHandovers();
   }
 
-  private List<Follower> followers(
-      RaftMember leader, List<String> voters, Map<String, ProbeResponse> answers) {
-    return leader
-        .links(voters.stream().filter(id -> !id.equals(nodeId)).toList())
-        .entrySet()
-        .stream()
-        .filter(link -> link.getValue().getSilentMillis() < MAX_SILENCE.toMillis())
-        .flatMap(link -> follower(link.getKey(), answers.get(link.getKey())).stream())
-        .toList();
+  private static boolean isInContact(@Nullable MemberLink link) {
+    return link != null && link.getSilentMillis() < MAX_SILENCE_MILLIS;
+  }
+
+  private Duration delayOf(String id) {
+    return Objects.requireNonNullElse(delays.getIfPresent(id), UNKNOWN_DELAY);
   }
 
   private Optional<Follower> follower(String id, @Nullable ProbeResponse answer) {
-    Duration delay = Objects.requireNonNullElse(delays.getIfPresent(id), UNKNOWN_DELAY);
+    Duration delay = delayOf(id);
     if (answer == null) {
       return Optional.of(new Follower(id, delay, OptionalLong.empty()));
     }

@@ -2,9 +2,7 @@ package io.varve.node.raft;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.time.Duration;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.util.TimeDuration;
@@ -15,8 +13,8 @@ import org.apache.ratis.util.TimeDuration;
  * <ul>
  *   <li>They double with each term that ends without a leader. A vote takes two fsyncs, which on
  *       slow disks outlast the configured timeout in every term.
- *   <li>A member that is slow, or has just resigned as leader, waits until the others have had
- *       their turn.
+ *   <li>A member that is slower than another, or has just resigned as leader, waits until the
+ *       others have had their turn.
  * </ul>
  *
  * <p>Ratis draws an election's timeout from the two getters in milliseconds. The other getters stay
@@ -26,13 +24,11 @@ final class ElectionTimeouts implements DivisionProperties {
   /** Backoff ends here, unless the configured timeout is longer. */
   static final int MAX_MILLIS = 30_000;
 
-  private static final Duration SLOW = Duration.ofMillis(400);
-
   private final DivisionProperties configured;
   private final DivisionInfo member;
-  private final Supplier<Duration> localDelay;
   private final LongSupplier nanoTime;
   private volatile long deferredUntilNanos;
+  private volatile boolean slow;
 
   /** Ratis reads the minimum and then the maximum, and its timer dies if they cross. */
   private final ThreadLocal<Integer> lastMin = ThreadLocal.withInitial(() -> 0);
@@ -40,19 +36,15 @@ final class ElectionTimeouts implements DivisionProperties {
   /** The newest term whose leader is known, or else the first term seen; −1 before that. */
   private volatile long leaderTerm = -1;
 
-  /**
-   * @param localDelay this member's recent time to write and apply an entry
-   */
-  ElectionTimeouts(
-      DivisionProperties configured,
-      DivisionInfo member,
-      Supplier<Duration> localDelay,
-      LongSupplier nanoTime) {
+  ElectionTimeouts(DivisionProperties configured, DivisionInfo member, LongSupplier nanoTime) {
     this.configured = configured;
     this.member = member;
-    this.localDelay = localDelay;
     this.nanoTime = nanoTime;
     this.deferredUntilNanos = nanoTime.getAsLong();
+  }
+
+  void setSlow(boolean slow) {
+    this.slow = slow;
   }
 
   void deferNextElection() {
@@ -61,7 +53,7 @@ final class ElectionTimeouts implements DivisionProperties {
 
   /** Whether this member leaves elections to others if it can. */
   boolean defers() {
-    return localDelay.get().compareTo(SLOW) >= 0 || nanoTime.getAsLong() - deferredUntilNanos < 0;
+    return slow || nanoTime.getAsLong() - deferredUntilNanos < 0;
   }
 
   /** Ratis's timer may take two maximum timeouts to notice a silent leader. */

@@ -1,5 +1,6 @@
 package io.varve.node.raft;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import java.time.Duration;
 import java.util.Collections;
@@ -47,10 +48,11 @@ public final class MemberDelays {
    * Takes a sample; call it twice a second.
    *
    * @param backlog completes once the entries committed so far are applied
+   * @param longestApply of the entries applied since the last sample
    * @param blocked whether this member leads but cannot propose, for example before it is ready
    * @return the time from proposal to apply; empty if nothing was proposed
    */
-  Optional<Duration> sample(CompletableFuture<?> backlog, boolean blocked) {
+  Optional<Duration> sample(CompletableFuture<?> backlog, Duration longestApply, boolean blocked) {
     if (!blocked) {
       unblocked.complete(null);
     } else if (unblocked.isDone()) {
@@ -62,7 +64,8 @@ public final class MemberDelays {
     if (!backlog.isDone()) {
       applies.track(backlog);
     }
-    recent.add(writes.sample().orElse(Duration.ZERO).plus(applies.sample().orElse(Duration.ZERO)));
+    Duration applying = Comparators.max(longestApply, applies.sample().orElse(Duration.ZERO));
+    recent.add(writes.sample().orElse(Duration.ZERO).plus(applying));
     local = Collections.max(recent);
     return proposals.sample();
   }

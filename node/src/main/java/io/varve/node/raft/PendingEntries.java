@@ -6,6 +6,7 @@ import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ratis.ApplyListener;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ public final class PendingEntries implements ApplyListener {
   private final AppliedIndexWaiters applied;
   private volatile @Nullable Histogram applyTime;
   private volatile long applyNanosPerAppend;
+  private final AtomicLong longestApplyNanos = new AtomicLong();
 
   /** Of the entry whose outcomes come next. Confined to the apply thread. */
   private long applyNanos;
@@ -120,6 +122,11 @@ public final class PendingEntries implements ApplyListener {
     return applyNanosPerAppend;
   }
 
+  /** The longest time that applying an entry has taken since the last call. */
+  Duration takeLongestApply() {
+    return Duration.ofNanos(longestApplyNanos.getAndSet(0));
+  }
+
   public void addHeadListener(LongConsumer listener) {
     headListeners.add(listener);
   }
@@ -150,6 +157,7 @@ public final class PendingEntries implements ApplyListener {
   @Override
   public void onApplyTime(long nanos) {
     applyNanos = nanos;
+    longestApplyNanos.accumulateAndGet(nanos, Math::max);
     Histogram histogram = applyTime;
     if (histogram != null) {
       histogram.update(nanos);

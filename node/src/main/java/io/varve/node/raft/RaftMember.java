@@ -181,8 +181,7 @@ public final class RaftMember implements LocalRaftServer {
         disk.follow(() -> division.getRaftLog().getFlushIndex());
         RatisInternals.setTimeouts(
             division,
-            new ElectionTimeouts(
-                division.properties(), division.getInfo(), delays::local, System::nanoTime));
+            new ElectionTimeouts(division.properties(), division.getInfo(), System::nanoTime));
         server.start();
         return new RaftMember(
             config,
@@ -501,7 +500,13 @@ public final class RaftMember implements LocalRaftServer {
     }
     return delays.sample(
         pending.applied(division.getRaftLog().getLastCommittedIndex()),
+        pending.takeLongestApply(),
         division.getInfo().isLeader() && (pipelineBlocked || !division.getInfo().isLeaderReady()));
+  }
+
+  /** Sets whether this member is so much slower than another that it should not stand first. */
+  public void setSlow(boolean slow) {
+    timeouts.setSlow(slow);
   }
 
   @Override

@@ -28,6 +28,7 @@ class HandoverPolicyTest {
   private Duration now = Duration.ZERO;
   private HandoverPolicy policy = new HandoverPolicy(() -> now.toNanos(), 0);
   private int majority = 2;
+  private boolean sendsSnapshot;
   private List<Follower> followers = List.of(follower("b", FAST), follower("c", FAST));
 
   private static Follower follower(String id, Duration delay) {
@@ -41,7 +42,8 @@ class HandoverPolicyTest {
   private void run(Duration time, Supplier<Optional<Duration>> delay) {
     for (Duration end = now.plus(time); now.compareTo(end) < 0; ) {
       now = now.plus(CHECK);
-      Optional<Handover> handover = policy.check(delay.get(), APPLIED, majority, followers);
+      Optional<Handover> handover =
+          policy.check(delay.get(), APPLIED, majority, followers, sendsSnapshot);
       if (handover.isPresent()) {
         handovers.add(handover.get());
         handoverSeconds.add(now.toSeconds());
@@ -52,10 +54,10 @@ class HandoverPolicyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 500, 3_000, 60_000})
-  void slowLeaderHandsOverAfterFourSeconds(int millis) {
+  void slowLeaderHandsOverAfterFiveSeconds(int millis) {
     run(ofSeconds(10), ofMillis(millis));
 
-    assertThat(handoverSeconds).containsExactly(4L);
+    assertThat(handoverSeconds).containsExactly(5L);
   }
 
   @Test
@@ -68,7 +70,7 @@ class HandoverPolicyTest {
             new Follower("ahead and faster", ofMillis(8), OptionalLong.of(APPLIED + 1)),
             follower("fastest", FAST));
 
-    run(ofSeconds(4), ofSeconds(1));
+    run(ofSeconds(5), ofSeconds(1));
 
     assertThat(handovers)
         .singleElement()
@@ -82,7 +84,7 @@ class HandoverPolicyTest {
             new Follower("b", FAST, OptionalLong.empty()),
             new Follower("c", FAST, OptionalLong.empty()));
 
-    run(ofSeconds(4), ofSeconds(1));
+    run(ofSeconds(5), ofSeconds(1));
 
     assertThat(handovers).singleElement().returns(Optional.empty(), Handover::successor);
   }
@@ -104,6 +106,32 @@ class HandoverPolicyTest {
   }
 
   @Test
+  void rareAppendsOnEquallySlowDisksWaitForTheFollowersReports() {
+    List<Follower> idle = followers;
+    for (int append = 0; append < 100; append++) {
+      run(CHECK, ofMillis(150));
+      run(CHECK, Optional::empty);
+      followers = List.of(follower("b", ofMillis(150)), follower("c", ofMillis(150)));
+      run(ofSeconds(3), Optional::empty);
+      followers = idle;
+      run(ofSeconds(5), Optional::empty);
+    }
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void onlyAHungLeaderInterruptsASnapshotTransfer() {
+    sendsSnapshot = true;
+
+    run(ofMinutes(120), ofSeconds(1));
+    assertThat(handovers).isEmpty();
+
+    run(ofSeconds(5), ofSeconds(5));
+    assertThat(handovers).hasSize(1);
+  }
+
+  @Test
   void singleNodeNeverStepsDown() {
     majority = 1;
     followers = List.of();
@@ -120,7 +148,7 @@ class HandoverPolicyTest {
     run(ofMinutes(10), ofSeconds(3));
     assertThat(handovers).isEmpty();
 
-    run(ofSeconds(4), ofSeconds(5));
+    run(ofSeconds(5), ofSeconds(5));
     assertThat(handovers).hasSize(1);
   }
 
@@ -150,7 +178,7 @@ class HandoverPolicyTest {
       run(ofSeconds(2), FAST);
     }
 
-    assertThat(handoverSeconds).containsExactly(10L);
+    assertThat(handoverSeconds).containsExactly(11L);
   }
 
   @Test
@@ -160,6 +188,7 @@ class HandoverPolicyTest {
       assertThat(handovers).isEmpty();
       run(CHECK, ofMillis(400));
     }
+    run(ofSeconds(1), Optional::empty);
 
     assertThat(handovers).hasSize(1);
   }
@@ -169,7 +198,7 @@ class HandoverPolicyTest {
     run(ofMinutes(130), ofSeconds(1));
 
     assertThat(handoverSeconds)
-        .containsExactly(4L, 19L, 49L, 109L, 229L, 469L, 949L, 1_909L, 3_829L, 7_429L);
+        .containsExactly(5L, 20L, 50L, 110L, 230L, 470L, 950L, 1_910L, 3_830L, 7_430L);
   }
 
   @Test
@@ -186,17 +215,17 @@ class HandoverPolicyTest {
   void hungLeaderBacksOffForAMinuteAtMost() {
     run(ofMinutes(5), ofSeconds(30));
 
-    assertThat(handoverSeconds).containsExactly(4L, 19L, 49L, 109L, 169L, 229L, 289L);
+    assertThat(handoverSeconds).containsExactly(5L, 20L, 50L, 110L, 170L, 230L, 290L);
   }
 
   @Test
   void handoverThatHelpedEndsTheBackoff() {
-    run(ofSeconds(109), ofSeconds(1));
+    run(ofSeconds(110), ofSeconds(1));
     handoverSeconds.clear();
 
     run(ofSeconds(12), FAST);
-    run(ofSeconds(4), ofSeconds(1));
+    run(ofSeconds(5), ofSeconds(1));
 
-    assertThat(handoverSeconds).containsExactly(125L);
+    assertThat(handoverSeconds).containsExactly(127L);
   }
 }

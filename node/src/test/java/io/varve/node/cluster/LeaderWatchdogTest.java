@@ -83,7 +83,7 @@ class LeaderWatchdogTest extends WithOwnCluster {
     hangApplyThread(replaying);
     cluster.awaitHead(healthy, cluster.append("backlog", 1).lastPosition());
     Eventually.holds(
-        "the backlog to age", () -> member(replaying).delays().local().toSeconds() > 0);
+        "the backlog to age", () -> member(replaying).delays().local().toSeconds() >= 4);
     long term = member(healthy).term();
 
     cluster.stop(leader);

@@ -25,7 +25,6 @@ class ElectionTimeoutsTest {
   private long term = 7;
   private boolean leads;
   private @Nullable RaftPeerId leader;
-  private Duration localDelay = Duration.ZERO;
   private Duration now = Duration.ZERO;
 
   private final ElectionTimeouts timeouts =
@@ -46,7 +45,6 @@ class ElectionTimeoutsTest {
                         case "isLeader" -> leads;
                         default -> throw new UnsupportedOperationException(method.getName());
                       }),
-          () -> localDelay,
           () -> now.toNanos());
 
   private List<Integer> range() {
@@ -87,7 +85,7 @@ class ElectionTimeoutsTest {
 
   @Test
   void slowMemberWaitsForTheOthersUnlessItLeads() {
-    localDelay = Duration.ofSeconds(1);
+    timeouts.setSlow(true);
     assertThat(range()).containsExactly(5_500, 6_000);
 
     leads = true;
@@ -105,9 +103,9 @@ class ElectionTimeoutsTest {
 
   @Test
   void maximumIsNeverBelowTheMinimumJustRead() {
-    localDelay = Duration.ofSeconds(1);
+    timeouts.setSlow(true);
     int min = timeouts.minRpcTimeoutMs();
-    localDelay = Duration.ZERO;
+    timeouts.setSlow(false);
 
     assertThat(timeouts.maxRpcTimeoutMs()).isEqualTo(min);
   }

@@ -24,7 +24,7 @@ class MemberDelaysTest {
   }
 
   private Optional<Duration> sample() {
-    return delays.sample(NO_BACKLOG, false);
+    return delays.sample(NO_BACKLOG, Duration.ZERO, false);
   }
 
   @Test
@@ -62,9 +62,9 @@ class MemberDelaysTest {
 
   @Test
   void leaderThatIsNotReadyWaitsForItsFirstEntry() {
-    assertThat(delays.sample(NO_BACKLOG, true)).contains(Duration.ZERO);
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(Duration.ZERO);
     now = now.plusSeconds(7);
-    assertThat(delays.sample(NO_BACKLOG, true)).contains(ofSeconds(7));
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(ofSeconds(7));
 
     assertThat(sample()).contains(ofSeconds(7));
     assertThat(sample()).isEmpty();
@@ -73,7 +73,7 @@ class MemberDelaysTest {
   @Test
   void localDelayAddsWritingAndApplyingAndExpiresAfterSixSamples() {
     CompletableFuture<Void> backlog = new CompletableFuture<>();
-    assertThat(delays.sample(backlog, false)).isEmpty();
+    assertThat(delays.sample(backlog, Duration.ZERO, false)).isEmpty();
     operation(delays::onWrite, ofMillis(300));
     backlog.complete(null);
 
@@ -83,5 +83,12 @@ class MemberDelaysTest {
     }
     assertThat(sample()).isEmpty();
     assertThat(delays.local()).isZero();
+  }
+
+  @Test
+  void localDelayIncludesAnApplyBetweenTwoSamples() {
+    assertThat(delays.sample(NO_BACKLOG, ofMillis(200), false)).isEmpty();
+
+    assertThat(delays.local()).isEqualTo(ofMillis(200));
   }
 }
