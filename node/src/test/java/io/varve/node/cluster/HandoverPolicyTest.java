@@ -124,7 +124,7 @@ class HandoverPolicyTest {
   void onlyAHungLeaderInterruptsASnapshotTransfer() {
     sendsSnapshot = true;
 
-    run(ofMinutes(120), ofSeconds(1));
+    run(Duration.ofHours(2), ofSeconds(1));
     assertThat(handovers).isEmpty();
 
     run(ofSeconds(5), ofSeconds(5));
