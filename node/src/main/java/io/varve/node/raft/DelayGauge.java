@@ -4,15 +4,19 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long operations take, including one that never ends. It times one at a time, which
- * is enough for operations that complete in order. Thread-safe.
+ * Measures how long operations take, including one that never ends. It times one at a time, and
+ * then the newest that started meanwhile, which is enough for operations that complete in order.
+ * Thread-safe.
  */
 final class DelayGauge {
+  private record Operation(CompletableFuture<?> done, long startNanos) {}
+
   private final LongSupplier nanoTime;
-  private boolean running;
-  private long startNanos;
+  private @Nullable Operation running;
+  private @Nullable Operation next;
   private long totalNanos;
   private double totalSquaredNanos;
   private boolean finished;
@@ -21,16 +25,21 @@ final class DelayGauge {
     this.nanoTime = nanoTime;
   }
 
-  /** Times an operation that has just started, unless another is being timed. */
-  void track(CompletableFuture<?> operation) {
-    synchronized (this) {
-      if (running) {
-        return;
-      }
-      running = true;
-      startNanos = nanoTime.getAsLong();
+  /** Notes an operation that has just started. */
+  synchronized void track(CompletableFuture<?> operation) {
+    next = new Operation(operation, nanoTime.getAsLong());
+    if (running == null) {
+      timeNext();
     }
-    var unused = operation.whenComplete((result, failure) -> finish());
+  }
+
+  private void timeNext() {
+    Operation operation = next;
+    next = null;
+    running = operation;
+    if (operation != null) {
+      var unused = operation.done().whenComplete((result, failure) -> finish());
+    }
   }
 
   private synchronized void finish() {
@@ -38,12 +47,15 @@ final class DelayGauge {
     totalNanos += nanos;
     totalSquaredNanos += (double) nanos * nanos;
     finished = true;
-    running = false;
+    if (next != null && next.done().isDone()) {
+      next = null;
+    }
+    timeNext();
   }
 
   /** How long the operation being timed has run; zero if there is none. */
   synchronized Duration age() {
-    return Duration.ofNanos(running ? nanoTime.getAsLong() - startNanos : 0);
+    return Duration.ofNanos(running == null ? 0 : nanoTime.getAsLong() - running.startNanos());
   }
 
   /**
@@ -52,7 +64,7 @@ final class DelayGauge {
    * callers arrive during a long operation.
    */
   synchronized Optional<Duration> sample() {
-    if (!finished && !running) {
+    if (!finished && running == null) {
       return Optional.empty();
     }
     long mean = Math.round(totalSquaredNanos / Math.max(1, totalNanos));

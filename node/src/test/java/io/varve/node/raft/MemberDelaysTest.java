@@ -53,6 +53,19 @@ class MemberDelaysTest {
   }
 
   @Test
+  void proposalThatHangsBehindAnotherIsTimedFromItsStart() {
+    CompletableFuture<Void> first = new CompletableFuture<>();
+    delays.onProposal(first);
+    now = now.plusSeconds(1);
+    delays.onProposal(new CompletableFuture<>());
+    now = now.plusSeconds(2);
+
+    first.complete(null);
+
+    assertThat(delays.commitWait()).isEqualTo(ofSeconds(2));
+  }
+
+  @Test
   void hungWriteIsReported() {
     delays.onWrite(new CompletableFuture<>());
     now = now.plusSeconds(11);
