@@ -181,7 +181,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 halt),
             identity);
     this.restore = new RestoreWait(store.reader(), members, this::raft);
-    this.watchdog = new LeaderWatchdog(members, peers);
+    this.watchdog = new LeaderWatchdog(members, peerClocks);
     this.watch =
         new ClusterWatch(
             config,
@@ -191,9 +191,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             this::raft,
             answers -> {
               raft().ifPresent(member -> watchdog.check(member, answers));
-              OptionalLong leaderIndex = leaderIndex(answers);
-              raft().ifPresentOrElse(member -> observeProgress(member, leaderIndex), stall::reset);
-              lag.observe(newestIndex(answers), raft().map(RaftMember::appliedIndex).orElse(-1L));
+              observeProgress(answers);
               snapshotSpace.learn(answers);
               settings.compare(answers);
             },
@@ -215,31 +213,24 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             members.isStandby(config.nodeId()) ? new Samples().add(lag.seconds()) : new Samples());
   }
 
-  /** The applied index of the peer that leads, if it has answered. */
-  private OptionalLong leaderIndex(Map<String, ProbeResponse> answers) {
+  private void observeProgress(Map<String, ProbeResponse> answers) {
     ByteString clusterId = clusterId();
-    return answers.values().stream()
-        .filter(peer -> peer.getRole() == MemberRole.MEMBER_ROLE_LEADER)
-        .filter(peer -> peer.getClusterId().equals(clusterId))
-        .mapToLong(ProbeResponse::getAppliedIndex)
-        .max();
-  }
-
-  /** The highest applied index that a peer reports; empty if no leader vouches for it. */
-  private OptionalLong newestIndex(Map<String, ProbeResponse> answers) {
-    if (leaderIndex(answers).isEmpty() && !leads()) {
-      return OptionalLong.empty();
-    }
-    ByteString clusterId = clusterId();
-    return OptionalLong.of(
-        answers.values().stream()
-            .filter(peer -> peer.getClusterId().equals(clusterId))
+    List<ProbeResponse> sameCluster =
+        answers.values().stream().filter(peer -> peer.getClusterId().equals(clusterId)).toList();
+    OptionalLong leaderIndex =
+        sameCluster.stream()
+            .filter(peer -> peer.getRole() == MemberRole.MEMBER_ROLE_LEADER)
             .mapToLong(ProbeResponse::getAppliedIndex)
-            .max()
-            .orElse(-1));
+            .max();
+    raft().ifPresentOrElse(member -> observeStall(member, leaderIndex), stall::reset);
+    long newest = sameCluster.stream().mapToLong(ProbeResponse::getAppliedIndex).max().orElse(-1);
+    // Without a leader, nobody vouches that this is the newest index.
+    lag.observe(
+        leaderIndex.isPresent() || leads() ? OptionalLong.of(newest) : OptionalLong.empty(),
+        raft().map(RaftMember::appliedIndex).orElse(-1L));
   }
 
-  private void observeProgress(RaftMember member, OptionalLong leaderIndex) {
+  private void observeStall(RaftMember member, OptionalLong leaderIndex) {
     // A member that rejects entries never learns the commit index from Raft.
     long committed = Math.max(member.commitIndex(), leaderIndex.orElse(-1));
     stall.observe(

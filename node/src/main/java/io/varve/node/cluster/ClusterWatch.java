@@ -179,21 +179,18 @@ final class ClusterWatch implements AutoCloseable {
   /** Handles low local disk space while a majority can continue without this node. */
   private void makeWay(RaftMember member, DiskSpaceMonitor.State own) {
     if (member.leads()) {
-      handOver(member);
+      leaveToMemberWithSpace(member);
     } else if (own.level() == DiskSpaceMonitor.Level.OUT) {
       member.disk().onDiskFailure("the disk is full", new IOException(own.text()));
     }
   }
 
-  private void handOver(RaftMember leader) {
+  private void leaveToMemberWithSpace(RaftMember leader) {
     if (System.nanoTime() - offeredNanos < OFFER_NANOS) {
       return;
     }
     offeredNanos = System.nanoTime();
-    answers.values().stream()
-        .filter(answer -> Members.votes(answer) && !answer.getDiskFull())
-        .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
-        .map(ProbeResponse::getNodeId)
+    Members.successor(answers.values().stream())
         .ifPresent(
             id -> {
               LOG.warn("not enough disk space for more appends: handing leadership over to {}", id);

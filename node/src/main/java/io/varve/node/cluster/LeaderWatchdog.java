@@ -5,7 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import io.varve.node.cluster.HandoverPolicy.Follower;
 import io.varve.node.cluster.HandoverPolicy.Handover;
 import io.varve.node.membership.Members;
-import io.varve.node.membership.Peers;
+import io.varve.node.membership.PeerClocks;
 import io.varve.node.raft.RaftMember;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.Speed;
@@ -44,7 +44,7 @@ final class LeaderWatchdog {
   private static final Duration SLOW = Duration.ofMillis(400);
 
   private final Members members;
-  private final Peers peers;
+  private final PeerClocks clocks;
 
   /** Each peer's last reported delay, which outlasts the probes that a sick network loses. */
   private final Cache<String, Duration> delays =
@@ -54,9 +54,9 @@ final class LeaderWatchdog {
   private volatile BooleanSupplier pipelineBlocked = () -> false;
   private volatile Speed speed = Speed.getDefaultInstance();
 
-  LeaderWatchdog(Members members, Peers peers) {
+  LeaderWatchdog(Members members, PeerClocks clocks) {
     this.members = members;
-    this.peers = peers;
+    this.clocks = clocks;
   }
 
   void watchPipeline(BooleanSupplier blocked) {
@@ -133,7 +133,7 @@ final class LeaderWatchdog {
             Stream.of(Duration.ZERO),
             voters.stream()
                 .filter(answers::containsKey)
-                .flatMap(id -> peers.roundTrip(id).stream()))
+                .flatMap(id -> clocks.roundTrip(id).stream()))
         .sorted()
         .skip(voters.size() / 2)
         .findFirst()
@@ -161,7 +161,7 @@ final class LeaderWatchdog {
     if (answer == null) {
       return Optional.of(new Follower(id, delay, OptionalLong.empty()));
     }
-    return Members.votes(answer) && !answer.getDiskFull()
+    return Members.canLead(answer)
         ? Optional.of(new Follower(id, delay, OptionalLong.of(answer.getAppliedIndex())))
         : Optional.empty();
   }

@@ -654,10 +654,7 @@ public final class Formation {
       return false;
     }
     if (started.leads()) {
-      answers.values().stream()
-          .filter(Members::votes)
-          .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
-          .ifPresent(best -> started.handOver(best.getNodeId()));
+      Members.successor(answers.values().stream()).ifPresent(started::handOver);
       return false;
     }
     own.declareLost(now, damage.found().orElse("damaged"));

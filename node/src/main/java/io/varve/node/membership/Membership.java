@@ -306,11 +306,9 @@ public final class Membership implements MembershipChanges {
     }
     String next =
         to.isEmpty()
-            ? peers.probe(PROBE_DEADLINE).values().stream()
-                .filter(answer -> voters.contains(answer.getNodeId()))
-                .filter(answer -> Members.votes(answer) && !answer.getDiskFull())
-                .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
-                .map(ProbeResponse::getNodeId)
+            ? Members.successor(
+                    peers.probe(PROBE_DEADLINE).values().stream()
+                        .filter(answer -> voters.contains(answer.getNodeId())))
                 .orElseThrow(() -> refused("no other member can become the leader"))
             : to;
     raft.handOver(next);

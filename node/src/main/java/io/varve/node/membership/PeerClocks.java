@@ -38,6 +38,7 @@ public final class PeerClocks {
   private final LongSupplier nanoTime;
   private final Map<String, Offset> offsets = new ConcurrentHashMap<>();
   private final Map<String, Reading> readings = new ConcurrentHashMap<>();
+  private final Map<String, Duration> roundTrips = new ConcurrentHashMap<>();
 
   /** A peer's reported time, and the local nanoTime at which it arrived. */
   private record Reading(long millis, long heardNanos) {}
@@ -74,10 +75,12 @@ public final class PeerClocks {
         new FutureCallback<>() {
           @Override
           public void onSuccess(ProbeResponse answer) {
+            Duration roundTrip = Duration.ofNanos(nanoTime.getAsLong() - sentNanos);
+            roundTrips.put(peer, roundTrip);
             // Older releases report no time.
             if (answer.getClockMillis() != 0) {
               heard(peer, answer.getClockMillis());
-              answered(peer, sentNanos, nanoTime.getAsLong(), answer.getClockMillis());
+              answered(peer, roundTrip, answer.getClockMillis());
             }
           }
 
@@ -105,8 +108,13 @@ public final class PeerClocks {
                     .plusNanos(nanoTime.getAsLong() - read.heardNanos()));
   }
 
-  private void answered(String peer, long sentNanos, long receivedNanos, long peerMillis) {
-    long half = Duration.ofNanos(receivedNanos - sentNanos).toMillis() / 2;
+  /** How long a peer's last successful probe took; empty before the first. */
+  public Optional<Duration> roundTrip(String peer) {
+    return Optional.ofNullable(roundTrips.get(peer));
+  }
+
+  private void answered(String peer, Duration roundTrip, long peerMillis) {
+    long half = roundTrip.toMillis() / 2;
     if (half > FAR.toMillis()) {
       return; // Too slow for a useful measurement.
     }
@@ -120,7 +128,7 @@ public final class PeerClocks {
           if (far != wasFar) {
             tell(peer, offset, far);
           }
-          return new Offset(offset, receivedNanos, far);
+          return new Offset(offset, nanoTime.getAsLong(), far);
         });
   }
 

@@ -29,7 +29,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,8 +55,6 @@ public final class Peers implements PeerCalls, AutoCloseable {
 
   /** Addresses where a call timed out and none has succeeded since. */
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
-
-  private final Map<String, Duration> roundTrips = new ConcurrentHashMap<>();
 
   /** A probe in flight. The id is empty for a contact known only by address. */
   private record Asked(String id, String address, Future<ProbeResponse> answer) {}
@@ -130,13 +127,9 @@ public final class Peers implements PeerCalls, AutoCloseable {
     List<Asked> asked = new ArrayList<>();
     Set<String> addresses = new HashSet<>();
     for (MemberConfig member : members.others()) {
-      long sentNanos = System.nanoTime();
       ListenableFuture<ProbeResponse> answer =
           call(member.clientAddress(), deadline, stub -> stub.probe(request));
       clocks.measure(member.id(), answer);
-      answer.addListener(
-          () -> roundTrips.put(member.id(), Duration.ofNanos(System.nanoTime() - sentNanos)),
-          MoreExecutors.directExecutor());
       asked.add(new Asked(member.id(), member.clientAddress(), answer));
       addresses.add(member.clientAddress());
     }
@@ -192,12 +185,6 @@ public final class Peers implements PeerCalls, AutoCloseable {
     Set<String> labels = new HashSet<>(addresses);
     members.others().forEach(member -> labels.add(member.id()));
     absent.keySet().retainAll(labels);
-    roundTrips.keySet().retainAll(labels);
-  }
-
-  /** How long a member's last probe took to succeed or fail; empty before the first. */
-  public Optional<Duration> roundTrip(String id) {
-    return Optional.ofNullable(roundTrips.get(id));
   }
 
   /** The peers that missed the last probe, by id, each with the reason. */

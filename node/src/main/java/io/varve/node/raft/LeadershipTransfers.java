@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
@@ -37,31 +38,45 @@ final class LeadershipTransfers {
     DivisionInfo member = division.getInfo();
     long term = member.getCurrentTerm();
     var unused =
-        request(successor.map(RaftPeerId::valueOf).orElse(null))
-            .whenCompleteAsync(
-                (reply, failure) -> {
+        successor
+            .map(id -> request(RaftPeerId.valueOf(id)))
+            .orElse(CompletableFuture.completedFuture(null))
+            .thenRunAsync(
+                () -> {
                   if (member.isLeader() && member.getCurrentTerm() == term) {
                     var unusedReply = request(null);
                   }
                 });
   }
 
-  /** Without a successor, Ratis steps down. */
-  private CompletableFuture<?> request(@Nullable RaftPeerId successor) {
+  /** Without a successor, Ratis steps down. Logs a failure, and then completes normally. */
+  private CompletableFuture<Void> request(@Nullable RaftPeerId successor) {
+    CompletableFuture<RaftClientReply> reply;
     try {
-      return division
-          .getRaftServer()
-          .transferLeadershipAsync(
-              new TransferLeadershipRequest(
-                  callIds.clientId(),
-                  division.getId(),
-                  division.getMemberId().getGroupId(),
-                  callIds.nextCallId(),
-                  successor,
-                  division.properties().maxRpcTimeout().toLong(TimeUnit.MILLISECONDS)));
+      reply =
+          division
+              .getRaftServer()
+              .transferLeadershipAsync(
+                  new TransferLeadershipRequest(
+                      callIds.clientId(),
+                      division.getId(),
+                      division.getMemberId().getGroupId(),
+                      callIds.nextCallId(),
+                      successor,
+                      division.properties().maxRpcTimeout().toLong(TimeUnit.MILLISECONDS)));
     } catch (IOException e) {
-      LOG.warn("cannot give up leadership", e);
-      return CompletableFuture.failedFuture(e);
+      reply = CompletableFuture.failedFuture(e);
     }
+    return reply
+        .handle((result, failure) -> failure == null ? result.getException() : failure)
+        .thenAccept(
+            failure -> {
+              if (failure != null) {
+                LOG.warn(
+                    "cannot {}: {}",
+                    successor == null ? "step down" : "transfer leadership to " + successor,
+                    failure.getMessage());
+              }
+            });
   }
 }

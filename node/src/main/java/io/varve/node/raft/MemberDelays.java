@@ -5,6 +5,7 @@ import com.google.common.collect.EvictingQueue;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -25,12 +26,12 @@ public final class MemberDelays {
   private final DelayGauge applies;
   private final Queue<Duration> recent = EvictingQueue.create(WINDOW);
 
-  /** Stands in for the next proposal while the leader is blocked. */
-  private CompletableFuture<Void> unblocked = CompletableFuture.completedFuture(null);
-
+  private final LongSupplier nanoTime;
+  private volatile OptionalLong blockedSinceNanos = OptionalLong.empty();
   private volatile Duration local = Duration.ZERO;
 
   MemberDelays(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     proposals = new DelayGauge(nanoTime);
     writes = new DelayGauge(nanoTime);
     applies = new DelayGauge(nanoTime);
@@ -53,21 +54,18 @@ public final class MemberDelays {
    * @return the time from proposal to apply; empty if nothing was proposed
    */
   Optional<Duration> sample(CompletableFuture<?> backlog, Duration longestApply, boolean blocked) {
-    if (!blocked) {
-      unblocked.complete(null);
-    } else if (unblocked.isDone()) {
-      unblocked = new CompletableFuture<>();
-    }
-    if (!unblocked.isDone()) {
-      proposals.track(unblocked);
-    }
+    blockedSinceNanos =
+        blocked ? OptionalLong.of(blockedSinceNanos.orElseGet(nanoTime)) : OptionalLong.empty();
     if (!backlog.isDone()) {
       applies.track(backlog);
     }
     Duration applying = Comparators.max(longestApply, applies.sample().orElse(Duration.ZERO));
     recent.add(writes.sample().orElse(Duration.ZERO).plus(applying));
     local = Collections.max(recent);
-    return proposals.sample();
+    Optional<Duration> proposed = proposals.sample();
+    return blocked
+        ? Optional.of(Comparators.max(proposed.orElse(Duration.ZERO), commitWait()))
+        : proposed;
   }
 
   /** The longest recent time to write a leader's entries and to apply committed ones. */
@@ -75,9 +73,10 @@ public final class MemberDelays {
     return local;
   }
 
-  /** How long a leader has been waiting to apply an entry that it proposed; else zero. */
+  /** How long a leader has been waiting to propose or to apply an entry; else zero. */
   public Duration commitWait() {
-    return proposals.age();
+    long now = nanoTime.getAsLong();
+    return Comparators.max(proposals.age(), Duration.ofNanos(now - blockedSinceNanos.orElse(now)));
   }
 
   /** Describes a proposal or a write that has hung; empty if there is none. */

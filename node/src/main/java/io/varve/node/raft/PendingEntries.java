@@ -37,9 +37,6 @@ public final class PendingEntries implements ApplyListener {
   private volatile long applyNanosPerAppend;
   private final AtomicLong longestApplyNanos = new AtomicLong();
 
-  /** Of the entry whose outcomes come next. Confined to the apply thread. */
-  private long applyNanos;
-
   static final class Pending {
     private final long callId;
     private final CompletableFuture<List<AppendOutcome>> future = new CompletableFuture<>();
@@ -143,9 +140,6 @@ public final class PendingEntries implements ApplyListener {
 
   @Override
   public void onOutcomes(ClientInvocationId id, List<AppendOutcome> outcomes) {
-    if (!outcomes.isEmpty()) {
-      applyNanosPerAppend = applyNanos / outcomes.size();
-    }
     if (id.getClientId().equals(clientId)) {
       Pending entry = pending.remove(id.getLongId());
       if (entry != null) {
@@ -155,8 +149,10 @@ public final class PendingEntries implements ApplyListener {
   }
 
   @Override
-  public void onApplyTime(long nanos) {
-    applyNanos = nanos;
+  public void onApplyTime(long nanos, int appends) {
+    if (appends > 0) {
+      applyNanosPerAppend = nanos / appends;
+    }
     longestApplyNanos.accumulateAndGet(nanos, Math::max);
     Histogram histogram = applyTime;
     if (histogram != null) {

@@ -79,8 +79,17 @@ class MemberDelaysTest {
     now = now.plusSeconds(7);
     assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(ofSeconds(7));
 
-    assertThat(sample()).contains(ofSeconds(7));
     assertThat(sample()).isEmpty();
+    assertThat(delays.commitWait()).isZero();
+  }
+
+  @Test
+  void blockedPipelineCountsAlthoughOtherProposalsCommit() {
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(Duration.ZERO);
+    now = now.plusSeconds(6);
+    operation(delays::onProposal, ofSeconds(1));
+
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(ofSeconds(7));
   }
 
   @Test

@@ -25,7 +25,7 @@ public interface ApplyListener {
   void onOutcomes(ClientInvocationId id, List<AppendOutcome> outcomes);
 
   /** How long deciding and writing an entry took. Not called for entries the store already held. */
-  default void onApplyTime(long nanos) {}
+  default void onApplyTime(long nanos, int appends) {}
 
   /**
    * Called after an entry of any kind is applied, or a snapshot is installed.

@@ -227,7 +227,7 @@ public final class VarveStateMachine extends BaseStateMachine {
       disk.onCommitted(index);
       long began = System.nanoTime();
       List<AppendOutcome> outcomes = core.apply(term, index, command).outcomes();
-      listener.onApplyTime(System.nanoTime() - began);
+      listener.onApplyTime(System.nanoTime() - began, outcomes.size());
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
       store.switchReadersIfCaughtUp();
       listener.onOutcomes(ClientInvocationId.valueOf(body), outcomes);
