@@ -27,7 +27,7 @@ CALL_TIMEOUT_SECONDS = 10
 
 
 class Counts(NamedTuple):
-    """Of writes, since the load began."""
+    """Of the writes that started since the last offer. An older backlog's acknowledgements are no recovery."""
 
     started: int
     succeeded: int
@@ -57,17 +57,20 @@ class System:
             raise RuntimeError(f"{self.name} fails without a fault: {result}")
         self.capacity = result["ops_per_s"]
 
-    def offer(self, share: float) -> Counts:
+    def offer(self, share: float) -> None:
         """Offers this share of the capacity from now on."""
-        return Counts(**self.ask("rate", share * self.capacity))
+        self.ask("rate", share * self.capacity)
+
+    def counts(self) -> Counts:
+        return Counts(**self.ask("count", 0))
 
     def seconds_to_recover(self) -> float:
         """Offers the usual load. Returns infinity if the limit passes."""
-        before, began = self.offer(UTILIZATION).succeeded, time.monotonic()
-        steady = 0
+        self.offer(UTILIZATION)
+        began, before, steady = time.monotonic(), 0, 0
         for second in range(1, RECOVERY_LIMIT_SECONDS + STEADY_SECONDS + 1):
             time.sleep(max(0, began + second - time.monotonic()))
-            total = self.offer(UTILIZATION).succeeded
+            total = self.counts().succeeded
             steady = steady + 1 if total - before >= 0.9 * UTILIZATION * self.capacity else 0
             if steady == STEADY_SECONDS:
                 return second - STEADY_SECONDS
@@ -129,10 +132,11 @@ def slow_disk(system: System) -> float:
 
 
 def overload(system: System) -> float:
-    seconds, before = 30 * SCALE, system.offer(3)
+    seconds = 30 * SCALE
+    system.offer(3)
     time.sleep(seconds)
     # The load generator shares the processors, and may fall short.
-    offered = (system.offer(UTILIZATION).started - before.started) / seconds
+    offered = system.counts().started / seconds
     print(f"{system.name} was offered {offered / system.capacity:.1f} times its capacity", file=sys.stderr)
     return system.seconds_to_recover()
 
@@ -173,11 +177,12 @@ def saturation(cluster: Cluster, given: argparse.Namespace) -> None:
         first_term, leaders = term(system), [system.leader()]
         for _ in os.sched_getaffinity(0):
             hogs.enter_context(running([sys.executable, "-c", "while True: pass"]))
-        before, began = system.offer(2), time.monotonic()
+        system.offer(2)
+        began = time.monotonic()
         while time.monotonic() - began < given.seconds:
             time.sleep(2)
             leaders.append(system.leader())
-        rate = (system.offer(0).succeeded - before.succeeded) / (time.monotonic() - began)
+        offered, rate = (count / (time.monotonic() - began) for count in system.counts())
         changes = sum(old != new for old, new in itertools.pairwise(filter(None, leaders)))
-        print(f"appends a second: {rate:.0f}; without the busy loops: {system.capacity:.0f}")
+        print(f"appends a second: {rate:.0f} of {offered:.0f} offered; capacity: {system.capacity:.0f}")
         print(f"leader changes: {changes}; new terms: {term(system) - first_term}")

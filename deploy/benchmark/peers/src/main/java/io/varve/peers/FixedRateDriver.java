@@ -12,7 +12,9 @@ import java.util.concurrent.locks.LockSupport;
  * Answers each line of standard input with a line of JSON.
  *
  * <ul>
- *   <li>"rate PER_SECOND" sets the rate, and counts the started and successful operations.
+ *   <li>"rate PER_SECOND" sets the rate, and resets the counts.
+ *   <li>"count 0" returns how many operations have started since then, and how many of those have
+ *       succeeded.
  *   <li>"capacity MILLISECONDS" returns the result of a closed-loop {@link Run}.
  * </ul>
  */
@@ -24,10 +26,14 @@ final class FixedRateDriver {
   /** A generator that cannot keep up drops the operations that are this late. */
   private static final double MAX_BACKLOG_SECONDS = 0.25;
 
+  private record Phase(long rate, AtomicLong started, AtomicLong succeeded) {
+    Phase(long rate) {
+      this(rate, new AtomicLong(), new AtomicLong());
+    }
+  }
+
   private final Workload workload;
-  private final AtomicLong started = new AtomicLong();
-  private final AtomicLong succeeded = new AtomicLong();
-  private volatile long rate;
+  private volatile Phase phase = new Phase(0);
 
   private FixedRateDriver(Workload workload) {
     this.workload = workload;
@@ -47,9 +53,10 @@ final class FixedRateDriver {
   private String answer(String command, long argument) throws InterruptedException {
     return switch (command) {
       case "rate" -> {
-        rate = argument;
-        yield "{\"started\":" + started.get() + ",\"succeeded\":" + succeeded.get() + "}";
+        phase = new Phase(argument);
+        yield "{}";
       }
+      case "count" -> "{\"started\":" + phase.started() + ",\"succeeded\":" + phase.succeeded() + "}";
       case "capacity" -> new Run(workload, CAPACITY_IN_FLIGHT).measure(Duration.ofMillis(argument));
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
@@ -61,11 +68,12 @@ final class FixedRateDriver {
     while (true) {
       LockSupport.parkNanos(TICK.toNanos());
       long now = System.nanoTime();
-      due += rate * Math.min((now - before) / 1e9, MAX_BACKLOG_SECONDS);
+      Phase current = phase;
+      due += current.rate() * Math.min((now - before) / 1e9, MAX_BACKLOG_SECONDS);
       before = now;
       for (; due >= 1; due--) {
-        started.incrementAndGet();
-        workload.start(0, failure -> succeeded.addAndGet(failure == null ? 1 : 0));
+        current.started().incrementAndGet();
+        workload.start(0, failure -> current.succeeded().addAndGet(failure == null ? 1 : 0));
       }
     }
   }
