@@ -117,6 +117,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final DiskSpaceMonitor diskSpace;
   private final StallDetector stall = new StallDetector(System::nanoTime);
   private final ReplicationLag lag = new ReplicationLag(System::nanoTime);
+  private final TrailingDetector trailing = new TrailingDetector();
   private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
   private boolean closed;
 
@@ -223,11 +224,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             .mapToLong(ProbeResponse::getAppliedIndex)
             .max();
     raft().ifPresentOrElse(member -> observeStall(member, leaderIndex), stall::reset);
-    long newest = sameCluster.stream().mapToLong(ProbeResponse::getAppliedIndex).max().orElse(-1);
+    List<Long> indexes = sameCluster.stream().map(ProbeResponse::getAppliedIndex).toList();
+    long applied = raft().map(RaftMember::appliedIndex).orElse(-1L);
+    long newest = indexes.stream().reduce(-1L, Math::max);
     // Without a leader, nobody vouches that this is the newest index.
     lag.observe(
         leaderIndex.isPresent() || leads() ? OptionalLong.of(newest) : OptionalLong.empty(),
-        raft().map(RaftMember::appliedIndex).orElse(-1L));
+        applied);
+    trailing.observe(indexes, applied);
   }
 
   private void observeStall(RaftMember member, OptionalLong leaderIndex) {
@@ -457,11 +461,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /**
-   * Whether this node may lack events that another had applied 5 s ago: it is behind, has only just
-   * started, or reaches no leader. Never blocks.
+   * Whether this node stays behind its peers, or may lack events that another had applied 5 s ago,
+   * for example because it has only just started or reaches no leader. Never blocks.
    */
   public boolean isLagging() {
-    return lag.seconds() > MAX_LAG_SECONDS;
+    return lag.seconds() > MAX_LAG_SECONDS || trailing.isTrailing();
   }
 
   /** Explains why this node is not ready; empty if it is. Never blocks. */
