@@ -315,8 +315,10 @@ public final class Membership implements MembershipChanges {
     long deadline = waits.nanoTime() + TIMEOUT.toNanos();
     while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
       if (waits.nanoTime() - deadline > 0) {
-        throw unavailable(
-            next + " has not taken over in time; " + nodeId + " remains the leader", null);
+        String why = next + " has not taken over in time; " + nodeId + " remains the leader";
+        // Each attempt pauses appends, so clients should retry only if another member may be
+        // chosen.
+        throw to.isEmpty() ? unavailable(why, null) : refused(why);
       }
       sleep();
     }

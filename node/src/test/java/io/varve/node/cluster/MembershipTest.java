@@ -229,5 +229,10 @@ class MembershipTest extends WithOwnCluster {
     assertThat(cluster.awaitLeader()).isEqualTo(next);
     assertThatThrownBy(() -> leading().transfer("n9", ""))
         .hasMessageContaining("n9 is not a voter");
+
+    cluster.stop(leader);
+    assertThatThrownBy(() -> leading().transfer(leader, ""))
+        .as("clients must not retry, since each attempt pauses appends")
+        .hasMessageStartingWith("FAILED_PRECONDITION: " + leader + " has not taken over");
   }
 }
