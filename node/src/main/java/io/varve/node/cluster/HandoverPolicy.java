@@ -13,16 +13,16 @@ import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when a slow leader gives up leadership. It compares the time from proposal to apply with
+ * Decides when a slow leader gives up leadership. It compares the time that its appends take with
  * what the followers would need, so it covers any cause that the leader alone has, and none that
  * all share. One instance serves one term, with a check twice a second. Not thread-safe.
  */
 final class HandoverPolicy {
   /** Shorter delays are not worth an election. */
-  private static final Duration MIN_DELAY = Duration.ofMillis(100);
+  static final Duration MIN_DELAY = Duration.ofMillis(100);
 
   /** From this delay on, a handover is worth trying even without a healthy majority. */
-  private static final Duration HUNG = Duration.ofSeconds(5);
+  static final Duration HUNG = Duration.ofSeconds(5);
 
   /** A leader does more work than a follower, and its entries also wait for each other. */
   static final int RATIO = 4;
@@ -80,7 +80,7 @@ final class HandoverPolicy {
   }
 
   /**
-   * @param sample the leader's time from proposal to apply; empty if nothing was proposed
+   * @param sample how long an append takes under this leader; empty if unknown
    * @param majority the number of voters that commit an entry
    * @param sendsSnapshot whether a transfer is running, which competes for the network and would
    *     start again under another leader

@@ -80,11 +80,38 @@ final class LeaderWatchdog {
     Duration local = member.delays().local();
     List<String> voters = member.configuration().voters();
     speed =
-        speed.toBuilder().setDelayMillis(local.plus(roundTrip(voters, answers)).toMillis()).build();
+        speed.toBuilder()
+            .setDelayMillis(local.plus(roundTrip(voters, answers)).toMillis())
+            .setLeaderProbeMillis(leaderProbeTime(member, answers).toMillis())
+            .build();
     member.setSlow(local.compareTo(SLOW) >= 0 && hasFasterFollower(answers, local));
     if (member.role() == MemberRole.MEMBER_ROLE_LEADER) {
-      checkLeader(member, delay, voters, answers);
+      Optional<Duration> longest =
+          Stream.concat(delay.stream(), timeToReachLeader(answers).stream())
+              .max(Comparator.naturalOrder());
+      checkLeader(member, longest, voters, answers);
     }
+  }
+
+  private Duration leaderProbeTime(RaftMember member, Map<String, ProbeResponse> answers) {
+    return member
+        .leader()
+        .filter(members.otherIds()::contains)
+        .flatMap(
+            id -> answers.containsKey(id) ? clocks.roundTrip(id) : Optional.of(HandoverPolicy.HUNG))
+        .orElse(Duration.ZERO);
+  }
+
+  /**
+   * How long requests take to reach this leader, if every voter finds that slow. It cannot time
+   * that itself: they wait while its process is paused or its client port is blocked.
+   */
+  private static Optional<Duration> timeToReachLeader(Map<String, ProbeResponse> answers) {
+    return answers.values().stream()
+        .filter(Members::votes)
+        .map(peer -> Duration.ofMillis(peer.getSpeed().getLeaderProbeMillis()))
+        .min(Comparator.naturalOrder())
+        .filter(time -> time.compareTo(HandoverPolicy.MIN_DELAY) >= 0);
   }
 
   private boolean hasFasterFollower(Map<String, ProbeResponse> answers, Duration local) {
@@ -119,8 +146,7 @@ final class LeaderWatchdog {
 
   private static void resign(RaftMember leader, Handover handover) {
     LOG.warn(
-        "entries take {} ms to commit under this leader, and would take about {} ms under"
-            + " another: {}",
+        "appends take {} ms under this leader, and would take about {} ms under" + " another: {}",
         handover.delay().toMillis(),
         handover.followersDelay().toMillis(),
         handover.successor().map(id -> "handing leadership over to " + id).orElse("stepping down"));

@@ -38,7 +38,9 @@ public final class PeerClocks {
   private final LongSupplier nanoTime;
   private final Map<String, Offset> offsets = new ConcurrentHashMap<>();
   private final Map<String, Reading> readings = new ConcurrentHashMap<>();
-  private final Map<String, Duration> roundTrips = new ConcurrentHashMap<>();
+  private final Map<String, RoundTrips> roundTrips = new ConcurrentHashMap<>();
+
+  private record RoundTrips(Duration previous, Duration last) {}
 
   /** A peer's reported time, and the local nanoTime at which it arrived. */
   private record Reading(long millis, long heardNanos) {}
@@ -76,7 +78,10 @@ public final class PeerClocks {
           @Override
           public void onSuccess(ProbeResponse answer) {
             Duration roundTrip = Duration.ofNanos(nanoTime.getAsLong() - sentNanos);
-            roundTrips.put(peer, roundTrip);
+            roundTrips.merge(
+                peer,
+                new RoundTrips(roundTrip, roundTrip),
+                (before, now) -> new RoundTrips(before.last(), roundTrip));
             // Older releases report no time.
             if (answer.getClockMillis() != 0) {
               heard(peer, answer.getClockMillis());
@@ -108,9 +113,13 @@ public final class PeerClocks {
                     .plusNanos(nanoTime.getAsLong() - read.heardNanos()));
   }
 
-  /** How long a peer's last successful probe took; empty before the first. */
+  /**
+   * The mean duration of a peer's last two successful probes; empty before the first. A single
+   * probe often falls between two pauses of a throttled process.
+   */
   public Optional<Duration> roundTrip(String peer) {
-    return Optional.ofNullable(roundTrips.get(peer));
+    return Optional.ofNullable(roundTrips.get(peer))
+        .map(trips -> trips.previous().plus(trips.last()).dividedBy(2));
   }
 
   private void answered(String peer, Duration roundTrip, long peerMillis) {

@@ -2,6 +2,7 @@ package io.varve.faults;
 
 import static io.varve.testing.processes.FaultyDisk.Operation.SYNC;
 import static io.varve.testing.processes.FaultyDisk.Operation.WRITE;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.faults.LivenessChecker.Bound;
@@ -9,6 +10,7 @@ import io.varve.faults.LivenessChecker.Call;
 import io.varve.testing.Eventually;
 import io.varve.testing.processes.AdminPort;
 import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.FaultyDisk;
 import io.varve.testing.processes.FaultyDisk.Fault;
 import io.varve.testing.processes.FaultyDisk.Metadata;
 import io.varve.testing.processes.FaultyNetwork;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +166,30 @@ class PartialFailuresTest {
   }
 
   @Test
+  void leaderThatIsPausedInBursts() {
+    NodeProcess paused = leader.node();
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    var unusedPauses = timer.scheduleAtFixedRate(paused::pause, 0, 1_000, MILLISECONDS);
+    var unusedResumes = timer.scheduleAtFixedRate(paused::resume, 700, 1_000, MILLISECONDS);
+    undo.add(
+        () -> {
+          timer.shutdown();
+          Eventually.holds(timer::isTerminated);
+          paused.resume();
+        });
+
+    load.assertRecovers("pauses of the leader", Bound.ONE_SLOW_NODE);
+    assertThat(cluster.awaitLeader(LIMIT).node()).isNotEqualTo(paused);
+  }
+
+  @Test
+  void leaderWhoseClientPortIsBlocked() {
+    network(leader.node()).blockPort(leader.node().clientPort());
+
+    load.assertRecovers("a blocked client port on the leader", Bound.ONE_SLOW_NODE);
+  }
+
+  @Test
   void slowFollowerChangesNothing() {
     slowFsyncs(follower, 3_000);
 
@@ -221,8 +249,9 @@ class PartialFailuresTest {
     assertThat(cluster.awaitLeader(LIMIT)).isEqualTo(leader);
   }
 
-  @Test
-  void readersLeaveAFollowerWhoseDiskHangs() {
+  @ParameterizedTest(name = "hangs: {0}")
+  @ValueSource(booleans = {true, false})
+  void readersLeaveAFollowerWithASlowDisk(boolean hangs) {
     Bound bound = Bound.ONE_SLOW_NODE.withLatency(Duration.ofSeconds(1));
     String address = cluster.machines().address(cluster.number(follower));
     try (LocalReaders readers = new LocalReaders(load, address + ":" + follower.clientPort())) {
@@ -230,13 +259,14 @@ class PartialFailuresTest {
       LivenessChecker.assertRecovers("reads", readers::readsSince, started, Bound.AFTER_OUTAGE);
       assertThat(metric(follower, "varve_streams_open{kind=\"subscription\"}")).contains(1L);
 
-      diskFaults.add(cluster.disk(follower).hang("", WRITE, SYNC));
-      long hung = System.nanoTime();
+      FaultyDisk disk = cluster.disk(follower);
+      diskFaults.add(hangs ? disk.hang("", WRITE, SYNC) : disk.delay(600, "", SYNC));
+      long began = System.nanoTime();
 
-      LivenessChecker.assertRecovers("the subscriber", readers::deliveriesSince, hung, bound);
-      LivenessChecker.assertRecovers("the local reader", readers::readsSince, hung, bound);
-      assertThat(readers.readsSince(hung).subList(0, 100))
-          .as("reads were served by the hung node")
+      LivenessChecker.assertRecovers("the subscriber", readers::deliveriesSince, began, bound);
+      LivenessChecker.assertRecovers("the local reader", readers::readsSince, began, bound);
+      assertThat(readers.readsSince(began).subList(0, 100))
+          .as("reads were served by the slow node")
           .anyMatch(call -> !call.succeededWithin(Bound.ONE_SLOW_NODE.latency()));
     }
   }

@@ -73,6 +73,11 @@ public final class FaultyNetwork implements AutoCloseable {
     addRules("-p tcp -m multiport --ports " + localPort + " -j DROP");
   }
 
+  /** Drops all packets to one of this machine's ports, from peers and clients alike. */
+  public void blockPort(int port) {
+    run("iptables -w -A INPUT -p tcp --dport " + port + " -j DROP");
+  }
+
   /** Returns how many packets the current faults have dropped or delayed. */
   public long affectedPackets() {
     return PACKET_COUNT
