@@ -68,17 +68,20 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   }
 
   /** Standard output is for results. */
-  private static ConsoleAppender<ILoggingEvent> standardError(
+  private static TimeoutAppender standardError(
       LoggerContext loggers, Encoder<ILoggingEvent> encoder) {
     encoder.setContext(loggers);
     encoder.start();
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
     appender.setContext(loggers);
-    appender.setName("stderr");
     appender.setTarget("System.err");
     appender.setEncoder(new PrintableEncoder(encoder));
     appender.start();
-    return appender;
+    TimeoutAppender guarded = new TimeoutAppender(appender);
+    guarded.setContext(loggers);
+    guarded.setName("stderr");
+    guarded.start();
+    return guarded;
   }
 
   private static Encoder<ILoggingEvent> text() {

@@ -35,7 +35,7 @@ class LogFormatTest {
     LogSetup.configure(context, LogFormat.parse(format));
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     ConsoleAppender<ILoggingEvent> appender =
-        (ConsoleAppender<ILoggingEvent>) root.getAppender("stderr");
+        (ConsoleAppender<ILoggingEvent>) ((TimeoutAppender) root.getAppender("stderr")).output();
     LoggingEvent event =
         new LoggingEvent(
             "",
