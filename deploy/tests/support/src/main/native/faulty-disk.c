@@ -611,6 +611,11 @@ ssize_t pwrite(int fd, const void *bytes, size_t length, off_t offset) {
   return is_followed(fd) ? write_followed(fd, &part, 1, offset) : syscall(SYS_pwrite64, fd, bytes, length, offset);
 }
 
+ssize_t pread(int fd, void *bytes, size_t length, off_t offset) {
+  int error = is_followed(fd) ? applies_to(READ, fd) : 0;
+  return error ? fail(error) : syscall(SYS_pread64, fd, bytes, length, offset);
+}
+
 int fallocate(int fd, int mode, off_t offset, off_t length) {
   struct stat is;
   if (!is_followed_file(fd, &is)) {
@@ -723,6 +728,7 @@ ssize_t copy_file_range(int from, off_t *from_offset, int to, off_t *to_offset, 
   return is_followed(to) ? fail(EXDEV) : syscall(SYS_copy_file_range, from, from_offset, to, to_offset, length, flags);
 }
 
+ssize_t pread64(int fd, void *bytes, size_t length, off_t offset) __attribute__((alias("pread")));
 ssize_t pwrite64(int fd, const void *bytes, size_t length, off_t offset) __attribute__((alias("pwrite")));
 int ftruncate64(int fd, off_t size) __attribute__((alias("ftruncate")));
 int fallocate64(int fd, int mode, off_t offset, off_t length) __attribute__((alias("fallocate")));

@@ -68,7 +68,7 @@ struct unsynced {
   unsigned char images[MAX_PAGES][PAGE] __attribute__((aligned(PAGE)));
 };
 
-enum operation { WRITE = 1, SYNC = 2, CREATE = 4 };
+enum operation { WRITE = 1, SYNC = 2, CREATE = 4, READ = 8 };
 
 /* An error or a delay that is switched on from outside, in the layout that FaultyDisk.java writes. */
 struct rule {

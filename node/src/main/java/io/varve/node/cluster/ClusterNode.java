@@ -9,6 +9,7 @@ import io.varve.node.disk.DiskDamage;
 import io.varve.node.disk.DiskProbe;
 import io.varve.node.disk.DiskSpaceMonitor;
 import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.ReadProbe;
 import io.varve.node.disk.StandAsideState;
 import io.varve.node.formation.DiskNodeState;
 import io.varve.node.formation.Formation;
@@ -30,6 +31,7 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
 import io.varve.node.raft.AppliedIndexWaiters;
 import io.varve.node.raft.ClusterMetrics;
+import io.varve.node.raft.MemberDelays;
 import io.varve.node.raft.PendingEntries;
 import io.varve.node.raft.RaftMember;
 import io.varve.node.raft.RaftStorageFiles;
@@ -112,6 +114,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final Formation formation;
   private final ClusterWatch watch;
   private final LeaderWatchdog watchdog;
+  private final ReadProbe readProbe;
   private final RestoreWait restore;
   private final DiskDamage damage;
   private final DiskSpaceMonitor diskSpace;
@@ -182,7 +185,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 halt),
             identity);
     this.restore = new RestoreWait(store.reader(), members, this::raft);
-    this.watchdog = new LeaderWatchdog(members, peerClocks);
+    this.readProbe = new ReadProbe(config.storeDirectory());
+    this.watchdog = new LeaderWatchdog(members, peerClocks, readProbe);
     this.watch =
         new ClusterWatch(
             config,
@@ -313,6 +317,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
           new ClusterNode(config, identity, store, diskSpace, damage, halt, metrics, wall);
       node.formation.start();
       node.watch.start();
+      node.readProbe.start();
       return node;
     } catch (IOException e) {
       store.close();
@@ -461,19 +466,31 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /**
-   * Whether this node stays behind its peers, or may lack events that another had applied 5 s ago,
-   * for example because it has only just started or reaches no leader. Never blocks.
+   * Whether this node reads slowly, stays behind its peers, or may lack events that another had
+   * applied 5 s ago, for example because it has only just started or reaches no leader. Never
+   * blocks.
    */
   public boolean isLagging() {
-    return lag.seconds() > MAX_LAG_SECONDS || trailing.isTrailing();
+    return lag.seconds() > MAX_LAG_SECONDS
+        || trailing.isTrailing()
+        || readProbe.delay().compareTo(HandoverPolicy.MIN_DELAY) >= 0;
   }
 
   /** Explains why this node is not ready; empty if it is. Never blocks. */
   public Optional<String> notReady() {
     return lackOfSnapshotSpace()
-        .or(() -> raft().flatMap(member -> member.delays().stall()))
+        .or(() -> raft().flatMap(RaftMember::stall))
+        .or(this::hungRead)
         .or(this::whyNotTakingPart)
         .or(stall::reason);
+  }
+
+  private Optional<String> hungRead() {
+    return readProbe.delay().compareTo(MemberDelays.STALL) > 0
+        ? Optional.of(
+            "its disk hangs: a read of the store has taken over %d s"
+                .formatted(MemberDelays.STALL.toSeconds()))
+        : Optional.empty();
   }
 
   private Optional<String> lackOfSnapshotSpace() {
@@ -728,6 +745,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       closed = true;
     }
     watch.close();
+    readProbe.close();
     reads.close();
     formation.close(peers::close);
     pending.failAll(new IllegalStateException("the node is closed"));

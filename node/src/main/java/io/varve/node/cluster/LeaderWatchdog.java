@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.varve.node.cluster.HandoverPolicy.Follower;
 import io.varve.node.cluster.HandoverPolicy.Handover;
+import io.varve.node.disk.ReadProbe;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerClocks;
 import io.varve.node.raft.RaftMember;
@@ -45,6 +46,7 @@ final class LeaderWatchdog {
 
   private final Members members;
   private final PeerClocks clocks;
+  private final ReadProbe reads;
 
   /** Each peer's last reported delay, which outlasts the probes that a sick network loses. */
   private final Cache<String, Duration> delays =
@@ -54,9 +56,10 @@ final class LeaderWatchdog {
   private volatile BooleanSupplier pipelineBlocked = () -> false;
   private volatile Speed speed = Speed.getDefaultInstance();
 
-  LeaderWatchdog(Members members, PeerClocks clocks) {
+  LeaderWatchdog(Members members, PeerClocks clocks, ReadProbe reads) {
     this.members = members;
     this.clocks = clocks;
+    this.reads = reads;
   }
 
   void watchPipeline(BooleanSupplier blocked) {
@@ -77,7 +80,7 @@ final class LeaderWatchdog {
           }
         });
     Optional<Duration> delay = member.sampleDelays(pipelineBlocked.getAsBoolean());
-    Duration local = member.delays().local();
+    Duration local = member.delays().local().plus(reads.delay());
     List<String> voters = member.configuration().voters();
     speed =
         speed.toBuilder()
@@ -86,9 +89,12 @@ final class LeaderWatchdog {
             .build();
     member.setSlow(local.compareTo(SLOW) >= 0 && hasFasterFollower(answers, local));
     if (member.role() == MemberRole.MEMBER_ROLE_LEADER) {
+      // Probes also run on an idle leader, whose quick checks must not dilute those under load.
+      Stream<Duration> slowProbes =
+          Stream.of(timeToReachLeader(answers), reads.delay())
+              .filter(time -> time.compareTo(HandoverPolicy.MIN_DELAY) >= 0);
       Optional<Duration> longest =
-          Stream.concat(delay.stream(), timeToReachLeader(answers).stream())
-              .max(Comparator.naturalOrder());
+          Stream.concat(delay.stream(), slowProbes).max(Comparator.naturalOrder());
       checkLeader(member, longest, voters, answers);
     }
   }
@@ -103,15 +109,15 @@ final class LeaderWatchdog {
   }
 
   /**
-   * How long requests take to reach this leader, if every voter finds that slow. It cannot time
-   * that itself: they wait while its process is paused or its client port is blocked.
+   * How long requests take to reach this leader, at best. It cannot time that itself: they wait
+   * while its process is paused or its client port is blocked.
    */
-  private static Optional<Duration> timeToReachLeader(Map<String, ProbeResponse> answers) {
+  private static Duration timeToReachLeader(Map<String, ProbeResponse> answers) {
     return answers.values().stream()
         .filter(Members::votes)
         .map(peer -> Duration.ofMillis(peer.getSpeed().getLeaderProbeMillis()))
         .min(Comparator.naturalOrder())
-        .filter(time -> time.compareTo(HandoverPolicy.MIN_DELAY) >= 0);
+        .orElse(Duration.ZERO);
   }
 
   private boolean hasFasterFollower(Map<String, ProbeResponse> answers, Duration local) {
@@ -146,7 +152,7 @@ final class LeaderWatchdog {
 
   private static void resign(RaftMember leader, Handover handover) {
     LOG.warn(
-        "appends take {} ms under this leader, and would take about {} ms under" + " another: {}",
+        "requests take {} ms under this leader, and would take about {} ms under" + " another: {}",
         handover.delay().toMillis(),
         handover.followersDelay().toMillis(),
         handover.successor().map(id -> "handing leadership over to " + id).orElse("stepping down"));

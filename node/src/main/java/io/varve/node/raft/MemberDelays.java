@@ -16,10 +16,13 @@ import java.util.function.LongSupplier;
  */
 public final class MemberDelays {
   /** A wait this long exceeds the clients' default timeout. */
-  private static final Duration STALL = Duration.ofSeconds(10);
+  public static final Duration STALL = Duration.ofSeconds(10);
 
   /** Covers 3 s, because the leader's samples and a follower's are not simultaneous. */
   private static final int WINDOW = 6;
+
+  /** Since when the Raft log has had entries beyond a flush index. */
+  private record Unflushed(long flushIndex, long sinceNanos) {}
 
   private final DelayGauge proposals;
   private final DelayGauge writes;
@@ -28,6 +31,7 @@ public final class MemberDelays {
 
   private final LongSupplier nanoTime;
   private volatile OptionalLong blockedSinceNanos = OptionalLong.empty();
+  private volatile Optional<Unflushed> unflushed = Optional.empty();
   private volatile Duration local = Duration.ZERO;
 
   MemberDelays(LongSupplier nanoTime) {
@@ -39,6 +43,17 @@ public final class MemberDelays {
 
   void onProposal(CompletableFuture<?> applied) {
     proposals.track(applied);
+  }
+
+  /** Notes an entry that this member has logged as the leader, after reading the flush index. */
+  void onLogged(long flushIndex) {
+    if (unflushedAt(flushIndex).isEmpty()) {
+      unflushed = Optional.of(new Unflushed(flushIndex, nanoTime.getAsLong()));
+    }
+  }
+
+  private Optional<Unflushed> unflushedAt(long flushIndex) {
+    return unflushed.filter(entries -> entries.flushIndex() == flushIndex);
   }
 
   void onWrite(CompletableFuture<?> synced) {
@@ -80,13 +95,15 @@ public final class MemberDelays {
   }
 
   /** Describes a proposal or a write that has hung; empty if there is none. */
-  public Optional<String> stall() {
+  Optional<String> stall(long flushIndex) {
     if (commitWait().compareTo(STALL) > 0) {
       return Optional.of(
           "appends cannot commit: as the leader, it has waited over %d s for an entry"
               .formatted(STALL.toSeconds()));
     }
-    return writes.age().compareTo(STALL) > 0
+    long now = nanoTime.getAsLong();
+    long ownWriteNanos = now - unflushedAt(flushIndex).map(Unflushed::sinceNanos).orElse(now);
+    return Math.max(ownWriteNanos, writes.age().toNanos()) > STALL.toNanos()
         ? Optional.of(
             "its disk hangs: a write to the Raft log has taken over %d s"
                 .formatted(STALL.toSeconds()))

@@ -46,6 +46,10 @@ public final class PendingEntries implements ApplyListener {
       this.callId = callId;
     }
 
+    boolean isLogged() {
+      return logged;
+    }
+
     long callId() {
       return callId;
     }

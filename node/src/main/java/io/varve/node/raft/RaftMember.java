@@ -413,12 +413,16 @@ public final class RaftMember implements LocalRaftServer {
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
             .setType(RaftClientRequest.writeRequestType())
             .build();
+    long flushIndex = division.getRaftLog().getFlushIndex();
     CompletableFuture<RaftClientReply> reply;
     try {
       reply = requests.submitClientRequestAsync(request);
     } catch (IOException | RuntimeException e) {
       pending.fail(entry, e);
       return entry.future();
+    }
+    if (entry.isLogged()) {
+      delays.onLogged(flushIndex);
     }
     var unused =
         reply.whenComplete(
@@ -502,6 +506,11 @@ public final class RaftMember implements LocalRaftServer {
         pending.applied(division.getRaftLog().getLastCommittedIndex()),
         pending.takeLongestApply(),
         division.getInfo().isLeader() && (pipelineBlocked || !division.getInfo().isLeaderReady()));
+  }
+
+  /** Describes a proposal or a write that has hung; empty if there is none. Never blocks. */
+  public Optional<String> stall() {
+    return delays.stall(division.getRaftLog().getFlushIndex());
   }
 
   /** Sets whether this member is so much slower than another that it should not stand first. */

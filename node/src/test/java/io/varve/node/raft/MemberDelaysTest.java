@@ -42,13 +42,13 @@ class MemberDelaysTest {
     delays.onProposal(hung);
     operation(delays::onProposal, ofSeconds(10));
     assertThat(sample()).contains(ofSeconds(10));
-    assertThat(delays.stall()).isEmpty();
+    assertThat(delays.stall(0)).isEmpty();
 
     now = now.plusSeconds(1);
-    assertThat(delays.stall()).get().asString().startsWith("appends cannot commit");
+    assertThat(delays.stall(0)).get().asString().startsWith("appends cannot commit");
 
     hung.completeExceptionally(new IllegalStateException("not the leader"));
-    assertThat(delays.stall()).isEmpty();
+    assertThat(delays.stall(0)).isEmpty();
     assertThat(delays.commitWait()).isZero();
   }
 
@@ -70,7 +70,18 @@ class MemberDelaysTest {
     delays.onWrite(new CompletableFuture<>());
     now = now.plusSeconds(11);
 
-    assertThat(delays.stall()).get().asString().startsWith("its disk hangs");
+    assertThat(delays.stall(0)).get().asString().startsWith("its disk hangs");
+  }
+
+  @Test
+  void formerLeaderReportsItsHungWriteUntilTheLogIsFlushed() {
+    delays.onLogged(7);
+    now = now.plusSeconds(6);
+    delays.onLogged(7);
+    now = now.plusSeconds(5);
+
+    assertThat(delays.stall(7)).get().asString().startsWith("its disk hangs");
+    assertThat(delays.stall(8)).isEmpty();
   }
 
   @Test

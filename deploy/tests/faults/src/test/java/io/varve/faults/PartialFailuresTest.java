@@ -1,5 +1,6 @@
 package io.varve.faults;
 
+import static io.varve.testing.processes.FaultyDisk.Operation.READ;
 import static io.varve.testing.processes.FaultyDisk.Operation.SYNC;
 import static io.varve.testing.processes.FaultyDisk.Operation.WRITE;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -143,6 +144,23 @@ class PartialFailuresTest {
         () -> anAppendIsStuck() || cluster.awaitLeader(LIMIT).term() > leader.term());
 
     load.assertRecovers("a hung store on the leader", Bound.ONE_SLOW_NODE);
+  }
+
+  /** Appends need no table reads, but the consumer groups that the leader serves do. */
+  @Test
+  void leaderWhoseTableReadsHang() {
+    Fault reads = cluster.disk(leader.node()).hang(".sst", READ);
+    diskFaults.add(reads);
+    Runnable smallPayloads = load.usePayloadsOf(10_000);
+    Eventually.holds("a table to be read", () -> reads.count() > 0);
+    smallPayloads.run();
+
+    cluster.awaitLeaderAfter(leader, Bound.ONE_SLOW_NODE.within());
+    Eventually.holds(
+        "the node to report its disk",
+        () ->
+            String.valueOf(AdminPort.notReady(leader.node(), PROBE))
+                .contains("a read of the store"));
   }
 
   @Test

@@ -33,7 +33,9 @@ public final class FaultyDisk {
     /** {@code fsync} and {@code fdatasync}. A failure loses the unsynced data. */
     SYNC(2),
     /** New directory entries: created files and directories, links and renames. */
-    CREATE(4);
+    CREATE(4),
+    /** Reads at an offset. */
+    READ(8);
 
     private final int bit;
 
