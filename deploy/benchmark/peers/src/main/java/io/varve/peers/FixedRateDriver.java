@@ -56,7 +56,8 @@ final class FixedRateDriver {
         phase = new Phase(argument);
         yield "{}";
       }
-      case "count" -> "{\"started\":" + phase.started() + ",\"succeeded\":" + phase.succeeded() + "}";
+      case "count" ->
+          "{\"started\":" + phase.started() + ",\"succeeded\":" + phase.succeeded() + "}";
       case "capacity" -> new Run(workload, CAPACITY_IN_FLIGHT).measure(Duration.ofMillis(argument));
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
