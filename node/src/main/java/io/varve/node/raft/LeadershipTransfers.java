@@ -71,7 +71,8 @@ final class LeadershipTransfers {
         .handle((result, failure) -> failure == null ? result.getException() : failure)
         .thenAccept(
             failure -> {
-              if (failure != null) {
+              // A member whose disk hangs does not learn that the transfer has succeeded.
+              if (failure != null && division.getInfo().isLeader()) {
                 LOG.warn(
                     "cannot {}: {}",
                     successor == null ? "step down" : "transfer leadership to " + successor,

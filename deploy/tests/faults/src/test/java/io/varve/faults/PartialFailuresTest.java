@@ -57,6 +57,9 @@ class PartialFailuresTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
 
+  /** A new leader that keeps pace this long no longer delays its own handover. */
+  private static final Duration BACKOFF_RESET = Duration.ofSeconds(13);
+
   /** For cases that identify connections by their traffic so far, which faults distort. */
   private static final int FIRST = Order.DEFAULT - 1;
 
@@ -95,6 +98,9 @@ class PartialFailuresTest {
 
   @BeforeEach
   void findRoles() {
+    if (leader != null && cluster.awaitLeader(LIMIT).term() > leader.term()) {
+      load.assertRecovers("a leader change", Bound.AFTER_OUTAGE.withWindow(BACKOFF_RESET));
+    }
     leader = cluster.awaitLeader(LIMIT);
     follower = cluster.others(leader.node()).get(1);
   }
