@@ -63,6 +63,7 @@ public final class ReadProbe implements AutoCloseable {
       read();
     } catch (IOException | UncheckedIOException e) {
       // A compaction has deleted the table. The store detects real errors itself.
+      reads = 0;
     }
     samples.add(Duration.ofNanos(job.nanoTime() - started));
     median =
@@ -74,7 +75,7 @@ public final class ReadProbe implements AutoCloseable {
 
   private void read() throws IOException {
     if (reads++ % READS_PER_LISTING == 0) {
-      try (Stream<Path> files = Files.list(store)) {
+      try (Stream<Path> files = Files.walk(store)) {
         tables = files.filter(file -> file.toString().endsWith(".sst")).toList();
       }
     }
