@@ -11,7 +11,7 @@ const LIMITS = Object.freeze({
   sources: 64, // sources that one stream follows
   keptLanded: 1000, // landed events kept for the cached state of a source that nobody has open
   keptIntents: 1000, // decided intents; older ones are forgotten
-  listBehind: 100_000, // positions that a list reads on through; further behind, a snapshot is cheaper
+  listReplay: 10_000, // missed events that a list replays before it loads a snapshot instead
   sentCharacters: 8 * 1024 * 1024, // of pushed events, kept until the stream has brought them without their payloads
   pushAnswerMs: 5000, // for a push's answer, when the stream has brought its events already
   retryAfterMs: 5 * 60_000, // the longest that a gateway may tell us to wait

@@ -457,19 +457,15 @@ class SourceView {
   }
 
   async #pullPages(epoch) {
-    if (this.scope.isList) {
-      // A node finds the events of a prefix by walking the whole log.
-      const { head } = await this.#host.pull('/v1/head', this.#fresh(), this.#closing.signal);
-      if (epoch !== this.#epoch) return;
-      if (head - this.#position > LIMITS.listBehind) return this.#loadAgain();
-    }
-    for (let more = true; more; ) {
+    for (let more = true, replayed = 0; more; ) {
+      if (this.scope.isList && replayed >= LIMITS.listReplay) return this.#loadAgain();
       const page = await this.#pullEvents({ after: this.#position });
       if (epoch !== this.#epoch) return;
       this.#take(page.events, page.next);
       if (epoch !== this.#epoch) return;
       this.#notify();
       more = page.more;
+      replayed += page.events.length;
     }
     this.checkExpiry();
   }

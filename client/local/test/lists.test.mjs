@@ -141,15 +141,20 @@ scenario('what is erased or has expired leaves a list and its cache', async (gat
   await eventually('it has left the journal', () => /^(?!.*"old").*stays/s.test(journal()));
 });
 
-scenario('a list that is far behind takes a snapshot', async (gateway, open) => {
-  const first = await open('a');
-  await first.list('job/').ready;
-  await first.close();
-  for (let position = 1; position <= 100_001; position++) gateway.events.push({ position, source: 'other', type: 'T' });
-  gateway.append(set('job/a', 'x', 1));
-  await shows((await open('a')).list('job/'), 'job/a: x=1');
-  assert.ok(!gateway.requests.some(({ path }) => path === '/v1/events'));
-});
+for (const [source, reloads] of [['other', false], ['job/b', true]]) {
+  scenario(`a list that missed 100,001 events of ${source} ${reloads ? 'loads a snapshot' : 'resumes'}`, async (gateway, open) => {
+    const first = await open('a');
+    await first.list('job/').ready;
+    await first.close();
+    for (let position = 1; position <= 100_001; position++) gateway.events.push({ position, source, type: 'T' });
+    gateway.append(set('job/a', 'x', 1));
+    gateway.requests.length = 0;
+    await shows((await open('a')).list('job/'), 'job/a: x=1');
+    const count = (wanted) => gateway.requests.filter(({ path }) => path === wanted).length;
+    assert.equal(count('/v1/latest') > 0, reloads);
+    assert.ok(count('/v1/events') < 30);
+  });
+}
 
 for (const unknownParameters of [[], ['keyPrefix', 'partOf', 'ownClient']]) {
   scenario(`a part of a source has only its keys, from ${unknownParameters.length > 0 ? 'an earlier' : 'this'} release's gateway`, async (gateway, open) => {
