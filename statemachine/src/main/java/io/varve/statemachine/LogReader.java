@@ -188,12 +188,28 @@ public interface LogReader {
    */
   EventCursor filter(Filter filter, long fromPosition, Direction direction);
 
+  /**
+   * The events of the sources under some name prefixes, from a position on (inclusive). It costs
+   * about as much as the cheaper of a scan and a merge of those sources' lists, also across the
+   * cursors of consecutive pages.
+   *
+   * @param filter must match too, unless it has no items. In that case each hole up to the newest
+   *     expired event under a prefix gets a marker
+   * @throws IllegalArgumentException if an item names no label
+   */
+  EventCursor under(List<String> prefixes, Filter filter, long fromPosition, Direction direction);
+
   /** Which way a cursor walks. */
   enum Direction {
     /** Oldest first. */
     FORWARD,
     /** Newest first. */
     BACKWARD;
+
+    /** The difference from one position or version to the next: 1 or −1. */
+    public int step() {
+      return this == FORWARD ? 1 : -1;
+    }
 
     /** Whether a walk in this direction reaches one position before another. */
     public boolean comesBefore(long position, long other) {

@@ -31,7 +31,7 @@ final class GroupEvents {
     Filter filter = group.getFilter();
     this.log = log;
     this.selection =
-        group.hasFilter() ? Selections.matching(filter, true, log) : new Selection.WholeLog();
+        group.hasFilter() ? Selections.matching(filter, true) : new Selection.WholeLog();
     this.namesSystemSources =
         Stream.concat(
                 Stream.of(

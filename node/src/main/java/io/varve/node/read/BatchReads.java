@@ -99,7 +99,7 @@ final class BatchReads {
 
   /** Sets the answer to the read's first page, if that will do. Returns the size of that page. */
   private int read(SmallRead read, ServedLog log, SmallAnswer.Builder answer) {
-    ReadRange range = ReadRange.of(read.getEvents(), selections, log.reader());
+    ReadRange range = ReadRange.of(read.getEvents(), selections);
     ReadPages pages = new ReadPages(range, log, histories, options);
     try (CursorSlot cursor = new CursorSlot()) {
       ReadResponse page = pages.next(cursor).orElseThrow();

@@ -355,8 +355,7 @@ public final class LogReads implements AutoCloseable {
     ReadPages pages;
     try {
       log = served(request.getLog());
-      pages =
-          new ReadPages(ReadRange.of(request, selections, log.reader()), log, histories, options);
+      pages = new ReadPages(ReadRange.of(request, selections), log, histories, options);
     } catch (RuntimeException e) {
       sink.failed(Errors.of(e));
       return;
@@ -382,7 +381,7 @@ public final class LogReads implements AutoCloseable {
     try {
       subscriber = subscriber(request, sink);
       log = served(request.getLog());
-      selection = selections.of(request, log.reader());
+      selection = selections.of(request);
       start = start(request, selection, log.reader());
     } catch (RuntimeException e) {
       sink.failed(Errors.of(e));

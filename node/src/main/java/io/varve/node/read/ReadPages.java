@@ -100,10 +100,7 @@ final class ReadPages {
    * must come from the store.
    */
   private void start(CursorSlot slot, List<ByteString> page) {
-    ReadRange rest =
-        begun
-            ? range.fromPosition(lookedAt + (range.direction() == Direction.FORWARD ? 1 : -1))
-            : range;
+    ReadRange rest = begun ? range.fromPosition(lookedAt + range.direction().step()) : range;
     history = null;
     boolean hit = key != null && takeCached(rest, slot, page);
     if (key != null && rest.from() <= 1) {

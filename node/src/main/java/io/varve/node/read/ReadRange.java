@@ -22,8 +22,8 @@ record ReadRange(
     boolean tellsMissing) {
 
   /** Parses a request; throws an {@link ErrorException} if it is malformed. */
-  static ReadRange of(ReadRequest request, Selections selections, LogReader reader) {
-    Selection selection = selections.of(request, reader);
+  static ReadRange of(ReadRequest request, Selections selections) {
+    Selection selection = selections.of(request);
     Direction direction = request.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
     long limit = Positions.checked(request.getLimit(), "limit");
     long from =

@@ -3,7 +3,6 @@ package io.varve.node.read;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
@@ -11,7 +10,6 @@ import io.varve.statemachine.condition.FilterMatcher;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 
 /** Selects the events of a stream. */
 public sealed interface Selection {
@@ -108,25 +106,17 @@ public sealed interface Selection {
     }
   }
 
-  /** Restricts another selection to sources with given prefixes. */
-  record Under(Selection of, List<String> prefixes, LongSupplier newestExpired)
-      implements Selection {
+  /** Restricts the whole log or a filter to the sources with given prefixes. */
+  record Under(Selection of, List<String> prefixes) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
-      return of.open(reader, fromPosition, direction);
+      Filter filter = of.asFilter().orElse(Filter.getDefaultInstance());
+      return reader.under(prefixes, filter, fromPosition, direction);
     }
 
     @Override
     public boolean includes(StoredEvent event) {
-      return !leavesOut(event) && of.includes(event);
-    }
-
-    @Override
-    public boolean leavesOut(StoredEvent event) {
-      if (event.isMissing()) {
-        return newestExpired.getAsLong() < GapMarkers.firstPosition(event);
-      }
-      return of.leavesOut(event) || prefixes.stream().noneMatch(event.source()::startsWith);
+      return prefixes.stream().anyMatch(event.source()::startsWith) && of.includes(event);
     }
   }
 }

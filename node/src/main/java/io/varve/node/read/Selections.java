@@ -9,7 +9,6 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
 import java.util.HashSet;
 import java.util.List;
@@ -25,19 +24,19 @@ public final class Selections {
     this.validator = validator;
   }
 
-  Selection of(ReadRequest request, LogReader reader) {
+  Selection of(ReadRequest request) {
     return switch (request.getSelectorCase()) {
       case SOURCE -> new Selection.OneSource(source(request.getSource()), 0);
-      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures(), reader);
+      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures());
       case SELECTOR_NOT_SET -> new Selection.WholeLog();
     };
   }
 
-  Selection of(SubscribeRequest request, LogReader reader) {
+  Selection of(SubscribeRequest request) {
     return switch (request.getSelectorCase()) {
       case SOURCE ->
           new Selection.OneSource(source(request.getSource()), request.getAfterVersion() + 1);
-      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures(), reader);
+      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures());
       case SELECTOR_NOT_SET -> new Selection.WholeLog();
     };
   }
@@ -60,29 +59,23 @@ public final class Selections {
   }
 
   /** Builds the selection for a valid filter, optionally including erasure notices. */
-  public static Selection matching(Filter filter, boolean notices, LogReader reader) {
-    if (filter.hasPrefixed()) {
-      List<String> prefixes = filter.getPrefixed().getSourcePrefixesList();
-      return new Selection.Under(
-          broad(filter.getPrefixed().getOf(), notices),
-          prefixes,
-          new NewestExpired(reader, prefixes));
+  public static Selection matching(Filter filter, boolean notices) {
+    if (!filter.hasPrefixed() && !filter.hasBroad()) {
+      return anyOf(filter.getAnyOfList(), notices);
     }
-    return filter.hasBroad()
-        ? broad(filter.getBroad(), notices)
-        : anyOf(filter.getAnyOfList(), notices);
-  }
-
-  private static Selection broad(BroadFilter broad, boolean notices) {
+    BroadFilter broad = filter.hasBroad() ? filter.getBroad() : filter.getPrefixed().getOf();
+    Selection selection =
+        broad.getAnyOfCount() == 0
+            ? new Selection.WholeLog()
+            : anyOf(broad.getAnyOfList(), notices);
+    if (filter.hasPrefixed()) {
+      selection = new Selection.Under(selection, filter.getPrefixed().getSourcePrefixesList());
+    }
     Set<String> except = new HashSet<>(broad.getExceptTypesList());
     if (notices) {
       except.remove(SystemType.NOTICE.type());
     }
-    return new Selection.AllBut(
-        broad.getAnyOfCount() == 0
-            ? new Selection.WholeLog()
-            : anyOf(broad.getAnyOfList(), notices),
-        except);
+    return new Selection.AllBut(selection, except);
   }
 
   /**

@@ -15,6 +15,7 @@ import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.read.LogSizes;
 import io.varve.statemachine.store.read.PublishedState;
+import io.varve.statemachine.store.read.SuspendedSearches;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -38,6 +39,7 @@ final class CoreLogs implements LogCatalog {
   private final LogSizes sizes = new LogSizes();
   private final LogStore store;
   private final Supplier<PublishedState> published;
+  private final SuspendedSearches searches;
 
   private volatile long moveEpoch;
 
@@ -48,9 +50,10 @@ final class CoreLogs implements LogCatalog {
   /** Null until it is first taken. */
   private @Nullable Set<String> timerChanges;
 
-  CoreLogs(LogStore store, Supplier<PublishedState> published) {
+  CoreLogs(LogStore store, Supplier<PublishedState> published, SuspendedSearches searches) {
     this.store = store;
     this.published = published;
+    this.searches = searches;
     this.forgottenUpTo = published.get().appliedIndex();
     this.moveEpoch = forgottenUpTo;
   }
@@ -162,6 +165,7 @@ final class CoreLogs implements LogCatalog {
             checkedEpoch.set(epoch);
           }
           return new PublishedState(state.get(), settings, published.get().formatLevel());
-        });
+        },
+        searches);
   }
 }

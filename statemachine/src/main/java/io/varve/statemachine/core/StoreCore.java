@@ -32,6 +32,7 @@ import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.compaction.StoreRewriter;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.read.PublishedState;
+import io.varve.statemachine.store.read.SuspendedSearches;
 import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import io.varve.statemachine.store.write.ExpireOperation;
@@ -93,8 +94,9 @@ public final class StoreCore implements AutoCloseable {
     this.published =
         new PublishedState(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
-    this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable);
-    this.logs = new CoreLogs(store, this::readable);
+    SuspendedSearches searches = new SuspendedSearches();
+    this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable, searches);
+    this.logs = new CoreLogs(store, this::readable, searches);
     this.others = new ActiveLogCache(staged, logs, plain, options);
   }
 

@@ -211,4 +211,10 @@ final class SwitchingReader implements LogReader {
   public EventCursor filter(Filter filter, long fromPosition, Direction direction) {
     return open(reader -> reader.filter(filter, fromPosition, direction));
   }
+
+  @Override
+  public EventCursor under(
+      List<String> prefixes, Filter filter, long fromPosition, Direction direction) {
+    return open(reader -> reader.under(prefixes, filter, fromPosition, direction));
+  }
 }

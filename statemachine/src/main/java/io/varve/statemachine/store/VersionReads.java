@@ -4,6 +4,8 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreException;
+import io.varve.statemachine.condition.VersionWalk;
+import io.varve.statemachine.condition.Walk;
 import io.varve.statemachine.store.index.Gap;
 import io.varve.statemachine.store.index.ListBlock;
 import io.varve.statemachine.store.index.ListReads;
@@ -71,6 +73,13 @@ public final class VersionReads extends ListReads {
     }
     Gap gap = requireGap(source, version);
     return version == gap.lastVersion() ? gap.lastPosition() : gap.firstPosition();
+  }
+
+  /** Walks a source's unexpired events up to a head. */
+  public Walk walk(long source, long head, Direction direction) {
+    long newest = version(source, head);
+    return new VersionWalk(
+        direction, newest, version -> nextKept(source, version, newest, direction));
   }
 
   /**

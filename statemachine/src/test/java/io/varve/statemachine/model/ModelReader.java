@@ -342,6 +342,12 @@ final class ModelReader implements LogReader {
     return cursor(inReach.and(event -> model.matches(filter, event)), direction, false);
   }
 
+  @Override
+  public EventCursor under(
+      List<String> prefixes, Filter filter, long fromPosition, Direction direction) {
+    throw new UnsupportedOperationException("PrefixReadsTest compares these with the whole log");
+  }
+
   private EventCursor cursor(Predicate<StoredEvent> wanted, Direction direction, boolean ofSource) {
     List<StoredEvent> met = model.events().stream().filter(wanted).toList();
     List<StoredEvent> events = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.varve.statemachine.store.read;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.LogIndex;
-import io.varve.statemachine.condition.VersionWalk;
 import io.varve.statemachine.condition.Walk;
 import io.varve.statemachine.store.LabelReads;
 import io.varve.statemachine.store.LogColumns;
@@ -54,10 +53,7 @@ final class CommittedIndex implements LogIndex, AutoCloseable {
   public Walk source(String source) {
     VersionReads reads = new VersionReads(log, view);
     opened.add(reads);
-    long number = log.sources().number(source);
-    long newest = reads.version(number, head);
-    return new VersionWalk(
-        direction, newest, version -> reads.nextKept(number, version, newest, direction));
+    return reads.walk(log.sources().number(source), head, direction);
   }
 
   @Override

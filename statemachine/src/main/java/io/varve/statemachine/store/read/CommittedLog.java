@@ -43,14 +43,20 @@ public final class CommittedLog implements LogReader {
   private final LogColumns log;
   private final LongBinaryOperator firstPositions;
   private final Supplier<PublishedState> published;
+  private final SuspendedSearches searches;
 
   /**
    * Creates a reader.
    *
    * @param firstPositions maps the two halves of an append id to its first position, or 0
+   * @param searches shared by the readers of the store
    */
   public CommittedLog(
-      LogColumns log, LongBinaryOperator firstPositions, Supplier<PublishedState> published) {
+      LogColumns log,
+      LongBinaryOperator firstPositions,
+      Supplier<PublishedState> published,
+      SuspendedSearches searches) {
+    this.searches = searches;
     this.log = log;
     this.firstPositions = firstPositions;
     this.published = published;
@@ -59,13 +65,21 @@ public final class CommittedLog implements LogReader {
   /**
    * Creates a reader that looks up append ids in the store, where only non-default logs have them.
    */
-  public CommittedLog(LogColumns log, Supplier<PublishedState> published) {
-    this(log, (high, low) -> log.store().reading(() -> log.appendIds().find(high, low)), published);
+  public CommittedLog(
+      LogColumns log, Supplier<PublishedState> published, SuspendedSearches searches) {
+    this(
+        log,
+        (high, low) -> log.store().reading(() -> log.appendIds().find(high, low)),
+        published,
+        searches);
   }
 
   /** Creates a reader of all that is written, for a store to which no entries are being applied. */
   public CommittedLog(LogColumns log) {
-    this(log, () -> new PublishedState(log.state(), log.settings(), log.store().formatLevel()));
+    this(
+        log,
+        () -> new PublishedState(log.state(), log.settings(), log.store().formatLevel()),
+        new SuspendedSearches());
   }
 
   @Override
@@ -343,6 +357,26 @@ public final class CommittedLog implements LogReader {
     long head = head();
     FilterItems.requireSelective(filter);
     return opening(() -> new FilterCursor(log, head, filter, fromPosition, direction));
+  }
+
+  @Override
+  public EventCursor under(
+      List<String> prefixes, Filter filter, long fromPosition, Direction direction) {
+    long head = head();
+    if (filter.getAnyOfCount() > 0) {
+      FilterItems.requireSelective(filter);
+    }
+    long from = StoreCursor.start(fromPosition, head, direction);
+    var query = new SuspendedSearches.Query(log.number(), logIdentity(), prefixes, direction);
+    // Before the cursor takes its snapshot, which must not be older than an unfinished merge.
+    PrefixSearch search = searches.resume(query, from);
+    search.startAt(from);
+    return opening(
+        () ->
+            new PrefixCursor(
+                new FilterCursor(log, head, filter, from, direction, prefixes, List.of(search)),
+                search,
+                () -> searches.suspend(query, search)));
   }
 
   private <T> T reading(Supplier<T> read) {

@@ -12,6 +12,8 @@ import io.varve.statemachine.store.column.RemovalsColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A cursor over the events that match a filter, found through the indexes. */
 final class FilterCursor extends StoreCursor {
@@ -29,41 +31,95 @@ final class FilterCursor extends StoreCursor {
   /** Whether the search has found the next match, or the end. */
   private boolean found;
 
-  /** A marker for expired events that may have matched; returned once, at the first such hole. */
+  /** The newest expired position that may have matched; 0 = none. */
+  private final long newestExpired;
+
+  /** Whether the filter has items. It then gets one marker for all holes, else one for each. */
+  private final boolean selective;
+
+  /** Null if nothing has expired that could concern this cursor. */
+  private final RemovalsColumn.@Nullable Holes holes;
+
+  /** The next marker for expired events. */
   private Optional<StoredEvent> missing;
 
   FilterCursor(LogColumns log, long head, Filter filter, long fromPosition, Direction direction) {
+    this(log, head, filter, fromPosition, direction, List.of(), List.of());
+  }
+
+  /**
+   * Creates a cursor over the candidates for some prefixes.
+   *
+   * @param filter matches every event if it has no items
+   * @param prefixes restrict the markers, unless empty
+   * @param restrictions restrict the events; each must allow seeks in any order
+   */
+  FilterCursor(
+      LogColumns log,
+      long head,
+      Filter filter,
+      long fromPosition,
+      Direction direction,
+      List<String> prefixes,
+      List<Walk> restrictions) {
     super(log, head);
     this.direction = direction;
     this.index = new CommittedIndex(log, view(), head, direction);
-    List<List<Walk>> items = new ArrayList<>(filter.getAnyOfCount());
+    this.position = start(fromPosition, head, direction);
+    this.selective = filter.getAnyOfCount() > 0;
+    long ofFilter =
+        selective
+            ? log.gone().mark(filter, view().reads())
+            : log.gone().totals(view().reads()).newestExpired();
+    boolean meetsHoles = ofFilter >= (direction == Direction.FORWARD ? position : 1);
+    this.holes = meetsHoles ? log.gone().holes(view().reads()) : null;
+    this.newestExpired = meetsHoles ? Math.min(head, Math.min(ofFilter, markUnder(prefixes))) : 0;
+    this.missing = missingFrom(position);
+    this.matches = new FilterWalk(items(filter, restrictions), direction, STEPS_AT_A_TIME);
+  }
+
+  private long markUnder(List<String> prefixes) {
+    return prefixes.stream()
+        .mapToLong(prefix -> log().gone().markUnder(prefix, view().reads()))
+        .max()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private List<List<Walk>> items(Filter filter, List<Walk> restrictions) {
+    List<List<Walk>> items = new ArrayList<>();
     for (FilterItem item : filter.getAnyOfList()) {
       items.add(FilterItems.walks(item, index, direction));
     }
-    this.matches = new FilterWalk(items, direction, STEPS_AT_A_TIME);
-    this.position = start(fromPosition, direction);
-    this.missing = missing(log, Math.min(head, log.gone().mark(filter, view().reads())));
+    if (!selective) {
+      items.add(holes == null ? List.of() : List.of(new RetainedWalk(holes, direction, position)));
+    }
+    return items.stream()
+        .map(walks -> Stream.concat(restrictions.stream(), walks.stream()).toList())
+        .toList();
   }
 
-  private Optional<StoredEvent> missing(LogColumns log, long newest) {
-    if (newest == 0) {
+  private Optional<StoredEvent> missingFrom(long from) {
+    if (holes == null || newestExpired == 0) {
       return Optional.empty();
     }
-    try (RemovalsColumn.Holes holes = log.gone().holes(view().reads())) {
-      if (direction == Direction.FORWARD) {
-        return holes
-            .atOrAfter(position)
-            .filter(hole -> Math.max(position, hole.first()) <= newest)
-            .map(
-                hole ->
-                    GapMarkers.perhaps(
-                        Math.min(head(), hole.last()), Math.max(position, hole.first()), newest));
-      }
-      long last = Math.min(position, newest);
+    if (direction == Direction.FORWARD) {
       return holes
-          .atOrBefore(last)
-          .map(hole -> GapMarkers.perhaps(hole.first(), 1, Math.min(last, hole.last())));
+          .atOrAfter(from)
+          .filter(hole -> Math.max(from, hole.first()) <= newestExpired)
+          .map(hole -> marker(Math.max(from, hole.first()), Math.min(head(), hole.last())));
     }
+    return holes
+        .atOrBefore(Math.min(from, newestExpired))
+        .map(hole -> marker(hole.first(), Math.min(from, hole.last())));
+  }
+
+  private StoredEvent marker(long first, long last) {
+    if (!selective) {
+      return GapMarkers.ofPositions(first, last, direction);
+    }
+    return direction == Direction.FORWARD
+        ? GapMarkers.perhaps(last, first, newestExpired)
+        : GapMarkers.perhaps(first, 1, Math.min(last, newestExpired));
   }
 
   private boolean isMissingNext() {
@@ -86,7 +142,7 @@ final class FilterCursor extends StoreCursor {
 
   @Override
   public long lookedAt() {
-    return direction == Direction.FORWARD ? position - 1 : position + 1;
+    return position - direction.step();
   }
 
   @Override
@@ -95,9 +151,10 @@ final class FilterCursor extends StoreCursor {
       // Unlike look(), next() searches until it has a result.
     }
     Optional<StoredEvent> next = events().next(this::nextMatch);
-    if (next.isEmpty()) {
+    if (next.isEmpty() && missing.isPresent()) {
       next = missing;
-      missing = Optional.empty();
+      missing =
+          selective ? Optional.empty() : missingFrom(next.get().position() + direction.step());
     }
     return next;
   }
@@ -109,12 +166,15 @@ final class FilterCursor extends StoreCursor {
     }
     found = false;
     long match = position;
-    position = direction == Direction.FORWARD ? match + 1 : match - 1;
+    position = match + direction.step();
     return match;
   }
 
   @Override
   void closeReads() {
     index.close();
+    if (holes != null) {
+      holes.close();
+    }
   }
 }

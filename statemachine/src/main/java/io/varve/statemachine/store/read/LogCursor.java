@@ -29,7 +29,7 @@ final class LogCursor extends StoreCursor {
     super(log, head);
     this.direction = direction;
     this.log = log;
-    this.position = start(fromPosition, direction);
+    this.position = start(fromPosition, head, direction);
   }
 
   @Override
@@ -38,7 +38,7 @@ final class LogCursor extends StoreCursor {
       return Optional.empty();
     }
     StoredEvent event = started ? read() : readFirst();
-    position = event.position() + (direction == Direction.FORWARD ? 1 : -1);
+    position = event.position() + direction.step();
     return Optional.of(event);
   }
 

@@ -50,7 +50,7 @@ final class SourceCursor extends StoreCursor {
                 name, Math.min(head(), gap.lastPosition()), version, gap.lastVersion(), direction)
             : GapMarkers.ofVersions(
                 name, gap.firstPosition(), gap.firstVersion(), version, direction);
-    version = missing.version() + (direction == Direction.FORWARD ? 1 : -1);
+    version = missing.version() + direction.step();
     return Optional.of(missing);
   }
 
@@ -78,7 +78,7 @@ final class SourceCursor extends StoreCursor {
     }
     long position = versions.find(source, version);
     if (position != 0) {
-      version += forward ? 1 : -1;
+      version += direction.step();
     }
     return position;
   }

@@ -29,8 +29,12 @@ abstract class StoreCursor implements EventCursor {
   }
 
   /** Clamps a start position to the end of the log that the cursor comes from. */
-  final long start(long from, Direction direction) {
+  static long start(long from, long head, Direction direction) {
     return direction == Direction.FORWARD ? Math.max(1, from) : Math.max(0, Math.min(head, from));
+  }
+
+  final LogColumns log() {
+    return log;
   }
 
   final StoreView view() {
