@@ -26,6 +26,7 @@ import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
+import io.varve.gateway.web.Workers;
 import io.varve.sources.Intents;
 import java.util.ArrayList;
 import java.util.List;

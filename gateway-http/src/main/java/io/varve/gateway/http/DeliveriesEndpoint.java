@@ -14,6 +14,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
+import io.varve.gateway.web.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -22,6 +22,7 @@ import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
+import io.varve.gateway.web.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

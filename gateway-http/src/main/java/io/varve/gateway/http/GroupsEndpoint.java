@@ -12,6 +12,7 @@ import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Query;
+import io.varve.gateway.web.Workers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

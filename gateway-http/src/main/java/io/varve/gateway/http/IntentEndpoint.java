@@ -15,6 +15,7 @@ import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
+import io.varve.gateway.web.Workers;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import java.util.Optional;

@@ -9,7 +9,6 @@ import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
-import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
@@ -25,6 +24,14 @@ import java.util.concurrent.CompletableFuture;
  * The node limits a page to 1 MiB plus one event.
  */
 final class LatestEndpoint implements Endpoint {
+  /** An event's approximate size in JSON, without its payload and metadata. */
+  private static final int EVENT_BYTES = 256;
+
+  private final PageResponses responses;
+
+  LatestEndpoint(PageResponses responses) {
+    this.responses = responses;
+  }
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
@@ -47,7 +54,7 @@ final class LatestEndpoint implements Endpoint {
             client ->
                 client
                     .readLatestPageAsync(options)
-                    .thenApply(
+                    .thenCompose(
                         page ->
                             answer(exchange, client.logIdentity().orElseThrow(), options, page)));
   }
@@ -69,8 +76,16 @@ final class LatestEndpoint implements Endpoint {
     return LatestOptions.under(prefix.get()).afterSource(query.text("afterSource").orElse(""));
   }
 
-  private static HttpResponse answer(
+  private CompletableFuture<HttpResponse> answer(
       Exchange exchange, UUID identity, LatestOptions asked, LatestPage page) {
+    long bytes =
+        page.events().stream()
+            .mapToLong(event -> (long) EVENT_BYTES + event.data().size() + event.metadata().size())
+            .sum();
+    return responses.of(exchange, identity, bytes, () -> json(identity, asked, page));
+  }
+
+  private static byte[] json(UUID identity, LatestOptions asked, LatestPage page) {
     List<Event> events = page.events();
     String lastKey =
         page.next()
@@ -95,7 +110,6 @@ final class LatestEndpoint implements Endpoint {
               out.writeBooleanField("more", page.next().isPresent());
               out.writeStringField("lastKey", lastKey);
             });
-    return HttpResponses.tagged(
-        exchange, identity, EntityTags.weak(body.getBytes(StandardCharsets.UTF_8)), body);
+    return body.getBytes(StandardCharsets.UTF_8);
   }
 }

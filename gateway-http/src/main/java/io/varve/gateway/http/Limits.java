@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param waiters concurrent long polls, each using a subscription; default 512
  * @param readers concurrent page reads, each using a thread; default 16
  * @param queuedReads queued page reads; default 1,024
- * @param connections open connections, including streams; default 8,192. Excess connections are
+ * @param connections open connections, including streams; default 24,000. Excess connections are
  *     closed immediately
  * @param requestTimeout the time from a request's headers to its response, including the body and a
  *     long poll's wait; 1 s to 10 min. The default of 90 s exceeds the longest wait (60 s) plus the
@@ -59,7 +59,7 @@ public record Limits(
         512,
         16,
         1_024,
-        8_192,
+        24_000,
         Duration.ofSeconds(90),
         Duration.ofSeconds(75));
   }

@@ -8,6 +8,7 @@ import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Permissions;
+import io.varve.gateway.web.Workers;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;

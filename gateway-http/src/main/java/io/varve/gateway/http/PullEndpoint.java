@@ -1,22 +1,18 @@
 package io.varve.gateway.http;
 
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.MediaType;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.ByteBudget;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
-import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
-import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Since;
+import io.varve.gateway.web.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,12 +25,12 @@ import java.util.concurrent.CompletableFuture;
 final class PullEndpoint implements Endpoint {
   private final Workers reading;
   private final LongPolls waiters;
-  private final ByteBudget pages;
+  private final PageResponses responses;
 
-  PullEndpoint(Workers reading, LongPolls waiters, ByteBudget pages) {
+  PullEndpoint(Workers reading, LongPolls waiters, PageResponses responses) {
     this.reading = reading;
     this.waiters = waiters;
-    this.pages = pages;
+    this.responses = responses;
   }
 
   @Override
@@ -52,7 +48,9 @@ final class PullEndpoint implements Endpoint {
                         .get()
                         .position(client)
                         .thenCompose(after -> page(exchange, client, query.startingAfter(after))))
-        .thenApply(page -> answer(exchange, page));
+        .thenCompose(
+            page ->
+                responses.of(exchange, page.identity(), page.body().length(), page.body()::array));
   }
 
   private static void authorize(Caller caller, PullQuery query) {
@@ -143,21 +141,5 @@ final class PullEndpoint implements Endpoint {
                 ? reading.run(
                     () -> Page.read(client, query.continuedAfter(empty.next(), waited.position())))
                 : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
-  }
-
-  private HttpResponse answer(Exchange exchange, Page page) {
-    String tag = EntityTags.weak(page.body().array());
-    String identity = page.identity().toString();
-    if (EntityTags.matches(exchange, tag)) {
-      return HttpResponses.notModified(
-          tag, headers -> headers.set(HttpResponses.LOG_IDENTITY, identity));
-    }
-    Runnable release = pages.take(page.body().length());
-    var unused = exchange.context().log().whenComplete().thenRun(release);
-    return HttpResponses.bytes(
-        MediaType.JSON,
-        page.body(),
-        headers ->
-            headers.set(HttpHeaderNames.ETAG, tag).set(HttpResponses.LOG_IDENTITY, identity));
   }
 }

@@ -16,6 +16,7 @@ import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import io.varve.gateway.web.Workers;
 import io.varve.sources.Intents;
 import java.util.List;
 import java.util.Optional;

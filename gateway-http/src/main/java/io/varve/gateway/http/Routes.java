@@ -14,6 +14,7 @@ import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.Router;
+import io.varve.gateway.web.Workers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class Routes implements AutoCloseable {
   private final AppendMetrics appends;
   private final Workers parsing;
   private final Workers reading;
+  private final Workers encoding;
   private final LongPolls waiters;
   private final ByteBudget pages;
   private final ErasureEndpoint erasures;
@@ -71,6 +73,9 @@ public final class Routes implements AutoCloseable {
     this.parsing = new Workers("varve-gateway-parse", "request bodies", PARSERS, QUEUED_PARSES);
     this.reading =
         new Workers("varve-gateway-read", "pages", limits.readers(), limits.queuedReads());
+    this.encoding =
+        new Workers(
+            "varve-gateway-encode", "pages", Workers.HALF_THE_PROCESSORS, limits.queuedReads());
     this.erasures = new ErasureEndpoint(administrators, reading);
     this.groups = new GroupsEndpoint(administrators, reading);
     this.schemas = new SchemasEndpoint(administrators, reading);
@@ -123,10 +128,12 @@ public final class Routes implements AutoCloseable {
     stats.close();
     parsing.close();
     reading.close();
+    encoding.close();
   }
 
   /** Adds the read and append routes. */
   private void log(ServerBuilder server) {
+    PageResponses responses = new PageResponses(encoding, pages);
     post(server, "/v1/push", Operation.of("push", new PushEndpoint(parsing, appends)));
     read(
         server,
@@ -140,7 +147,9 @@ public final class Routes implements AutoCloseable {
                 HttpMethod.GET,
                 logs.onAny(
                     Operation.of(
-                        "pull", new PullEndpoint(reading, waiters, pages), PullQuery.PARAMETERS)),
+                        "pull",
+                        new PullEndpoint(reading, waiters, responses),
+                        PullQuery.PARAMETERS)),
                 HttpMethod.POST,
                 logs.onAny(
                     Operation.of(
@@ -184,7 +193,7 @@ public final class Routes implements AutoCloseable {
         "/v1/latest",
         Operation.of(
             "latest",
-            new LatestEndpoint(),
+            new LatestEndpoint(responses),
             "source",
             "under",
             "afterSource",

@@ -8,6 +8,7 @@ import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
+import io.varve.gateway.web.Workers;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -19,6 +19,7 @@ import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Workers;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

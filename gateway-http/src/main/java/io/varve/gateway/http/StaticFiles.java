@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.Gzip;
 import io.varve.gateway.web.HttpResponses;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,14 +81,22 @@ final class StaticFiles {
               HttpStatus.valueOf(PERMANENT_REDIRECT), HttpHeaderNames.LOCATION, path + "/"));
     }
     Loaded file = found.get();
+    boolean compress =
+        file.gzipped().length() < file.bytes().length()
+            && Gzip.negotiate(exchange, file.bytes().length());
+    // A strong tag names one encoding.
+    String tag = compress ? file.tag().replaceFirst("\"$", "-gzip\"") : file.tag();
     if (EntityTags.matches(exchange, file.tag())) {
-      return HttpResponses.notModified(file.tag(), StaticFiles::secure);
+      return HttpResponses.notModified(tag, StaticFiles::secure);
     }
     return HttpResponses.bytes(
         file.type(),
-        file.bytes(),
+        compress ? file.gzipped() : file.bytes(),
         headers -> {
-          headers.set(HttpHeaderNames.ETAG, file.tag());
+          headers.set(HttpHeaderNames.ETAG, tag);
+          if (compress) {
+            headers.set(HttpHeaderNames.CONTENT_ENCODING, Gzip.ENCODING);
+          }
           secure(headers);
         });
   }
@@ -111,7 +120,12 @@ final class StaticFiles {
         return Optional.empty();
       }
       byte[] bytes = in.readAllBytes();
-      Loaded loaded = new Loaded(HttpData.wrap(bytes), type, EntityTags.strong(bytes));
+      Loaded loaded =
+          new Loaded(
+              HttpData.wrap(bytes),
+              HttpData.wrap(Gzip.compress(bytes)),
+              type,
+              EntityTags.strong(bytes));
       files.put(name, loaded);
       return Optional.of(loaded);
     } catch (IOException e) {
@@ -125,5 +139,5 @@ final class StaticFiles {
     headers.set("cross-origin-opener-policy", "same-origin");
   }
 
-  private record Loaded(HttpData bytes, MediaType type, String tag) {}
+  private record Loaded(HttpData bytes, HttpData gzipped, MediaType type, String tag) {}
 }

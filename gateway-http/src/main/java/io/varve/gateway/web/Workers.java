@@ -1,8 +1,5 @@
-package io.varve.gateway.http;
+package io.varve.gateway.web;
 
-import io.varve.gateway.web.Problem;
-import io.varve.gateway.web.ProblemCode;
-import io.varve.gateway.web.ProblemException;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +13,11 @@ import java.util.function.Supplier;
  * A bounded thread pool for work that must not run on an event loop, such as parsing bodies and
  * blocking reads. Rejects tasks when its queue is full. Thread-safe.
  */
-final class Workers implements AutoCloseable {
+public final class Workers implements AutoCloseable {
+  /** The thread count for work that only computes, which leaves processors to the event loops. */
+  public static final int HALF_THE_PROCESSORS =
+      Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final long IDLE_SECONDS = 30;
 
@@ -31,7 +32,7 @@ final class Workers implements AutoCloseable {
    * @param count the maximum number of threads
    * @param queue the queue capacity
    */
-  Workers(String name, String what, int count, int queue) {
+  public Workers(String name, String what, int count, int queue) {
     this.what = what;
     AtomicInteger number = new AtomicInteger();
     this.threads =
@@ -50,7 +51,7 @@ final class Workers implements AutoCloseable {
   }
 
   /** Submits a task. The future fails with the task's exception, or with {@code OVERLOADED}. */
-  <T> CompletableFuture<T> run(Supplier<T> task) {
+  public <T> CompletableFuture<T> run(Supplier<T> task) {
     try {
       return CompletableFuture.supplyAsync(task, threads);
     } catch (RejectedExecutionException e) {
@@ -58,8 +59,7 @@ final class Workers implements AutoCloseable {
           new ProblemException(
               threads.isShutdown()
                   ? Problem.of(ProblemCode.UNAVAILABLE, "the gateway is stopping").retryAfter(RETRY)
-                  : Problem.of(
-                          ProblemCode.OVERLOADED, "too many " + what + " are waiting to be read")
+                  : Problem.of(ProblemCode.OVERLOADED, "too many " + what + " are waiting")
                       .retryAfter(RETRY)));
     }
   }
