@@ -72,6 +72,7 @@
     <micrometer.version>1.17.3</micrometer.version>
     <!-- For Armeria, and for the distribution's gRPC: see deploy/netty. -->
     <netty.version>4.2.22.Final</netty.version>
+    <conscrypt.version>2.9.0</conscrypt.version>
     <nimbus.version>10.10</nimbus.version>
     <okhttp-eventsource.version>4.2.0</okhttp-eventsource.version>
     <hikari.version>7.0.2</hikari.version>
@@ -300,6 +301,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.conscrypt</groupId>
+        <artifactId>conscrypt-openjdk-uber</artifactId>
+        <version>${conscrypt.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

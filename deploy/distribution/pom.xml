@@ -139,7 +139,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>rocksdbjni,netty-transport-native-epoll,netty-tcnative-boringssl-static,varve-grpc-netty,ratis-thirdparty-misc</includeArtifactIds>
+              <includeArtifactIds>rocksdbjni,netty-transport-native-epoll,netty-tcnative-boringssl-static,varve-grpc-netty,ratis-thirdparty-misc,conscrypt-openjdk-uber</includeArtifactIds>
               <includes>**/*linux64.so,**/*linux-aarch64.so,**/*x86_64.so,**/*aarch_64.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
               <fileMappers>

@@ -33,7 +33,7 @@
     <attribute name="jar"/>
     <sequential>
       <zip destfile="${one}/lib/@{jar}">
-        <zipfileset src="${whole}/lib/@{jar}" excludes="**/*.so,**/*.jnilib,**/*.dll"/>
+        <zipfileset src="${whole}/lib/@{jar}" excludes="**/*.so,**/*.jnilib,**/*.dylib,**/*.dll"/>
       </zip>
     </sequential>
   </macrodef>
@@ -50,6 +50,7 @@
         <exclude name="lib/*-linux-*.jar"/>
         <exclude name="lib/*-osx-*.jar"/>
         <exclude name="lib/*-windows-*.jar"/>
+        <exclude name="lib/conscrypt-*.jar"/>
         <exclude name="lib/rocksdbjni-*.jar"/>
         <exclude name="lib/varve-grpc-netty-*.jar"/>
         <exclude name="lib/ratis-thirdparty-misc-*.jar"/>
@@ -58,6 +59,7 @@
     <copy todir="${one}/lib/native" preservelastmodified="true">
       <fileset dir="${whole}/lib/native" includes="${native}"/>
     </copy>
+    <without-natives jar="conscrypt-openjdk-uber-${conscrypt.version}.jar"/>
     <without-natives jar="rocksdbjni-${rocksdb.version}.jar"/>
     <without-natives jar="varve-grpc-netty-${project.version}.jar"/>
     <without-natives jar="ratis-thirdparty-misc-${ratis-thirdparty.version}.jar"/>

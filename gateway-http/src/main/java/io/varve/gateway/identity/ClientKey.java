@@ -4,16 +4,15 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.crypto.impl.ECDSA;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.utils.ECChecks;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.util.Base64URL;
 import io.varve.client.json.Json;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECFieldFp;
 import java.util.Iterator;
@@ -32,6 +31,7 @@ public final class ClientKey {
   /** The length of a signature: {@code r} and {@code s} concatenated. */
   public static final int SIGNATURE_BYTES = 64;
 
+  private static final JWSHeader ES256 = new JWSHeader(JWSAlgorithm.ES256);
   private static final int COORDINATE_BYTES = 32;
   private static final BigInteger FIELD_PRIME =
       ((ECFieldFp) Curve.P_256.toECParameterSpec().getCurve().getField()).getP();
@@ -112,13 +112,10 @@ public final class ClientKey {
   /** Verifies an ES256 signature ({@code r} and {@code s} concatenated) over UTF-8 text. */
   boolean verifies(String text, byte[] signature) {
     try {
-      // Reject zero and values beyond the curve order without relying on the JDK.
-      ECDSA.ensureLegalSignature(signature, JWSAlgorithm.ES256);
-      Signature verifier = Signature.getInstance("SHA256withECDSAinP1363Format");
-      verifier.initVerify(key);
-      verifier.update(text.getBytes(StandardCharsets.UTF_8));
-      return verifier.verify(signature);
-    } catch (JOSEException | GeneralSecurityException e) {
+      return Ecdsa.FASTEST
+          .verifier(key)
+          .verify(ES256, text.getBytes(StandardCharsets.UTF_8), Base64URL.encode(signature));
+    } catch (JOSEException e) {
       return false;
     }
   }

@@ -125,16 +125,23 @@ final class IdentityCache implements AutoCloseable {
     }
   }
 
-  private synchronized IdentityState keep(String key, LatestPage page) {
+  private IdentityState keep(String key, LatestPage page) {
     IdentityState fact = IdentityState.of(key, page);
     // Do not cache a missing client: its registration through any gateway must be visible
     // immediately.
     boolean lasting =
         fact != IdentityState.Nothing.INSTANCE || !key.startsWith(IdentityRecords.CLIENT_PREFIX);
-    if (lasting && page.asOf() >= shown) {
-      put(key, fact, page.asOf());
+    if (lasting) {
+      offer(key, fact, page.asOf());
     }
     return fact;
+  }
+
+  /** Caches a key's state at a position, if the subscription will report every later change. */
+  synchronized void offer(String key, IdentityState fact, long asOf) {
+    if (asOf >= shown) {
+      put(key, fact, asOf);
+    }
   }
 
   /** Caches a state unless the cached one is at least as recent. */

@@ -108,9 +108,7 @@ final class IdentityRoutes {
                     () -> {
                       Keys with = keys();
                       ClientKey key = publicKey(body(text, Set.of("publicKey")));
-                      return CompletableFuture.completedFuture(key)
-                          .thenComposeAsync(
-                              with.issuer::challenge, exchange.context().blockingTaskExecutor());
+                      return with.issuer.challenge(key);
                     }))
         .thenApply(
             challenge ->
@@ -133,12 +131,9 @@ final class IdentityRoutes {
     String challenge = text(body, "challenge");
     byte[] signature = signature(body);
     boolean cookie = cookie(body);
-    // Verifying and signing take about a millisecond, too long for the event loop.
     return with.authenticator
         .login(exchange.headers())
-        .thenComposeAsync(
-            login -> with.issuer.exchange(key, challenge, signature, login),
-            exchange.context().blockingTaskExecutor())
+        .thenCompose(login -> with.issuer.exchange(key, challenge, signature, login))
         .thenApply(token -> answer(exchange, token, cookie));
   }
 
@@ -153,11 +148,10 @@ final class IdentityRoutes {
     boolean cookie = cookie(body);
     return with.authenticator
         .login(exchange.headers())
-        .thenComposeAsync(
+        .thenCompose(
             login ->
                 with.issuer.renew(
-                    token, login.orElseThrow(() -> Credentials.missing(exchange.headers()))),
-            exchange.context().blockingTaskExecutor())
+                    token, login.orElseThrow(() -> Credentials.missing(exchange.headers()))))
         .thenApply(renewed -> answer(exchange, renewed, cookie));
   }
 

@@ -6,6 +6,7 @@ import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Router;
+import io.varve.gateway.web.Workers;
 import io.varve.sources.LogNames;
 import java.time.Clock;
 import java.util.List;
@@ -34,12 +35,20 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   private static final long RELOAD_MILLIS = 1_000;
   private static final long WARN_MINUTES = 10;
 
+  /** Enough for the tokens of all devices that fail over from another gateway. */
+  private static final int QUEUED_SIGNATURES = 16_384;
+
   private final IdentityRoutes routes;
   private final ClientAdministration administration;
   private final Logins logins;
   private final Authenticator authenticator;
   private final Optional<IdentityCache> cache;
   private final ScheduledExecutorService timer;
+
+  /** Signs and verifies, apart from the threads that serve connected devices. */
+  private final Workers signatures =
+      new Workers(
+          "varve-gateway-sign", "signatures", Workers.HALF_THE_PROCESSORS, QUEUED_SIGNATURES);
 
   /**
    * Starts the service.
@@ -78,8 +87,9 @@ public final class IdentityService implements Authenticator, AutoCloseable {
         JwtCodec texts = new JwtCodec(keys, options.audience(), clock);
         IdentityCache identities = new IdentityCache(cluster, timer);
         TokenAuthenticator tokens =
-            new TokenAuthenticator(texts, identities, options.defaultGrants(), logins);
-        TokenIssuer issuer = new TokenIssuer(cluster, options, texts, identities, tokens, clock);
+            new TokenAuthenticator(texts, identities, options.defaultGrants(), logins, signatures);
+        TokenIssuer issuer =
+            new TokenIssuer(cluster, options, texts, identities, tokens, signatures, clock);
         this.authenticator = tokens;
         this.cache = Optional.of(identities);
         this.routes =
@@ -108,6 +118,7 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   public void close() {
     cache.ifPresent(IdentityCache::close);
     logins.close();
+    signatures.close();
     timer.shutdownNow();
   }
 

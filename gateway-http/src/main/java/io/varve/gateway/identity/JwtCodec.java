@@ -1,6 +1,7 @@
 package io.varve.gateway.identity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -34,6 +35,9 @@ final class JwtCodec {
   static final int MAX_CHARACTERS = 2_048;
 
   private static final Set<String> HEADER = Set.of("alg", "typ", "kid");
+
+  private static final Set<String> STANDARD_CLAIMS =
+      Set.of("iss", "aud", "sub", "jti", "iat", "exp");
 
   private final SigningKeys keys;
   private final String audience;
@@ -154,7 +158,7 @@ final class JwtCodec {
               IdentityRecords.requireClientId(json.path("sub").asText()),
               Instant.ofEpochSecond(issued.longValue()),
               Instant.ofEpochSecond(expires.longValue()),
-              json);
+              ((ObjectNode) json).remove(STANDARD_CLAIMS));
     } catch (RuntimeException e) {
       throw kind.refused("lacks a claim");
     }
@@ -218,8 +222,8 @@ final class JwtCodec {
    * @param clientId {@code sub}
    * @param issued {@code iat}
    * @param expires {@code exp}
-   * @param all every claim
+   * @param more the additional claims
    */
   record Claims(
-      String keyId, UUID id, String clientId, Instant issued, Instant expires, JsonNode all) {}
+      String keyId, UUID id, String clientId, Instant issued, Instant expires, JsonNode more) {}
 }

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSSigner;
 import com.nimbusds.jose.JWSVerifier;
-import com.nimbusds.jose.crypto.ECDSASigner;
-import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.jwk.ECKey;
 import io.varve.client.json.Json;
 import java.nio.file.Files;
@@ -166,12 +164,16 @@ public final class SigningKeys {
       }
       for (JsonNode node : list) {
         ECKey key = key(node, "keys[" + keys.size() + "]");
-        if (verifiers.put(key.getKeyID(), new ECDSAVerifier(key.toECPublicKey())) != null) {
+        if (verifiers.put(key.getKeyID(), Ecdsa.FASTEST.verifier(key.toECPublicKey())) != null) {
           throw new IdentityFormatException("kid", "two keys have the id '" + key.getKeyID() + "'");
         }
         keys.add(key);
       }
-      return new Keys(text, List.copyOf(keys), Map.copyOf(verifiers), new ECDSASigner(keys.get(0)));
+      return new Keys(
+          text,
+          List.copyOf(keys),
+          Map.copyOf(verifiers),
+          Ecdsa.FASTEST.signer(keys.get(0).toECPrivateKey()));
     } catch (IdentityFormatException e) {
       throw new IdentityFormatException(e.field(), file + ": " + e.getMessage());
     } catch (JOSEException e) {

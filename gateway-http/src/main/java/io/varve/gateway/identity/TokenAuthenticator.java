@@ -12,6 +12,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import io.varve.gateway.web.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
 final class TokenAuthenticator implements Authenticator {
   private static final Logger LOG = LoggerFactory.getLogger(TokenAuthenticator.class);
 
-  /** The capacity of the cache of verified tokens, at about 3 KiB each. */
-  private static final int MAX_VERIFIED = 5_000;
+  /** About 1 KiB each. Well above the default stream limit, since open streams are rechecked. */
+  private static final int MAX_VERIFIED = 25_000;
 
   /** Evicting a renewal only forces its streams to reconnect. */
   private static final int MAX_RENEWALS = 20_000;
@@ -40,6 +41,7 @@ final class TokenAuthenticator implements Authenticator {
   private final IdentityCache identities;
   private final Grants defaultGrants;
   private final Logins logins;
+  private final Workers signatures;
   private final Cache<String, Claims> verified =
       Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
 
@@ -48,7 +50,12 @@ final class TokenAuthenticator implements Authenticator {
       Caffeine.newBuilder().maximumSize(MAX_RENEWALS).build();
 
   TokenAuthenticator(
-      JwtCodec texts, IdentityCache identities, Grants defaultGrants, Logins logins) {
+      JwtCodec texts,
+      IdentityCache identities,
+      Grants defaultGrants,
+      Logins logins,
+      Workers signatures) {
+    this.signatures = signatures;
     this.logins = logins;
     this.texts = texts;
     this.identities = identities;
@@ -62,17 +69,18 @@ final class TokenAuthenticator implements Authenticator {
 
   /** Identifies the client from the request's token. */
   CompletableFuture<Identified> identify(RequestHeaders headers) {
-    Claims claims;
     try {
       String token = Credentials.token(headers).orElseThrow(() -> Credentials.missing(headers));
-      if (verified.getIfPresent(token) == null && logins.isExternal(token)) {
-        return logins.verify(token).thenCompose(this::withoutKey);
+      Claims known = verified.getIfPresent(token);
+      if (known != null) {
+        return identify(current(known));
       }
-      claims = verify(token);
+      return logins.isExternal(token)
+          ? logins.verify(token).thenCompose(this::withoutKey)
+          : signatures.run(() -> current(verify(token))).thenCompose(this::identify);
     } catch (ProblemException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return identify(claims);
   }
 
   /** Identifies the client of a gateway token, without checking expiry. */
@@ -172,11 +180,13 @@ final class TokenAuthenticator implements Authenticator {
   }
 
   private Claims verify(String token) {
-    Claims known = verified.getIfPresent(token);
-    if (known == null) {
-      known = texts.verifySignature(Kind.TOKEN, token);
-      verified.put(token, known);
-    }
+    Claims claims = texts.verifySignature(Kind.TOKEN, token);
+    verified.put(token, claims);
+    return claims;
+  }
+
+  /** Returns a token's latest renewal, unless that has expired or the key was removed. */
+  private Claims current(Claims known) {
     texts.requireKey(Kind.TOKEN, known);
     Claims renewed = renewals.getIfPresent(known.id());
     Claims newest = renewed != null && renewed.expires().isAfter(known.expires()) ? renewed : known;
@@ -196,7 +206,7 @@ final class TokenAuthenticator implements Authenticator {
     if (record.revoked()) {
       throw revoked(record.clientId());
     }
-    if (claims.all().path("gen").asLong(-1) != record.generation()) {
+    if (claims.more().path("gen").asLong(-1) != record.generation()) {
       throw Kind.TOKEN.refused("was issued before its client was revoked");
     }
     if (token != IdentityState.Nothing.INSTANCE) {
@@ -207,7 +217,7 @@ final class TokenAuthenticator implements Authenticator {
         grants(record),
         claims.expires(),
         record.user(),
-        claims.all().path(TokenIssuer.UNGRANTED).asText(),
+        claims.more().path(TokenIssuer.UNGRANTED).asText(),
         Optional.of(claims));
   }
 

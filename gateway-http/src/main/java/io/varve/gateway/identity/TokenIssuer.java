@@ -6,6 +6,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.FateUnknownException;
+import io.varve.client.Head;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.LogIdentityMismatchException;
@@ -20,6 +21,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import io.varve.gateway.web.Workers;
 import io.varve.sources.SystemSource;
 import java.time.Clock;
 import java.time.Duration;
@@ -59,6 +61,7 @@ final class TokenIssuer {
   private final JwtCodec texts;
   private final IdentityCache identities;
   private final TokenAuthenticator authenticator;
+  private final Workers signatures;
   private final Clock clock;
 
   TokenIssuer(
@@ -67,12 +70,14 @@ final class TokenIssuer {
       JwtCodec texts,
       IdentityCache identities,
       TokenAuthenticator authenticator,
+      Workers signatures,
       Clock clock) {
     this.cluster = cluster;
     this.options = options;
     this.texts = texts;
     this.identities = identities;
     this.authenticator = authenticator;
+    this.signatures = signatures;
     this.clock = clock;
   }
 
@@ -85,30 +90,39 @@ final class TokenIssuer {
     // Including the head prevents replay after the id has left the log's deduplication window.
     return cluster
         .call(client -> client.headAsync(ReadConsistency.local()))
-        .thenApply(
-            head -> {
-              Instant now = now();
-              Instant expires = now.plus(options.challengeLifetime());
-              return new Challenge(
-                  texts.sign(
-                      Kind.CHALLENGE,
-                      UUID.randomUUID(),
-                      key.clientId(),
-                      now,
-                      expires,
-                      out -> {
-                        out.writeNumberField("pos", head.position());
-                        out.writeStringField("log", head.logIdentity().toString());
-                      }),
-                  expires);
+        .thenCompose(head -> signatures.run(() -> challenge(key, head)));
+  }
+
+  private Challenge challenge(ClientKey key, Head head) {
+    Instant now = now();
+    Instant expires = now.plus(options.challengeLifetime());
+    return new Challenge(
+        texts.sign(
+            Kind.CHALLENGE,
+            UUID.randomUUID(),
+            key.clientId(),
+            now,
+            expires,
+            out -> {
+              out.writeNumberField("pos", head.position());
+              out.writeStringField("log", head.logIdentity().toString());
+            }),
+        expires);
+  }
+
+  /** Exchanges a signed challenge for a token, or fails with a {@link ProblemException}. */
+  CompletableFuture<Token> exchange(
+      ClientKey key, String challenge, byte[] signature, Optional<Login> login) {
+    return signatures
+        .run(() -> verify(key, challenge, signature, login))
+        .thenCompose(exchange -> attempt(exchange, ATTEMPTS))
+        .exceptionally(
+            failure -> {
+              throw new CompletionException(refusal(Problems.unwrap(failure)));
             });
   }
 
-  /**
-   * Exchanges a signed challenge for a token. A rejection is a {@link ProblemException}, either
-   * thrown or in the future.
-   */
-  CompletableFuture<Token> exchange(
+  private Exchange verify(
       ClientKey key, String challenge, byte[] signature, Optional<Login> login) {
     Claims claims = texts.verify(Kind.CHALLENGE, challenge);
     if (!claims.clientId().equals(key.clientId())) {
@@ -124,22 +138,18 @@ final class TokenIssuer {
     }
     UUID log;
     try {
-      log = UUID.fromString(claims.all().path("log").asText());
+      log = UUID.fromString(claims.more().path("log").asText());
     } catch (IllegalArgumentException e) {
       throw Kind.CHALLENGE.refused("lacks a claim");
     }
-    AppendId once = new AppendId(claims.id(), claims.all().path("pos").asLong());
-    return attempt(new Exchange(key, once, log, UUID.randomUUID(), login), ATTEMPTS)
-        .exceptionally(
-            failure -> {
-              throw new CompletionException(refusal(Problems.unwrap(failure)));
-            });
+    AppendId once = new AppendId(claims.id(), claims.more().path("pos").asLong());
+    return new Exchange(key, once, log, UUID.randomUUID(), login);
   }
 
   /** Returns the time beyond which renewals cannot extend the token. */
   static Instant maxExpiry(Claims token) {
     return Instant.ofEpochSecond(
-        token.all().path(MAX_EXPIRY).asLong(token.expires().getEpochSecond()));
+        token.more().path(MAX_EXPIRY).asLong(token.expires().getEpochSecond()));
   }
 
   /**
@@ -148,9 +158,14 @@ final class TokenIssuer {
    * login authenticates the request.
    */
   CompletableFuture<Token> renew(String text, Login login) {
-    Claims token = texts.verifySignature(Kind.TOKEN, text);
+    return signatures
+        .run(() -> texts.verifySignature(Kind.TOKEN, text))
+        .thenCompose(token -> renew(token, login));
+  }
+
+  private CompletableFuture<Token> renew(Claims token, Login login) {
     Instant maxExpiry = maxExpiry(token);
-    if (!token.all().has(MAX_EXPIRY) || !now().isBefore(maxExpiry)) {
+    if (!token.more().has(MAX_EXPIRY) || !now().isBefore(maxExpiry)) {
       throw Kind.TOKEN.refused("cannot be renewed: get a new one");
     }
     return authenticator
@@ -164,21 +179,24 @@ final class TokenIssuer {
                   ? CompletableFuture.completedFuture(null)
                   : regrant(token, login);
             })
-        .thenApply(
-            granted -> {
-              Instant expires = end(Optional.of(login), maxExpiry);
-              String renewed =
-                  sign(
-                      token.id(),
-                      token.clientId(),
-                      token.all().path("gen").asLong(),
-                      token.issued(),
-                      maxExpiry,
-                      Optional.of(login));
-              authenticator.renewed(texts.verifySignature(Kind.TOKEN, renewed));
-              return new Token(
-                  token.clientId(), renewed, expires, login.grants().of(token.clientId()));
-            });
+        .thenCompose(granted -> signatures.run(() -> renewed(token, login, maxExpiry)));
+  }
+
+  private Token renewed(Claims token, Login login, Instant maxExpiry) {
+    String renewed =
+        sign(
+            token.id(),
+            token.clientId(),
+            token.more().path("gen").asLong(),
+            token.issued(),
+            maxExpiry,
+            Optional.of(login));
+    authenticator.renewed(texts.verifySignature(Kind.TOKEN, renewed));
+    return new Token(
+        token.clientId(),
+        renewed,
+        end(Optional.of(login), maxExpiry),
+        login.grants().of(token.clientId()));
   }
 
   private CompletableFuture<Void> regrant(Claims token, Login login) {
@@ -282,16 +300,22 @@ final class TokenIssuer {
                         if (result instanceof AppendResult.Conflict) {
                           return again(exchange, left);
                         }
-                        if (changed) {
-                          identities.learn(
-                              IdentityRecords.clientKey(clientId),
-                              new IdentityState.Client(record),
-                              result.orThrow().lastPosition());
-                        }
-                        return CompletableFuture.completedFuture(
-                            token(exchange, record, now, maxExpiry));
+                        remember(exchange, record, changed, result.orThrow().lastPosition());
+                        return signatures.run(() -> token(exchange, record, now, maxExpiry));
                       });
             });
+  }
+
+  /** Spares the token's first request two reads: the exchange has just proved their results. */
+  private void remember(Exchange exchange, ClientRecord record, boolean changed, long position) {
+    String key = IdentityRecords.clientKey(record.clientId());
+    if (changed) {
+      identities.learn(key, new IdentityState.Client(record), position);
+    } else {
+      identities.offer(key, new IdentityState.Client(record), position);
+    }
+    identities.offer(
+        IdentityRecords.tokenKey(exchange.tokenId), IdentityState.Nothing.INSTANCE, position);
   }
 
   private static CompletableFuture<Void> requireUser(VarveClient client, Optional<Login> login) {
