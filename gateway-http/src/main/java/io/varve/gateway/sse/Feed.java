@@ -30,6 +30,12 @@ final class Feed {
   /** Backpressure: the maximum items in flight from the subscription to the stream thread. */
   private static final int DEMAND = 8;
 
+  /**
+   * A stream that selects from a shared feed reads a longer backlog through the node's indexes.
+   * Searching the buffer for a crowd of them would hold up live events.
+   */
+  private static final int MAX_SEARCHED_POSITIONS = 2_048;
+
   private final StreamContext streams;
   private final Fetcher fetcher;
   private final LogHistory history;
@@ -115,7 +121,10 @@ final class Feed {
     long after = stream.upTo();
     // The feed lags behind the head if its node does, or if it selects none of the newest events.
     boolean lags = Math.max(after, upTo) < stream.head();
-    if (after < Math.max(recent.floor(), history.newestExpired()) || (lags && after >= upTo)) {
+    boolean far = upTo - after > MAX_SEARCHED_POSITIONS && !stream.selection().equals(selection);
+    if (far
+        || after < Math.max(recent.floor(), history.newestExpired())
+        || (lags && after >= upTo)) {
       return Join.MISSED;
     }
     List<Frame> frames = new ArrayList<>();
