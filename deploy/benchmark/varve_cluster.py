@@ -6,6 +6,7 @@ import re
 import subprocess
 import time
 from pathlib import Path
+from typing import NamedTuple
 
 from load import SCALE, Load, listens
 
@@ -18,6 +19,11 @@ CLIENTS, PEERS, ADMIN = 0, 1, 2
 
 def peak_mib(process):
     return int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{process.pid}/status").read_text())[1]) >> 10
+
+
+class Gateway(NamedTuple):
+    url: str
+    process: subprocess.Popen[str]
 
 
 class Cluster:
@@ -143,14 +149,15 @@ class Cluster:
         return longest / 1e6
 
     @contextlib.contextmanager
-    def gateway(self):
-        listen = self.gateway_url.removeprefix("http://")
-        settings = {"listen": listen, "targets": self.targets, "identity": {"mode": "open"}}
-        (self.work / "gateway.yaml").write_text(json.dumps(settings))
-        with self.spawn("gateway --config gateway.yaml", "gateway") as process:
+    def gateway(self, identity=None, number=0):
+        """Without `identity` settings, the gateway is open."""
+        listen, name = f"127.0.0.1:{self.first_port + 80 - 2 * number}", f"gateway{number}"
+        settings = {"listen": listen, "targets": self.targets, "identity": identity or {"mode": "open"}}
+        (self.work / f"{name}.yaml").write_text(json.dumps(settings))
+        with self.spawn(f"gateway --config {name}.yaml", name) as process:
             try:
-                self.await_ready(process, "gateway")
-                yield self.gateway_url
+                self.await_ready(process, name)
+                yield Gateway(f"http://{listen}", process)
             finally:
                 process.terminate()
 

@@ -74,6 +74,11 @@ class JavaScriptRulesTest {
     assertThat(lint.output())
         .contains(
             "wrong.ts", "no-floating-promises", "eqeqeq", " 2 problems (2 errors, 0 warnings)");
+
+    // The benchmarks need Node's types, which only this package has.
+    String benchmarks = CHECKOUT.resolve("deploy/benchmark").toString();
+    String types = client.resolve("node_modules/@types").toString();
+    assertThat(said(client, "tsc", "--project", benchmarks, "--typeRoots", types)).isEmpty();
   }
 
   private String said(Path in, String program, String... arguments)

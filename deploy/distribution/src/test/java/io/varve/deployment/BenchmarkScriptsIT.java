@@ -86,6 +86,8 @@ class BenchmarkScriptsIT {
           timers --pending 1000 --due 500 --logs 4 --rounds 1 | fired ÷ plain appends:
           groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
           schemas --rounds 1 --seconds 2                   | enforce ÷ off:
+          fleet compare --rounds 1                         | 200 teams ÷ Nchan:
+          fleet failover --rounds 1                        | peak memory, MiB:
           lists --rounds 1                                 | after a reload, offline: list
           python --callers 2 --rounds 1 --seconds 0.1      | ratio:
           typescript --rounds 1 --seconds 2 --warmup 1     | ratio:
