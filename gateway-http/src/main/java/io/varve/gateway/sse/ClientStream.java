@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * up to that position has been queued, and none after it.
  *
  * <p>Only one chunk is in flight on the connection at a time. That chunk and the queue are bounded
- * by the stream's memory share. Thread-safe.
+ * by {@link StreamMemory}. Thread-safe.
  */
 final class ClientStream {
 

@@ -79,7 +79,7 @@ final class Fetcher {
               stream.reads(),
               stream.upTo(),
               atLeast,
-              streams.memory().share(),
+              streams.memory().pageBytes(),
               stream.typicalBytes()));
       streams.thread().execute(stream.backoff::reset);
     } catch (RuntimeException failure) {

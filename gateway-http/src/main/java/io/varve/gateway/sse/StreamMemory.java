@@ -4,6 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The memory budget for all streams' send queues, and each stream's share. Thread-safe. */
 final class StreamMemory {
+  private static final int PAGE_BYTES = 64 << 10;
+
   private final long limit;
   private final int maxShare;
   private final AtomicLong bytes = new AtomicLong();
@@ -30,6 +32,14 @@ final class StreamMemory {
   /** Returns the current per-stream limit in bytes. */
   int share() {
     return share;
+  }
+
+  /**
+   * Returns the size of a page of backlog. It may exceed the share while most of the budget is
+   * free, or each device of a large fleet would need several reads for a few dozen events.
+   */
+  int pageBytes() {
+    return bytes() < limit / 8 ? Math.max(share, Math.min(maxShare, PAGE_BYTES)) : share;
   }
 
   /** Charges bytes to the budget, or releases them if negative. */

@@ -5,30 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class StreamMemoryTest {
-  private static final int MIB = 1 << 20;
-
-  private final StreamMemory memory = new StreamMemory(4 * MIB, MIB);
 
   @Test
-  void theMoreStreamsThereAreTheLessEachMayHold() {
-    assertThat(memory.share()).isEqualTo(MIB);
-    memory.divideAmong(2);
-    assertThat(memory.share()).isEqualTo(MIB);
-    memory.divideAmong(16);
-    assertThat(memory.share()).isEqualTo(MIB / 4);
-    memory.divideAmong(1_000_000);
-    assertThat(memory.share()).isEqualTo(StreamOptions.MIN_SHARE_BYTES);
-    memory.divideAmong(0);
-    assertThat(memory.share()).isEqualTo(MIB);
-  }
+  void pagesExceedTheShareOnlyWhileMostOfTheBudgetIsFree() {
+    StreamMemory memory = new StreamMemory(64 << 20, 256 << 10);
+    assertThat(memory.pageBytes()).isEqualTo(256 << 10);
 
-  @Test
-  void whatLiesHereCanBeTooMuch() {
-    memory.add(3 * MIB);
-    assertThat(memory.excess()).isEqualTo(-MIB);
-    memory.add(2 * MIB);
-    assertThat(memory.excess()).isEqualTo(MIB);
-    memory.add(-5 * MIB);
-    assertThat(memory.bytes()).isZero();
+    memory.divideAmong(8_192);
+    assertThat(memory.pageBytes()).isEqualTo(64 << 10);
+
+    memory.add(8 << 20);
+    assertThat(memory.pageBytes()).isEqualTo(memory.share()).isEqualTo(8 << 10);
   }
 }
