@@ -41,6 +41,9 @@ final class HandoverPolicy {
   /** A follower is catching up if it lacks what the leader had applied this many checks ago. */
   private static final int CATCH_UP_CHECKS = 10;
 
+  /** After this many idle checks, earlier ones are forgotten, or rare pauses would add up. */
+  private static final int MAX_IDLE_CHECKS = 600;
+
   private static final Duration MIN_BACKOFF = Duration.ofSeconds(15);
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
@@ -62,6 +65,7 @@ final class HandoverPolicy {
   private final Queue<Long> appliedIndexes = EvictingQueue.create(CATCH_UP_CHECKS);
   private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
   private final Queue<Optional<Duration>> unjudged = new ArrayDeque<>();
+  private int idleChecks;
   private int handovers;
   private long backoffStartNanos;
 
@@ -96,8 +100,12 @@ final class HandoverPolicy {
     Optional<Duration> delay =
         unjudged.size() > REPORT_CHECKS ? unjudged.remove() : Optional.empty();
     if (delay.isEmpty()) {
+      if (++idleChecks == MAX_IDLE_CHECKS) {
+        slowChecks.removeIf(slow -> slow);
+      }
       return Optional.empty();
     }
+    idleChecks = 0;
     boolean hung = delay.get().compareTo(HUNG) >= 0;
     Duration limit = delay.get().dividedBy(RATIO);
     List<Follower> faster =

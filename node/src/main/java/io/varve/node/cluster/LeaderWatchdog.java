@@ -80,7 +80,7 @@ final class LeaderWatchdog {
           }
         });
     Optional<Duration> delay = member.sampleDelays(pipelineBlocked.getAsBoolean());
-    Duration local = member.delays().local().plus(reads.delay());
+    Duration local = member.delays().local().plus(reads.longestDelay());
     List<String> voters = member.configuration().voters();
     speed =
         speed.toBuilder()
@@ -152,7 +152,7 @@ final class LeaderWatchdog {
 
   private static void resign(RaftMember leader, Handover handover) {
     LOG.warn(
-        "requests take {} ms under this leader, and would take about {} ms under" + " another: {}",
+        "requests take {} ms under this leader, and would take about {} ms under another: {}",
         handover.delay().toMillis(),
         handover.followersDelay().toMillis(),
         handover.successor().map(id -> "handing leadership over to " + id).orElse("stepping down"));

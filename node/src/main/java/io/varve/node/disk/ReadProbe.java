@@ -1,5 +1,6 @@
 package io.varve.node.disk;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
@@ -10,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -33,6 +35,7 @@ public final class ReadProbe implements AutoCloseable {
   private final Path store;
   private final Job job = Scheduler.SYSTEM.job("read-probe");
   private volatile Duration median = Duration.ZERO;
+  private volatile Duration longest = Duration.ZERO;
   private volatile OptionalLong startedNanos = OptionalLong.empty();
 
   // Confined to the job.
@@ -56,6 +59,14 @@ public final class ReadProbe implements AutoCloseable {
     return age.compareTo(HUNG) >= 0 && age.compareTo(median) > 0 ? age : median;
   }
 
+  /**
+   * Like {@link #delay}, but the maximum. On equally slow disks, a follower whose reads mostly hit
+   * the page cache must not look faster than its leader.
+   */
+  public Duration longestDelay() {
+    return Comparators.max(longest, delay());
+  }
+
   private void sample() {
     long started = job.nanoTime();
     startedNanos = OptionalLong.of(started);
@@ -70,6 +81,7 @@ public final class ReadProbe implements AutoCloseable {
         samples.size() < SAMPLES
             ? Duration.ZERO
             : samples.stream().sorted().toList().get(SAMPLES / 2);
+    longest = Collections.max(samples);
     startedNanos = OptionalLong.empty();
   }
 

@@ -316,8 +316,7 @@ public final class Membership implements MembershipChanges {
     while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
       if (waits.nanoTime() - deadline > 0) {
         String why = next + " has not taken over in time; " + nodeId + " remains the leader";
-        // Each attempt pauses appends, so clients should retry only if another member may be
-        // chosen.
+        // Each attempt pauses appends, so a retry must be able to choose another member.
         throw to.isEmpty() ? unavailable(why, null) : refused(why);
       }
       sleep();

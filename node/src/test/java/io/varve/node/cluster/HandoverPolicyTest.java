@@ -61,6 +61,16 @@ class HandoverPolicyTest {
   }
 
   @Test
+  void rarePausesOfAnIdleLeaderDoNotAddUp() {
+    for (int i = 0; i < 20; i++) {
+      run(ofSeconds(1), ofMillis(300));
+      run(ofMinutes(6), Optional::empty);
+    }
+
+    assertThat(handovers).isEmpty();
+  }
+
+  @Test
   void successorIsTheFasterFollowerThatHasAppliedMost() {
     majority = 3;
     followers =

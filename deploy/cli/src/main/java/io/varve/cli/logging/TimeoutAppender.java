@@ -6,11 +6,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -61,9 +64,12 @@ final class TimeoutAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
       return;
     }
     if (overdue.isDone()) {
-      written.copy().completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
-      if (!written.isDone()) {
+      try {
+        Uninterruptibles.getUninterruptibly(written, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
         overdue = written;
+      } catch (ExecutionException e) {
+        addError("cannot write a log line", e);
       }
     }
   }
