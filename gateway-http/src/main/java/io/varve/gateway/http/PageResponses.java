@@ -3,6 +3,7 @@ package io.varve.gateway.http;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.varve.gateway.web.ByteBudget;
 import io.varve.gateway.web.EntityTags;
@@ -42,7 +43,12 @@ final class PageResponses {
     Supplier<HttpResponse> response = () -> encode(exchange, identity.toString(), json.get());
     return bytes <= SMALL_BYTES
         ? CompletableFuture.completedFuture(response.get())
-        : encoding.run(response);
+        // Nobody receives the response of an abandoned request.
+        : encoding.run(
+            () ->
+                exchange.context().log().isComplete()
+                    ? HttpResponse.of(HttpStatus.NO_CONTENT)
+                    : response.get());
   }
 
   private static HttpResponse encode(Exchange exchange, String identity, byte[] json) {

@@ -72,10 +72,13 @@ public final class Routes implements AutoCloseable {
     this.appends = new AppendMetrics(registry);
     this.parsing = new Workers("varve-gateway-parse", "request bodies", PARSERS, QUEUED_PARSES);
     this.reading =
-        new Workers("varve-gateway-read", "pages", limits.readers(), limits.queuedReads());
+        new Workers("varve-gateway-read", "page reads", limits.readers(), limits.queuedReads());
     this.encoding =
         new Workers(
-            "varve-gateway-encode", "pages", Workers.HALF_THE_PROCESSORS, limits.queuedReads());
+            "varve-gateway-encode",
+            "pages to encode",
+            Workers.HALF_THE_PROCESSORS,
+            limits.queuedReads());
     this.erasures = new ErasureEndpoint(administrators, reading);
     this.groups = new GroupsEndpoint(administrators, reading);
     this.schemas = new SchemasEndpoint(administrators, reading);

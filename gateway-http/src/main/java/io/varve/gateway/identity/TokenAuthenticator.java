@@ -179,7 +179,8 @@ final class TokenAuthenticator implements Authenticator {
             });
   }
 
-  private Claims verify(String token) {
+  /** Verifies a token's signature, and caches the result. */
+  Claims verify(String token) {
     Claims claims = texts.verifySignature(Kind.TOKEN, token);
     verified.put(token, claims);
     return claims;

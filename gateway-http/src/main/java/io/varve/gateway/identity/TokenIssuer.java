@@ -191,7 +191,7 @@ final class TokenIssuer {
             token.issued(),
             maxExpiry,
             Optional.of(login));
-    authenticator.renewed(texts.verifySignature(Kind.TOKEN, renewed));
+    authenticator.renewed(authenticator.verify(renewed));
     return new Token(
         token.clientId(),
         renewed,
@@ -293,16 +293,22 @@ final class TokenIssuer {
                       .events(events)
                       .condition(IdentityRecords.unchanged(clientId, page.asOf()))
                       .build();
-              return cluster
-                  .call(client -> client.appendAsync(request))
+              // Signed first, because a full queue must not reject a challenge that is spent.
+              return signatures
+                  .run(() -> token(exchange, record, now, maxExpiry))
                   .thenCompose(
-                      result -> {
-                        if (result instanceof AppendResult.Conflict) {
-                          return again(exchange, left);
-                        }
-                        remember(exchange, record, changed, result.orThrow().lastPosition());
-                        return signatures.run(() -> token(exchange, record, now, maxExpiry));
-                      });
+                      token ->
+                          cluster
+                              .call(client -> client.appendAsync(request))
+                              .thenCompose(
+                                  result -> {
+                                    if (result instanceof AppendResult.Conflict) {
+                                      return again(exchange, left);
+                                    }
+                                    remember(
+                                        exchange, record, changed, result.orThrow().lastPosition());
+                                    return CompletableFuture.completedFuture(token);
+                                  }));
             });
   }
 
