@@ -106,17 +106,18 @@ public sealed interface Selection {
     }
   }
 
-  /** Restricts the whole log or a filter to the sources with given prefixes. */
-  record Under(Selection of, List<String> prefixes) implements Selection {
+  /** The events of the sources with given prefixes, optionally only a filter's matches. */
+  record Under(List<String> prefixes, Optional<Matching> matching) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
-      Filter filter = of.asFilter().orElse(Filter.getDefaultInstance());
+      Filter filter = matching.map(Matching::filter).orElse(Filter.getDefaultInstance());
       return reader.under(prefixes, filter, fromPosition, direction);
     }
 
     @Override
     public boolean includes(StoredEvent event) {
-      return prefixes.stream().anyMatch(event.source()::startsWith) && of.includes(event);
+      return prefixes.stream().anyMatch(event.source()::startsWith)
+          && matching.map(filter -> filter.includes(event)).orElse(true);
     }
   }
 }

@@ -64,13 +64,14 @@ public final class Selections {
       return anyOf(filter.getAnyOfList(), notices);
     }
     BroadFilter broad = filter.hasBroad() ? filter.getBroad() : filter.getPrefixed().getOf();
-    Selection selection =
+    Optional<Selection.Matching> matching =
         broad.getAnyOfCount() == 0
-            ? new Selection.WholeLog()
-            : anyOf(broad.getAnyOfList(), notices);
-    if (filter.hasPrefixed()) {
-      selection = new Selection.Under(selection, filter.getPrefixed().getSourcePrefixesList());
-    }
+            ? Optional.empty()
+            : Optional.of(anyOf(broad.getAnyOfList(), notices));
+    Selection selection =
+        filter.hasPrefixed()
+            ? new Selection.Under(filter.getPrefixed().getSourcePrefixesList(), matching)
+            : matching.map(Selection.class::cast).orElseGet(Selection.WholeLog::new);
     Set<String> except = new HashSet<>(broad.getExceptTypesList());
     if (notices) {
       except.remove(SystemType.NOTICE.type());
@@ -81,7 +82,7 @@ public final class Selections {
   /**
    * Notices come from the sources that the items name, which are those that the caller may read.
    */
-  private static Selection anyOf(List<FilterItem> items, boolean notices) {
+  private static Selection.Matching anyOf(List<FilterItem> items, boolean notices) {
     Filter.Builder filter = Filter.newBuilder().addAllAnyOf(items);
     if (notices) {
       items.stream()

@@ -95,6 +95,17 @@ class PrefixCostTest {
   }
 
   @Test
+  void scanYieldsAlthoughItKeepsFindingMatches() {
+    LogReader reader = new CommittedLog(store.defaultLog());
+    try (EventCursor cursor =
+        reader.under(List.of("region/"), Filter.getDefaultInstance(), 1, Direction.FORWARD)) {
+      while (cursor.look()) {
+        assertThat(cursor.next().orElseThrow().position()).isLessThan(6_000);
+      }
+    }
+  }
+
+  @Test
   void densePrefixCostsOnlyAScan() {
     assertThat(cost("order/", Direction.FORWARD, EVENTS, EVENTS - 1_050))
         .isBetween((long) EVENTS, EVENTS * 101L / 100);

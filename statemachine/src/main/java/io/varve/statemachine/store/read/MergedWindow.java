@@ -16,11 +16,11 @@ import java.util.Arrays;
  * <p>Positions are held as keys, negated for a backward walk, so that keys always ascend.
  */
 final class MergedWindow {
-  /** Enough that fetching the events costs several times more than opening the lists. */
+  /** Up to the maximum, so that fetching the events costs more than opening the lists. */
   private static final int POSITIONS_PER_SOURCE = 16;
 
   private static final int MIN_POSITIONS = 1_024;
-  private static final int MAX_POSITIONS = 65_536;
+  static final int MAX_POSITIONS = 65_536;
 
   /** A few milliseconds' work. */
   private static final int SOURCES_AT_A_TIME = 512;
@@ -91,8 +91,9 @@ final class MergedWindow {
     }
   }
 
+  /** Whether the window is complete, and has all positions around this one. */
   boolean covers(long position) {
-    return firstKey <= key(position) && key(position) <= lastKey;
+    return isComplete() && firstKey <= key(position) && key(position) <= lastKey;
   }
 
   /** The first merged position at or past a covered one; else the first past the window. */

@@ -20,6 +20,10 @@ final class PrefixCursor implements EventCursor {
   private boolean ended;
   private boolean closed;
 
+  // Counted across matches, since callers do not see skipped events and cannot budget for them.
+  private int skippedEvents;
+  private int skippedBytes;
+
   /**
    * @param candidates restricted by {@code search}
    * @param suspend keeps the search for a later cursor; runs if this one is closed before its end
@@ -33,10 +37,13 @@ final class PrefixCursor implements EventCursor {
   @Override
   public boolean look() {
     candidates.requireOpen();
-    for (int events = 0, bytes = 0; next.isEmpty() && !ended; events++) {
-      if (events == MAX_SKIPPED_EVENTS
-          || bytes >= MAX_SKIPPED_BYTES
-          || !search.prepare(candidates.log(), candidates.view(), head())) {
+    while (next.isEmpty() && !ended) {
+      if (skippedEvents == MAX_SKIPPED_EVENTS || skippedBytes >= MAX_SKIPPED_BYTES) {
+        skippedEvents = 0;
+        skippedBytes = 0;
+        return false;
+      }
+      if (!search.prepare(candidates.log(), candidates.view(), head())) {
         return false;
       }
       if (!candidates.look()) {
@@ -45,9 +52,11 @@ final class PrefixCursor implements EventCursor {
       }
       Optional<StoredEvent> candidate = candidates.next();
       ended = candidate.isEmpty();
-      if (!ended) {
-        bytes += candidate.get().size();
-        next = search.accepts(candidate.get()) ? candidate : Optional.empty();
+      if (ended || search.accepts(candidate.get())) {
+        next = candidate;
+      } else {
+        skippedEvents++;
+        skippedBytes += candidate.get().size();
       }
     }
     return true;

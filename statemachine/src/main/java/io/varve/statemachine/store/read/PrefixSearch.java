@@ -1,5 +1,7 @@
 package io.varve.statemachine.store.read;
 
+import static io.varve.statemachine.store.read.MergedWindow.MAX_POSITIONS;
+
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.Walk;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Neither the number of sources nor their share of the log is known beforehand. So it merges
  * once the scan has wasted as much as a merge costs, and counts the sources on the way. A dense
- * prefix is therefore only ever scanned, and a sparse one costs a small multiple of its merge.
+ * prefix therefore costs a scan, and a sparse one costs a small multiple of its merge.
  *
  * <p>It holds no native resources, and can pass from one cursor to the next. Not thread-safe.
  */
@@ -38,6 +40,9 @@ final class PrefixSearch implements Walk {
 
   /** What a merge would have saved since the last one, in scanned events. */
   private long wasted = MIN_SOURCES * SOURCE_COST;
+
+  /** The matches among the events for which that was counted. */
+  private long matches;
 
   private @Nullable MergedWindow window;
 
@@ -74,10 +79,13 @@ final class PrefixSearch implements Walk {
   boolean prepare(LogColumns log, StoreView view, long head) {
     if (window == null || (window.isComplete() && !window.covers(position))) {
       long remaining = direction == Direction.FORWARD ? head - position + 1 : position;
-      if (remaining < 1 || !hasAtMost(Math.min(wasted, remaining) / SOURCE_COST, log, view)) {
+      // One window saves only the events between as many matches as it holds.
+      long saving = wasted * MAX_POSITIONS / Math.max(MAX_POSITIONS, matches);
+      if (remaining < 1 || !hasAtMost(Math.min(saving, remaining) / SOURCE_COST, log, view)) {
         return true;
       }
       wasted = 0;
+      matches = 0;
       long count = sources.visited();
       sources = new SourceScan(prefixes);
       window = new MergedWindow(sources, direction, position, head, count);
@@ -96,7 +104,7 @@ final class PrefixSearch implements Walk {
 
   @Override
   public long seek(long from) {
-    return window != null && window.isComplete() && window.covers(from) ? window.seek(from) : from;
+    return window != null && window.covers(from) ? window.seek(from) : from;
   }
 
   /** Passes the cursor's next event, and returns whether it is a gap marker or has a prefix. */
@@ -109,6 +117,7 @@ final class PrefixSearch implements Walk {
     for (String prefix : prefixes) {
       if (source.startsWith(prefix)) {
         wasted = Math.max(0, wasted - FETCH_COST);
+        matches = wasted == 0 ? 0 : matches + 1;
         return true;
       }
     }
