@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.Scanner;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -26,6 +27,9 @@ final class FixedRateDriver {
   /** A generator that cannot keep up drops the operations that are this late. */
   private static final double MAX_BACKLOG_SECONDS = 0.25;
 
+  /** Further operations fail at once. Varve's client rejects them sooner; etcd's has no limit. */
+  private static final int MAX_PENDING = 32_768;
+
   private record Phase(long rate, AtomicLong started, AtomicLong succeeded) {
     Phase(long rate) {
       this(rate, new AtomicLong(), new AtomicLong());
@@ -33,6 +37,7 @@ final class FixedRateDriver {
   }
 
   private final Workload workload;
+  private final Semaphore pending = new Semaphore(MAX_PENDING);
   private volatile Phase phase = new Phase(0);
 
   private FixedRateDriver(Workload workload) {
@@ -74,7 +79,14 @@ final class FixedRateDriver {
       before = now;
       for (; due >= 1; due--) {
         current.started().incrementAndGet();
-        workload.start(0, failure -> current.succeeded().addAndGet(failure == null ? 1 : 0));
+        if (pending.tryAcquire()) {
+          workload.start(
+              0,
+              failure -> {
+                pending.release();
+                current.succeeded().addAndGet(failure == null ? 1 : 0);
+              });
+        }
       }
     }
   }
