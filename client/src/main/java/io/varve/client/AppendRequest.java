@@ -12,7 +12,7 @@ import java.util.Optional;
  * An atomic append: either all of its events land, adjacent and in order, or none does. Create one
  * with {@link #builder()} or {@link #of}.
  *
- * <p>A request without events and timers only checks its conditions.
+ * <p>A request without events, timers and shares only checks its conditions.
  *
  * @param events the events, for one or many sources; at most 4,096 and 4 MiB in total
  * @param conditions conditions that must all hold; at most 64, where a filter counts once for every
@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param timers applied in order, and counted towards the limits of events. They need a source and
  *     encoded events, and exclude an origin and a recorded time. The result's positions and
  *     versions cover only the events; without any, its positions are those of the timers' records
+ * @param shares applied in order. For limits, origins and the result, they count like timers
  */
 public record AppendRequest(
     List<NewEvent> events,
@@ -36,7 +37,8 @@ public record AppendRequest(
     Optional<Duration> deadline,
     Optional<Instant> recorded,
     Optional<Reaction> reaction,
-    List<Timer> timers) {
+    List<Timer> timers,
+    List<Share> shares) {
 
   public AppendRequest {
     events = List.copyOf(events);
@@ -47,6 +49,7 @@ public record AppendRequest(
     Objects.requireNonNull(recorded, "recorded");
     Objects.requireNonNull(reaction, "reaction");
     timers = List.copyOf(timers);
+    shares = List.copyOf(shares);
     for (Timer timer : timers) {
       if (timer.newEvent().isEmpty() && timer.source().isEmpty()) {
         throw new IllegalArgumentException(
@@ -56,6 +59,18 @@ public record AppendRequest(
     if (identity instanceof Origin && !conditions.isEmpty()) {
       throw new IllegalArgumentException("an append with an origin cannot have conditions");
     }
+  }
+
+  /** Creates a request without shares. */
+  public AppendRequest(
+      List<NewEvent> events,
+      List<Condition> conditions,
+      Identity identity,
+      Optional<Duration> deadline,
+      Optional<Instant> recorded,
+      Optional<Reaction> reaction,
+      List<Timer> timers) {
+    this(events, conditions, identity, deadline, recorded, reaction, timers, List.of());
   }
 
   /** Creates a request without timers. */
@@ -96,7 +111,7 @@ public record AppendRequest(
   /** Returns a copy that is a reaction to a delivered event. */
   public AppendRequest reactingTo(Reaction to) {
     return new AppendRequest(
-        events, conditions, identity, deadline, recorded, Optional.of(to), timers);
+        events, conditions, identity, deadline, recorded, Optional.of(to), timers, shares);
   }
 
   /** Returns an empty builder. */
@@ -135,6 +150,7 @@ public record AppendRequest(
     private final List<NewEvent> events = new ArrayList<>();
     private final List<Condition> conditions = new ArrayList<>();
     private final List<Timer> timers = new ArrayList<>();
+    private final List<Share> shares = new ArrayList<>();
     private Identity identity = Automatic.INSTANCE;
     private Optional<Duration> deadline = Optional.empty();
     private Optional<Instant> recorded = Optional.empty();
@@ -161,6 +177,12 @@ public record AppendRequest(
     /** Sets or cancels a timer. */
     public Builder timer(Timer timer) {
       timers.add(Objects.requireNonNull(timer, "timer"));
+      return this;
+    }
+
+    /** Gives, changes or withdraws a share. */
+    public Builder share(Share share) {
+      shares.add(Objects.requireNonNull(share, "share"));
       return this;
     }
 
@@ -235,7 +257,7 @@ public record AppendRequest(
      */
     public AppendRequest build() {
       return new AppendRequest(
-          events, conditions, identity, deadline, recorded, Optional.empty(), timers);
+          events, conditions, identity, deadline, recorded, Optional.empty(), timers, shares);
     }
   }
 }

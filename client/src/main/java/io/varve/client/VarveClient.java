@@ -287,6 +287,36 @@ public interface VarveClient extends AutoCloseable {
   /** Lists one page of sources; continue with {@link SourcesPage#next()}. */
   CompletableFuture<SourcesPage> listSourcesPageAsync(ListSourcesOptions options);
 
+  /**
+   * Lists current shares. Returns immediately; errors are thrown during iteration. The caller must
+   * close the result.
+   *
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default Paged<Share> listShares(ListSharesOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
+  }
+
+  /**
+   * Lists one page of shares; continue with {@link SharesPage#next()}.
+   *
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default CompletableFuture<SharesPage> listSharesPageAsync(ListSharesOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
+  }
+
+  /**
+   * Asks what a caller's shares allow, whatever its other grants. Linearizable; blocks.
+   *
+   * @param caller its user, its client, or both
+   * @param source a source, or a prefix that stands for all sources under it
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default ShareCheck checkShare(List<Share.Holder> caller, String source) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
+  }
+
   /** Lists all pending timers of the log, as {@link #listTimers(String)} does. */
   default Paged<PendingTimer> listTimers() {
     return listTimers("");

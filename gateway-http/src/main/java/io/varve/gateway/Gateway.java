@@ -12,6 +12,7 @@ import io.netty.util.NetUtil;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.cluster.ShareCache;
 import io.varve.gateway.http.Diagnosis;
 import io.varve.gateway.http.Routes;
 import io.varve.gateway.web.RapidResetGuard;
@@ -96,7 +97,12 @@ public final class Gateway implements AutoCloseable {
       GatewayParts.Maker maker,
       Diagnosis diagnosis) {
     Cluster own = new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), clients);
-    ServedLogs logs = new ServedLogs(own, config.servedLogs(), clients);
+    ServedLogs logs =
+        new ServedLogs(
+            own,
+            config.servedLogs(),
+            clients,
+            new ShareCache(config.identity().shareable(), System::nanoTime));
     MetricRegistry registry = new MetricRegistry();
     GatewayParts parts;
     try {

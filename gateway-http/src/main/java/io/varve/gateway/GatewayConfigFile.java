@@ -281,7 +281,9 @@ public final class GatewayConfigFile {
         section.sectionsOrNone("issuers").stream().map(GatewayConfigFile::issuer).toList();
     Grants reading = section.taken("read", () -> new Grants(read, List.of()));
     Grants appending = section.taken("append", () -> new Grants(List.of(), append));
-    IdentityOptions trusting = section.taken("issuers", () -> defaults.withIssuers(issuers));
+    List<String> shareable = section.texts("shareable", List.of());
+    IdentityOptions sharing = section.taken("shareable", () -> defaults.withShareable(shareable));
+    IdentityOptions trusting = section.taken("issuers", () -> sharing.withIssuers(issuers));
     IdentityOptions named = section.taken("audience", () -> trusting.withAudience(audience));
     IdentityOptions living = section.taken("tokenLifetime", () -> named.withTokenLifetime(token));
     return section

@@ -58,6 +58,7 @@ class GatewayConfigFileTest {
           Map.entry("cluster.privateKey", "/tls/own.key"),
           Map.entry("tls.trustedCertificates", "/tls/devices.pem"),
           Map.entry("identity.administrators", "A".repeat(43)),
+          Map.entry("identity.shareable", "projects/"),
           Map.entry("identity.mode", "keys"),
           Map.entry("identity.signingKeys", "/keys/keys.json"),
           Map.entry("identity.createSigningKeys", "true"),
@@ -237,6 +238,9 @@ class GatewayConfigFileTest {
             + " over-tls-or-forwarded, always]",
         "limits.waiters=many  | limits.waiters | must be a whole number",
         "identity.administrators=* | identity.administrators | thumbprint",
+        "identity.shareable=* | identity.shareable | literally",
+        "identity.shareable=_varve/intents/ | identity.shareable | system sources",
+        "identity.shareable=users/{sub}/ | identity.shareable | placeholders",
         "streams.bufferBytes=1MB | streams.bufferBytes | must be a number of bytes"
       })
   void mistakesAreNamedByTheirKey(String setting, String key, String reason) {
@@ -324,7 +328,8 @@ class GatewayConfigFileTest {
                     List.of("shared")),
                 SecureCookie.OVER_TLS_OR_FORWARDED,
                 List.of(),
-                Set.of("A".repeat(43))));
+                Set.of("A".repeat(43)),
+                List.of("projects/")));
     assertThat(config.streams().maxStreams()).isEqualTo(77);
     assertThat(config.streams().maxStreamsPerClient()).isEqualTo(7);
     assertThat(config.streams().bufferBytes()).isEqualTo(2 << 20);

@@ -69,8 +69,7 @@ public final class TestGateway implements AutoCloseable {
   /** Starts a gateway that also serves streams. */
   public static TestGateway withStreams(
       Supplier<VarveClient> clients, Authenticator callers, StreamOptions options) {
-    return withStreams(
-        clients, callers, (logs, metrics) -> new StreamService(logs, callers, options, metrics));
+    return withStreams(clients, callers, options, config -> config);
   }
 
   public static TestGateway withStreams(
@@ -80,6 +79,18 @@ public final class TestGateway implements AutoCloseable {
     return withClients(
         clients,
         (logs, metrics) -> new Parts(callers, Optional.of(streams.apply(logs, metrics)), metrics));
+  }
+
+  public static TestGateway withStreams(
+      Supplier<VarveClient> clients,
+      Authenticator callers,
+      StreamOptions options,
+      UnaryOperator<GatewayConfig> change) {
+    return new TestGateway(
+        maker -> Gateway.start(change.apply(config("unused.invalid:1")), clients, maker),
+        (logs, metrics) ->
+            new Parts(
+                callers, Optional.of(new StreamService(logs, callers, options, metrics)), metrics));
   }
 
   /** Starts a gateway with the identity routes and {@code /who}, which returns the caller's id. */

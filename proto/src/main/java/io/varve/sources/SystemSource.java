@@ -38,7 +38,11 @@ public enum SystemSource {
   /**
    * The records of timers: one source per owning source, in any log. Pending ones do not expire.
    */
-  TIMERS("timers/", Writer.CLUSTER, false, true);
+  TIMERS("timers/", Writer.CLUSTER, false, true),
+  /** The records of shares: one source per holder, in any log. */
+  SHARES("shares/", Writer.CLUSTER, false, false),
+  /** The positions of replaced and withdrawn shares of all logs, for restores. */
+  WITHDRAWALS("withdrawals", Writer.CLUSTER, false, false);
 
   /** The prefix of all system sources. Other names with it are reserved for administrators. */
   public static final String PREFIX = "_varve/";
@@ -90,13 +94,18 @@ public enum SystemSource {
 
   /**
    * Whether a source holds system records, which exist only in the default log and are never
-   * erased. Intents, verdicts and timers are application data instead.
+   * erased. Intents, verdicts, timers and shares are application data instead.
    */
   public static boolean hasRecords(String source) {
     return isReserved(source)
         && !Intents.areIn(source)
         && !Intents.verdictsAreIn(source)
-        && !TimerRecords.areIn(source);
+        && !precedesEvents(source);
+  }
+
+  /** Whether a source holds the records that an append stores before its events. */
+  public static boolean precedesEvents(String source) {
+    return TimerRecords.areIn(source) || ShareRecords.areIn(source);
   }
 
   /** Whether a reserved source can begin with a prefix. */

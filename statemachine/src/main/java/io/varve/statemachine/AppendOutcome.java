@@ -1,7 +1,7 @@
 package io.varve.statemachine;
 
 import io.varve.proto.v1.Condition;
-import io.varve.sources.TimerRecords;
+import io.varve.sources.SystemSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,12 +43,15 @@ public sealed interface AppendOutcome {
       return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true);
     }
 
-    /** Omits the leading records of timers, but keeps their positions if no event follows. */
-    public Appended withoutTimerRecords(int records) {
+    /**
+     * Omits the leading records of timers and shares, but keeps their positions if no event
+     * follows.
+     */
+    public Appended withoutRecords(int records) {
       return new Appended(
           firstPosition + records > lastPosition ? firstPosition : firstPosition + records,
           lastPosition,
-          versions.stream().filter(one -> !TimerRecords.areIn(one.source())).toList(),
+          versions.stream().filter(one -> !SystemSource.precedesEvents(one.source())).toList(),
           recordedMicros,
           replayed,
           originPositions,

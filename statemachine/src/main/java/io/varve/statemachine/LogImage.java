@@ -45,6 +45,9 @@ public interface LogImage {
   /** Whether the log has had timers. */
   boolean hasTimers();
 
+  /** Whether the log has had shares. */
+  boolean hasShares();
+
   /** One mark of each group and consumed log that this log has reactions of. */
   List<Reaction> reactions();
 }

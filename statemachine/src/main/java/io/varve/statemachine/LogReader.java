@@ -6,6 +6,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Reaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -156,6 +157,12 @@ public interface LogReader {
    * @param source the owning source, all of whose timers are then scanned; empty = all
    */
   List<TimerSlot> timers(String source, TimerSlot after, int max);
+
+  /**
+   * The position from which share records count, since callers could write their sources before
+   * format level 7. Empty if the log has had no share.
+   */
+  OptionalLong sharesFrom();
 
   /** The position of the newest event with a key; 0 if there is none, or it is gone. */
   long newestOfKey(String source, String key);

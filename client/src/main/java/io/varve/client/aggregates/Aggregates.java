@@ -10,6 +10,7 @@ import io.varve.client.EventsGoneException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.retry.DecisionRetry;
@@ -161,8 +162,9 @@ public final class Aggregates<S> {
    * Decides on a source's state and appends the resulting events, retrying after a conflict.
    *
    * @param decide returns the events to append, each an object or an {@link EventWith}, and any
-   *     {@link Timer}s; none = no change. It may be called several times, so it must not have side
-   *     effects. If it or the fold throws, the exception propagates and nothing is appended
+   *     {@link Timer}s and {@link Share}s; none = no change. It may be called several times, so it
+   *     must not have side effects. If it or the fold throws, the exception propagates and nothing
+   *     is appended
    * @throws io.varve.client.VarveException if a read or the append fails
    * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
    */
@@ -214,6 +216,7 @@ public final class Aggregates<S> {
                 .events(decided.get().events())
                 .expectVersion(source, entry.state().version());
         decided.get().timers().forEach(request::timer);
+        decided.get().shares().forEach(request::share);
         appendId.ifPresent(request::appendId);
         AppendResult result = client.append(request.build());
         if (result instanceof AppendResult.Appended appended) {
@@ -235,7 +238,7 @@ public final class Aggregates<S> {
 
   private Optional<UpdateResult<S>> replayed(String source, AppendId appendId) {
     Optional<AppendResult.Appended> appended = client.getAppend(appendId).appended();
-    // An append of timers alone has no versions.
+    // An append without events has no versions.
     if (appended
         .map(AppendResult.Appended::versions)
         .filter(all -> !all.isEmpty() && !all.containsKey(source))
@@ -246,10 +249,11 @@ public final class Aggregates<S> {
     return appended.map(earlier -> new UpdateResult.Updated<>(load(source), earlier, 1));
   }
 
-  /** New events and timers, and the state after the events. */
-  private record Decided<S>(List<NewEvent> events, List<Timer> timers, S after) {
+  /** New events, timers and shares, and the state after the events. */
+  private record Decided<S>(
+      List<NewEvent> events, List<Timer> timers, List<Share> shares, S after) {
     boolean isEmpty() {
-      return events.isEmpty() && timers.isEmpty();
+      return events.isEmpty() && timers.isEmpty() && shares.isEmpty();
     }
   }
 
@@ -258,16 +262,21 @@ public final class Aggregates<S> {
       AggregateState<S> before, Function<? super S, ? extends Iterable<?>> decide, boolean asked) {
     List<NewEvent> events = new ArrayList<>();
     List<Timer> timers = new ArrayList<>(0);
+    List<Share> shares = new ArrayList<>(0);
     S state = before.state();
     try {
       for (Object event : decide.apply(before.state())) {
-        if (events.size() + timers.size() == MAX_EVENTS) {
+        if (events.size() + timers.size() + shares.size() == MAX_EVENTS) {
           throw new IllegalArgumentException(
               "an update of source '"
                   + before.source()
                   + "' produced more than "
                   + MAX_EVENTS
                   + " events: split it");
+        }
+        if (event instanceof Share share) {
+          shares.add(share);
+          continue;
         }
         if (event instanceof Timer timer) {
           timers.add(timer.encoded(before.source(), this::encode));
@@ -287,7 +296,8 @@ public final class Aggregates<S> {
       }
       return Optional.empty();
     }
-    return Optional.of(new Decided<>(events, timers, state)).filter(one -> asked || !one.isEmpty());
+    return Optional.of(new Decided<>(events, timers, shares, state))
+        .filter(one -> asked || !one.isEmpty());
   }
 
   private NewEvent encode(String source, Object event) {

@@ -21,7 +21,9 @@ final class CommandAppend {
     if (decided.rejection().isPresent()) {
       return Optional.of(new CommandResult.Rejected(decided.rejection().get()));
     }
-    return decided.unit().events().isEmpty() && decided.unit().timers().isEmpty()
+    return decided.unit().events().isEmpty()
+            && decided.unit().timers().isEmpty()
+            && decided.unit().shares().isEmpty()
         ? Optional.of(
             new CommandResult.Appended(
                 List.of(), Optional.empty(), 0, 0, Map.of(), Optional.empty(), false))
@@ -58,7 +60,8 @@ final class CommandAppend {
         Optional.empty(),
         Optional.empty(),
         reaction,
-        unit.timers());
+        unit.timers(),
+        unit.shares());
   }
 
   static CommandResult result(

@@ -26,8 +26,8 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The events landed, adjacent and in order. If there were neither events nor timers, nothing was
-   * checked. For timers alone, the positions are those of their records.
+   * The events landed, adjacent and in order. If there were no events, timers or shares, nothing
+   * was checked. Without events, the positions are those of the records of timers and shares.
    *
    * @param checks the conditions checked. Also empty if the append id had already landed, so that
    *     {@code handle()} was not called

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Maps a command's decision to the events to append. They are appended under the decision's
- * conditions, with its timers unless it rejects.
+ * conditions, with its timers and shares unless it rejects.
  */
 @FunctionalInterface
 public interface Conclusion {

@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.NewEvent;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The events and timers that one command adds to an append, labelled and encoded.
+ * The events, timers and shares that one command adds to an append, labelled and encoded.
  *
  * @param events the events, in the order returned
  * @param sources their sources, each once
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 record Contribution(
     List<NewEvent> events,
     List<Timer> timers,
+    List<Share> shares,
     Collection<String> sources,
     Optional<EventSourceId> firstSource) {
 
@@ -34,10 +36,15 @@ record Contribution(
       Supplier<? extends EventSourceId> newSource) {
     List<NewEvent> events = new ArrayList<>(returned.items().size());
     List<Timer> timers = new ArrayList<>(0);
+    List<Share> shares = new ArrayList<>(0);
     Set<String> sources = new LinkedHashSet<>();
     Optional<EventSourceId> own = commandSource;
     Optional<EventSourceId> first = Optional.empty();
     for (ReturnedEvents.Item item : returned.items()) {
+      if (item.event() instanceof Share share) {
+        shares.add(share);
+        continue;
+      }
       Optional<EventSourceId> source = item.source();
       if (source.isEmpty()) {
         if (own.isEmpty()) {
@@ -61,7 +68,7 @@ record Contribution(
         events.add(encode(model, codec, name, item.event(), streamId));
       }
     }
-    return new Contribution(events, timers, sources, first);
+    return new Contribution(events, timers, shares, sources, first);
   }
 
   private static NewEvent encode(

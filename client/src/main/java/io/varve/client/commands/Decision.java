@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.Filter;
+import io.varve.client.Share;
 import io.varve.client.serialization.DecodedEvent;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -67,6 +68,18 @@ public interface Decision {
    */
   <S> S fold(
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step);
+
+  /**
+   * What a caller's committed shares allow, whatever its other grants. Checked: none of its shares
+   * has changed.
+   *
+   * @param caller its user, its client, or both, as from {@code Intent.caller()}
+   * @param source a source, or a prefix that stands for all sources under it
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default Share.Access sharedAccess(List<Share.Holder> caller, String source) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
+  }
 
   /**
    * Returns a view whose reads pass {@linkplain io.varve.client.Event#isErased erased events} and

@@ -54,7 +54,11 @@ final class DecisionMaker {
                   .get()
                   .events(
                       rejection.isPresent() ? List.of() : List.copyOf(unit.events()), rejection);
-          unit.truncate(0, rejection.isPresent() ? 0 : unit.timers().size());
+          if (rejection.isPresent()) {
+            unit.truncate(0, 0, 0);
+          } else {
+            unit.truncate(0, unit.timers().size(), unit.shares().size());
+          }
           unit.add(
               events, events.stream().findFirst().map(first -> EventSourceId.of(first.source())));
           return new Decided(unit, Optional.empty());
@@ -88,6 +92,7 @@ final class DecisionMaker {
   private CommandResult join(UnitOfWork unit, CommandModel model, Object command) {
     int before = unit.events().size();
     int timersBefore = unit.timers().size();
+    int sharesBefore = unit.shares().size();
     ConditionSet checks = new ConditionSet();
     boolean joined = false;
     try {
@@ -112,7 +117,7 @@ final class DecisionMaker {
       // Even after a rejection, the outer decision may depend on the nested reads and scope.
       unit.checks().addAll(checks);
       if (!joined) {
-        unit.truncate(before, timersBefore);
+        unit.truncate(before, timersBefore, sharesBefore);
       }
     }
   }
@@ -140,6 +145,7 @@ final class DecisionMaker {
     model.addScope(checks, streamId, contribution.sources(), position.orElse(0));
     unit.add(contribution.events(), contribution.firstSource());
     unit.timers().addAll(contribution.timers());
+    unit.shares().addAll(contribution.shares());
     return Optional.empty();
   }
 

@@ -4,9 +4,12 @@ import io.varve.client.ConcurrencyScope;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
+import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.Share;
+import io.varve.client.ShareCheck;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
@@ -167,6 +170,20 @@ final class LogDecision implements Decision {
       }
     }
     return state;
+  }
+
+  @Override
+  public Share.Access sharedAccess(List<Share.Holder> caller, String source) {
+    requireActive();
+    ShareCheck check = client.checkShare(caller, source);
+    check
+        .conditions()
+        .forEach(
+            condition ->
+                checks.version(
+                    condition.source(),
+                    ((ExpectedVersion.Exactly) condition.expected()).version()));
+    return check.access();
   }
 
   private List<NewEvent> decidedOf(String source) {

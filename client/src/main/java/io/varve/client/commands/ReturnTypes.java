@@ -1,5 +1,6 @@
 package io.varve.client.commands;
 
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
@@ -114,6 +115,7 @@ final class ReturnTypes {
     return type == Handled.class
         || type == EventWith.class
         || type == Timer.class
+        || type == Share.class
         || type == EventForEventSourceId.class
         || Rejection.class.isAssignableFrom(type);
   }

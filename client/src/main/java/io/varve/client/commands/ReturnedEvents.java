@@ -14,7 +14,7 @@ final class ReturnedEvents {
   static final int MAX_EVENTS = 65_536;
 
   /**
-   * One event or timer.
+   * One event, timer or share.
    *
    * @param source the source it was returned with; empty = the command's
    */

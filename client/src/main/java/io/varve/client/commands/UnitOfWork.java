@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.NewEvent;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class UnitOfWork {
   private final VarveClient client;
   private final List<NewEvent> events = new ArrayList<>(2);
   private final List<Timer> timers = new ArrayList<>(0);
+  private final List<Share> shares = new ArrayList<>(0);
   private final ConditionSet checks = new ConditionSet();
   private OptionalLong boundary;
   private Optional<EventSourceId> firstSource = Optional.empty();
@@ -89,6 +91,10 @@ final class UnitOfWork {
     return timers;
   }
 
+  List<Share> shares() {
+    return shares;
+  }
+
   Optional<EventSourceId> firstSource() {
     return firstSource;
   }
@@ -100,10 +106,11 @@ final class UnitOfWork {
     events.addAll(more);
   }
 
-  /** Discards all but the first events and timers. */
-  void truncate(int keptEvents, int keptTimers) {
+  /** Discards all but the first events, timers and shares. */
+  void truncate(int keptEvents, int keptTimers, int keptShares) {
     events.subList(keptEvents, events.size()).clear();
     timers.subList(keptTimers, timers.size()).clear();
+    shares.subList(keptShares, shares.size()).clear();
     if (events.isEmpty()) {
       firstSource = Optional.empty();
     }

@@ -104,7 +104,7 @@ public final class Delivered {
    */
   public AppendResult.Appended append(VarveClient log, AppendRequest request) {
     AppendResult.Appended appended = log.append(request.reactingTo(firstReactionIn(log))).orThrow();
-    if (!request.events().isEmpty() || !request.timers().isEmpty()) {
+    if (!request.events().isEmpty() || !request.timers().isEmpty() || !request.shares().isEmpty()) {
       reactedIn.add(log.logIdentity());
     }
     return appended;

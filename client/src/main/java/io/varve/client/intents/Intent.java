@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Event;
+import io.varve.client.Share;
 import io.varve.sources.Intents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A device's request for a service to decide. The gateway sets {@code client}, {@code user} and
@@ -16,7 +18,7 @@ import java.util.Optional;
  * @param id the id that the device assigned
  * @param client the id of the client that wrote it
  * @param user the logged-in user; empty for a client authenticated only by its key
- * @param rights the client's grants when the intent landed
+ * @param rights the client's grants when the intent landed, without its shares
  * @param buildsOn the id of an earlier, accepted intent of the same client
  * @param log the log name
  * @param event the raw event
@@ -56,6 +58,14 @@ public record Intent(
     private static boolean covers(List<String> prefixes, String source) {
       return prefixes.stream().anyMatch(prefix -> prefix.equals("*") || source.startsWith(prefix));
     }
+  }
+
+  /**
+   * The client and its user, if any, for {@link io.varve.client.commands.Decision#sharedAccess}.
+   */
+  public List<Share.Holder> caller() {
+    return Stream.concat(user.map(Share::with).stream(), Stream.of(Share.withClient(client)))
+        .toList();
   }
 
   static Intent of(String log, Event event) throws JsonProcessingException {

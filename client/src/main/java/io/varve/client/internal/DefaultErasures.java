@@ -53,7 +53,7 @@ final class DefaultErasures implements Erasures {
   private ErasureSteps begin(Selection selection, EraseRequest.Builder template) {
     ErasureSteps steps =
         new ErasureSteps(
-            template.setLog(log.name()).setIncludesTimers(true).build(),
+            template.setLog(log.name()).setIncludesTimers(true).setIncludesShares(true).build(),
             request ->
                 calls.call(
                     ClusterServiceGrpc.getEraseMethod(),

@@ -20,6 +20,7 @@ import io.varve.client.Groups;
 import io.varve.client.Head;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
+import io.varve.client.ListSharesOptions;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.ListTimersOptions;
 import io.varve.client.Logs;
@@ -31,6 +32,9 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.Rules;
 import io.varve.client.Schemas;
+import io.varve.client.Share;
+import io.varve.client.ShareCheck;
+import io.varve.client.SharesPage;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.SubscribeOptions;
@@ -408,6 +412,24 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public CompletableFuture<TimersPage> listTimersPageAsync(ListTimersOptions options) {
     return calls.timers(options);
+  }
+
+  @Override
+  public Paged<Share> listShares(ListSharesOptions options) {
+    return reads.paged(
+        options,
+        this::listSharesPageAsync,
+        page -> new Pages.Page<>(page.shares(), page.head(), page.next()));
+  }
+
+  @Override
+  public CompletableFuture<SharesPage> listSharesPageAsync(ListSharesOptions options) {
+    return calls.shares(options);
+  }
+
+  @Override
+  public ShareCheck checkShare(List<Share.Holder> caller, String source) {
+    return await(() -> calls.checkShare(caller, source));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
@@ -81,9 +82,8 @@ public final class BackupWriter {
   private void writeKeptBeside(CopiedStore store, Backup backup) throws IOException {
     UUID log = backup.logIdentity();
     Optional<UUID> branch = backup.unconfirmedBranch();
-    RevocationFiles.Writer confirmed = new RevocationFiles(target, log).writer();
-    RevocationFiles.Writer rest =
-        branch.isEmpty() ? confirmed : new RevocationFiles(target, branch.get()).writer();
+    Map<String, RevocationFiles.Writer> confirmed = writers(log);
+    Map<String, RevocationFiles.Writer> rest = branch.isEmpty() ? confirmed : writers(branch.get());
     if (branch.isPresent()) {
       // The log's own list has one record per position, and must only grow.
       Lineage.noteFork(target, branch.get(), log, backup.confirmedHead());
@@ -94,12 +94,23 @@ public final class BackupWriter {
           if (event.getSource().equals(SystemSource.RESTORES.source())) {
             restores.add(event);
           } else {
-            (event.getPosition() > backup.confirmedHead() ? rest : confirmed).add(event);
+            (event.getPosition() > backup.confirmedHead() ? rest : confirmed)
+                .get(RevocationFiles.folderOf(event))
+                .add(event);
           }
         });
     Lineage.note(target, log, restores);
-    confirmed.finish();
-    rest.finish();
+    for (RevocationFiles.Writer list : Iterables.concat(confirmed.values(), rest.values())) {
+      list.finish();
+    }
+  }
+
+  private Map<String, RevocationFiles.Writer> writers(UUID log) throws IOException {
+    Map<String, RevocationFiles.Writer> byFolder = new HashMap<>();
+    for (String folder : RevocationFiles.FOLDERS) {
+      byFolder.put(folder, new RevocationFiles(target, folder, log).writer());
+    }
+    return byFolder;
   }
 
   private static BackupFile described(StoreFile file, List<String> chunks) {

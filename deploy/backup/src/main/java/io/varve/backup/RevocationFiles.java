@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.SystemSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,24 +24,35 @@ import java.util.regex.Pattern;
  * before 0.4 take a chunk for a damaged file, so they never restore with part of the list.
  */
 final class RevocationFiles {
-  private static final String FOLDER = "revocations";
+  static final String REVOCATIONS = "revocations";
+
+  /**
+   * Withdrawals of shares have a list of their own: a version before 0.6 would replace it without
+   * them.
+   */
+  private static final String WITHDRAWALS = "withdrawals";
+
+  static final List<String> FOLDERS = List.of(REVOCATIONS, WITHDRAWALS);
+
   private static final int CHUNK_BYTES = 4 << 20;
   private static final Pattern NAME =
-      Pattern.compile(FOLDER + "/(.+)-(\\p{XDigit}{64})(?:\\.(\\d{1,18})\\.(\\d{1,18}))?");
+      Pattern.compile("\\w+/(.+)-(\\p{XDigit}{64})(?:\\.(\\d{1,18})\\.(\\d{1,18}))?");
 
   /** A stored file. Both positions are 0 if it is not a chunk. */
   private record Part(BackupTarget.Item item, String sha256, long after, long last) {}
 
   private final BackupTarget target;
+  private final String folder;
   private final UUID log;
 
   /** The files listed at construction, in log order; for equal starts, the longer first. */
   private final List<Part> parts = new ArrayList<>();
 
-  RevocationFiles(BackupTarget target, UUID log) throws IOException {
+  RevocationFiles(BackupTarget target, String folder, UUID log) throws IOException {
+    this.folder = folder;
     this.target = target;
     this.log = log;
-    for (BackupTarget.Item item : target.list(FOLDER)) {
+    for (BackupTarget.Item item : target.list(folder)) {
       Matcher name = NAME.matcher(item.name());
       if (name.matches() && name.group(1).equals(log.toString())) {
         parts.add(
@@ -56,9 +68,13 @@ final class RevocationFiles {
     parts.sort(Comparator.comparingLong(Part::after).thenComparingLong(part -> -part.item.bytes()));
   }
 
+  static String folderOf(RecordedEvent event) {
+    return event.getSource().equals(SystemSource.WITHDRAWALS.source()) ? WITHDRAWALS : REVOCATIONS;
+  }
+
   /** The logs that have revocations in a target. */
-  static List<UUID> logs(BackupTarget target) throws IOException {
-    return target.list(FOLDER).stream()
+  static List<UUID> logs(BackupTarget target, String folder) throws IOException {
+    return target.list(folder).stream()
         .map(item -> NAME.matcher(item.name()))
         .filter(Matcher::matches)
         .map(name -> name.group(1))
@@ -143,7 +159,7 @@ final class RevocationFiles {
     private void write(boolean isChunk) throws IOException {
       byte[] content = chunk.toByteArray();
       String name =
-          FOLDER
+          folder
               + "/"
               + log
               + "-"

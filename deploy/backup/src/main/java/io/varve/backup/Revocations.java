@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * Reads the revocations stored alongside a target's backups, so that restoring an earlier state
- * does not bring back revoked access. Erasures, drops and moves count as revocations here.
+ * does not bring back revoked access. Erasures, drops, moves and withdrawals of shares count as
+ * revocations here.
  */
 public final class Revocations {
 
@@ -42,6 +43,7 @@ public final class Revocations {
                   .addTypes(AccessToken.REVOKED))
           .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.ERASURES.source()))
           .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.MOVES.source()))
+          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.WITHDRAWALS.source()))
           .build();
 
   /** About 600,000 of the smallest records, whose hashes take 60 MiB. */
@@ -69,13 +71,21 @@ public final class Revocations {
   public Restoration.LaterRecords lackedBy(Backup backup) throws IOException {
     BackupCatalog catalog = new Backups(target).list(broken -> {});
     Restoration.LaterRecords records =
-        (position, action) -> read(catalog, backup, position, action);
+        (position, action) -> {
+          for (String folder : RevocationFiles.FOLDERS) {
+            read(catalog, backup, folder, position, action);
+          }
+        };
     records.read(0, event -> {});
     return records;
   }
 
   private void read(
-      BackupCatalog catalog, Backup backup, long position, Consumer<RecordedEvent> action)
+      BackupCatalog catalog,
+      Backup backup,
+      String folder,
+      long position,
+      Consumer<RecordedEvent> action)
       throws IOException {
     UUID log = backup.unconfirmedBranch().orElse(backup.logIdentity());
     Lineage lineage = Lineage.read(target);
@@ -83,9 +93,10 @@ public final class Revocations {
     // The restored state's own records come first, so that their repeats are skipped.
     Map<UUID, RevocationFiles> lists = new LinkedHashMap<>();
     for (UUID other :
-        Iterables.concat(List.of(log, backup.logIdentity()), RevocationFiles.logs(target))) {
+        Iterables.concat(
+            List.of(log, backup.logIdentity()), RevocationFiles.logs(target, folder))) {
       if (!lists.containsKey(other) && lineage.related(log, other)) {
-        lists.put(other, new RevocationFiles(target, other));
+        lists.put(other, new RevocationFiles(target, folder, other));
       }
     }
     // Only related logs repeat each other's records.

@@ -153,7 +153,8 @@ class RevocationFilesTest {
   }
 
   private void writeNumbered(UUID log, int events) throws IOException {
-    RevocationFiles.Writer writer = new RevocationFiles(target, log).writer();
+    RevocationFiles.Writer writer =
+        new RevocationFiles(target, RevocationFiles.REVOCATIONS, log).writer();
     for (int position = 1; position <= events; position++) {
       writer.add(
           RecordedEvent.newBuilder()
@@ -165,7 +166,8 @@ class RevocationFilesTest {
   }
 
   private RevocationFiles.Writer write(int events) throws IOException {
-    RevocationFiles.Writer writer = new RevocationFiles(target, LOG).writer();
+    RevocationFiles.Writer writer =
+        new RevocationFiles(target, RevocationFiles.REVOCATIONS, LOG).writer();
     for (int position = 1; position <= events; position++) {
       writer.add(RecordedEvent.newBuilder().setPosition(position).setData(MEGABYTE).build());
     }
@@ -174,7 +176,8 @@ class RevocationFilesTest {
 
   private void assertReads(int events) throws IOException {
     List<Long> positions = new ArrayList<>();
-    new RevocationFiles(target, LOG).read(event -> positions.add(event.getPosition()));
+    new RevocationFiles(target, RevocationFiles.REVOCATIONS, LOG)
+        .read(event -> positions.add(event.getPosition()));
     assertThat(positions).isEqualTo(LongStream.rangeClosed(1, events).boxed().toList());
   }
 

@@ -68,6 +68,10 @@ import io.varve.cli.schemas.SchemaModeCommand;
 import io.varve.cli.servers.DemoCommand;
 import io.varve.cli.servers.GatewayCommand;
 import io.varve.cli.servers.NodeCommand;
+import io.varve.cli.shares.ShareAddCommand;
+import io.varve.cli.shares.ShareCommand;
+import io.varve.cli.shares.ShareListCommand;
+import io.varve.cli.shares.ShareRemoveCommand;
 import io.varve.cli.timers.TimerCancelCommand;
 import io.varve.cli.timers.TimerCommand;
 import io.varve.cli.timers.TimerListCommand;
@@ -109,6 +113,7 @@ final class Subcommands {
           LogCommand.class,
           GroupCommand.class,
           TimerCommand.class,
+          ShareCommand.class,
           SchemaCommand.class,
           EraseCommand.class,
           RuleCommand.class,
@@ -198,6 +203,11 @@ final class Subcommands {
               .addSubcommand(new TimerSetCommand(globals, console))
               .addSubcommand(new TimerCancelCommand(globals, console))
               .addSubcommand(new TimerListCommand(globals, console));
+      case "share" ->
+          new CommandLine(new ShareCommand())
+              .addSubcommand(new ShareAddCommand(globals, console))
+              .addSubcommand(new ShareRemoveCommand(globals, console))
+              .addSubcommand(new ShareListCommand(globals, console));
       case "rule" ->
           new CommandLine(new RuleCommand())
               .addSubcommand(new RuleSetCommand(globals, console))

@@ -1,6 +1,7 @@
 package io.varve.testkit;
 
 import io.varve.client.NewEvent;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.EventForEventSourceId;
@@ -65,7 +66,9 @@ final class EventClasses {
           addReturned(method.getGenericReturnType(), to);
         }
       }
-    } else if (!(named instanceof NewEvent || named instanceof Specification.TimePasses)) {
+    } else if (!(named instanceof NewEvent
+        || named instanceof Share
+        || named instanceof Specification.TimePasses)) {
       to.add(named.getClass());
     }
   }

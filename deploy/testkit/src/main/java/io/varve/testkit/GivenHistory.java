@@ -1,6 +1,8 @@
 package io.varve.testkit;
 
+import io.varve.client.AppendRequest;
 import io.varve.client.NewEvent;
+import io.varve.client.Share;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
@@ -40,6 +42,8 @@ final class GivenHistory {
     try {
       if (what instanceof NewEvent event) {
         client.append(event).orThrow();
+      } else if (what instanceof Share share) {
+        client.append(AppendRequest.builder().share(share).build()).orThrow();
       } else if (what instanceof Specification.TimePasses passes) {
         node.orElseThrow(
                 () ->

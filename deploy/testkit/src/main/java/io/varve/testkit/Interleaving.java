@@ -1,23 +1,21 @@
 package io.varve.testkit;
 
 import io.varve.client.AppendRequest;
-import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a client to run a callback before its first append, and to note the last one's timers. */
+/** Wraps a client to run a callback before its first append, and to note the last request. */
 final class Interleaving {
 
   private final VarveClient client;
   private final Runnable before;
   private final AtomicBoolean happened = new AtomicBoolean();
 
-  private volatile List<Timer> timers = List.of();
+  private volatile AppendRequest last = AppendRequest.builder().build();
 
   Interleaving(VarveClient client, Runnable before) {
     this.client = client;
@@ -35,8 +33,8 @@ final class Interleaving {
     return happened.get();
   }
 
-  List<Timer> timers() {
-    return timers;
+  AppendRequest last() {
+    return last;
   }
 
   private @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
@@ -46,7 +44,7 @@ final class Interleaving {
       before.run();
     }
     if (appends && arguments != null && arguments[0] instanceof AppendRequest request) {
-      timers = request.timers();
+      last = request;
     }
     try {
       return method.invoke(client, arguments);

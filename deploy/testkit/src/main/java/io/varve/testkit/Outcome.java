@@ -1,9 +1,11 @@
 package io.varve.testkit;
 
+import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
@@ -11,7 +13,7 @@ import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.Rejection;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
-import io.varve.sources.TimerRecords;
+import io.varve.sources.SystemSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class Outcome {
   private final EventClasses classes;
   private final Optional<CommandResult> result;
   private final Optional<Throwable> failure;
-  private final List<Timer> timers;
+  private final AppendRequest request;
 
   Outcome(
       Object command,
@@ -37,8 +39,8 @@ public final class Outcome {
       EventClasses classes,
       Optional<CommandResult> result,
       Optional<Throwable> failure,
-      List<Timer> timers) {
-    this.timers = timers;
+      AppendRequest request) {
+    this.request = request;
     this.command = command;
     this.client = client;
     this.classes = classes;
@@ -85,7 +87,7 @@ public final class Outcome {
     CommandResult.Appended unused = expect(CommandResult.Appended.class, "timers", wanted);
     EventCodec codec = classes.with(wanted).codec();
     List<Timer> found = new ArrayList<>();
-    for (Timer timer : timers) {
+    for (Timer timer : request.timers()) {
       Timer like = found.size() < expected.length ? expected[found.size()] : Timer.cancel("");
       Optional<Object> event =
           timer
@@ -109,9 +111,25 @@ public final class Outcome {
     return this;
   }
 
-  /** Asserts that the command succeeded without appending anything or changing a timer. */
+  /**
+   * Asserts that the command succeeded, and gave and withdrew exactly these shares, in this order.
+   *
+   * @return this, to assert the events too
+   */
+  public Outcome thenShares(Share... expected) {
+    List<Share> wanted = List.of(expected);
+    CommandResult.Appended unused = expect(CommandResult.Appended.class, "shares", wanted);
+    if (!request.shares().equals(wanted)) {
+      throw failed("the shares", wanted, request.shares());
+    }
+    return this;
+  }
+
+  /**
+   * Asserts that the command succeeded without appending anything, or changing a timer or a share.
+   */
   public void thenNothing() {
-    thenTimers().thenEvents();
+    thenTimers().thenShares().thenEvents();
   }
 
   /**
@@ -202,7 +220,7 @@ public final class Outcome {
     ReadOptions options =
         ReadOptions.builder().fromPosition(appended.firstPosition()).limit(count).build();
     try (EventStream events = client.read(options)) {
-      return events.stream().filter(event -> !TimerRecords.areIn(event.source())).toList();
+      return events.stream().filter(event -> !SystemSource.precedesEvents(event.source())).toList();
     }
   }
 

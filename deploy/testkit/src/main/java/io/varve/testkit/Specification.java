@@ -1,6 +1,8 @@
 package io.varve.testkit;
 
+import io.varve.client.AppendRequest;
 import io.varve.client.NewEvent;
+import io.varve.client.Share;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
@@ -37,7 +39,7 @@ import java.util.Optional;
  *   <li>an {@link EventForEventSourceId}, to choose the source explicitly;
  *   <li>a {@link Command}, which is executed, so that its events carry its labels. Scopes match
  *       labels, so use commands for events that a scope must see;
- *   <li>a {@link NewEvent}, which is appended unchanged;
+ *   <li>a {@link NewEvent} or a {@link Share}, which is appended unchanged;
  *   <li>{@link #timePasses}.
  * </ul>
  *
@@ -146,7 +148,13 @@ public final class Specification {
                 Map.of(),
                 Optional.empty(),
                 false);
-        return new Outcome(command, client, types, Optional.of(fired), Optional.empty(), List.of());
+        return new Outcome(
+            command,
+            client,
+            types,
+            Optional.of(fired),
+            Optional.empty(),
+            AppendRequest.builder().build());
       }
 
       Interleaving interleaving =
@@ -169,7 +177,7 @@ public final class Specification {
                 + " appended nothing: "
                 + (result.isPresent() ? result.get() : failure.orElseThrow()));
       }
-      return new Outcome(command, client, types, result, failure, interleaving.timers());
+      return new Outcome(command, client, types, result, failure, interleaving.last());
     }
   }
 }

@@ -31,6 +31,7 @@ public final class ServedLogs implements AutoCloseable {
   private static final int CLIENTS = 8;
 
   private final Cluster own;
+  private final ShareCache shares;
   private final List<String> others;
   private final Supplier<VarveClient> clients;
   private final Map<String, Cluster> found = new ConcurrentHashMap<>();
@@ -45,7 +46,9 @@ public final class ServedLogs implements AutoCloseable {
    * @param others log names and prefixes
    * @param clients creates clients for the other logs on first use
    */
-  public ServedLogs(Cluster own, List<String> others, Supplier<VarveClient> clients) {
+  public ServedLogs(
+      Cluster own, List<String> others, Supplier<VarveClient> clients, ShareCache shares) {
+    this.shares = shares;
     this.own = own;
     this.others = List.copyOf(others);
     this.clients = clients;
@@ -53,7 +56,7 @@ public final class ServedLogs implements AutoCloseable {
 
   /** Serves a single log. */
   public ServedLogs(Cluster own) {
-    this(own, List.of(), own::client);
+    this(own, List.of(), own::client, new ShareCache(List.of(), System::nanoTime));
   }
 
   /** Returns the main log, used for requests that name none. */
@@ -61,18 +64,32 @@ public final class ServedLogs implements AutoCloseable {
     return own;
   }
 
+  public ShareCache shares() {
+    return shares;
+  }
+
   public boolean serves(String name) {
     return name.equals(own.name()) || (LogNames.isName(name) && LogNames.include(others, name));
   }
 
-  /** Adds the {@code log} parameter to an operation. Its endpoint gets the log from {@link #of}. */
+  /**
+   * Adds the {@code log} parameter to an operation. Its endpoint gets the log from {@link #of}, and
+   * a caller with its shares there. It may run twice, so it must authorize before it acts.
+   */
   public Operation onAny(Operation operation) {
     return operation
         .taking(PARAMETER)
-        .after(
-            exchange ->
+        .decorated(
+            (exchange, endpoint) ->
                 choose(exchange.caller(), exchange.query().name(PARAMETER))
-                    .thenAccept(log -> exchange.context().setAttr(CHOSEN, log)));
+                    .thenCompose(
+                        log -> {
+                          exchange.context().setAttr(CHOSEN, log);
+                          return shares.authorize(
+                              exchange.caller(),
+                              log,
+                              caller -> endpoint.answer(exchange.as(caller)));
+                        }));
   }
 
   /** Returns the log that {@link #onAny} resolved for the request. */

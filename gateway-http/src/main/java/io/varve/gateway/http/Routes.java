@@ -45,6 +45,7 @@ public final class Routes implements AutoCloseable {
   private final GroupsEndpoint groups;
   private final DeliveriesEndpoint deliveries;
   private final SchemasEndpoint schemas;
+  private final SharesEndpoint shares;
   private final Health health;
   private final StatsEndpoint stats;
   private final MetricRegistry registry;
@@ -52,8 +53,8 @@ public final class Routes implements AutoCloseable {
   /**
    * Creates the routes.
    *
-   * @param administrators the clients that may erase, change schemas, and resume or skip parked
-   *     sources
+   * @param administrators the clients that may erase, change schemas and shares, and resume or skip
+   *     parked sources
    * @param admin the nodes' admin addresses, {@code HOST:PORT}, for scraping metrics
    */
   public Routes(
@@ -82,6 +83,7 @@ public final class Routes implements AutoCloseable {
     this.erasures = new ErasureEndpoint(administrators, reading);
     this.groups = new GroupsEndpoint(administrators, reading);
     this.schemas = new SchemasEndpoint(administrators, reading);
+    this.shares = new SharesEndpoint(logs.shares(), administrators);
     this.waiters = new LongPolls(limits.waiters());
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.deliveries = new DeliveriesEndpoint(limits.waiters(), reading, pages);
@@ -113,6 +115,7 @@ public final class Routes implements AutoCloseable {
     log(server);
     groups(server);
     schemas(server);
+    shares(server);
     operations(server, diagnosis);
     pages(server);
     Router.prepare(server, logs::knownIdentity, allowedOrigins);
@@ -248,6 +251,15 @@ public final class Routes implements AutoCloseable {
         Operation.of("schemas-check", schemas::checkRegistered, "after"),
         Operation.of("schema-try", schemas::checkOffered, "type", "generation", "after")
             .withBodyBytes(SchemasEndpoint.BODY_BYTES));
+  }
+
+  private void shares(ServerBuilder server) {
+    read(server, "/v1/grants", Operation.of("grants", shares::grants));
+    getAndPost(
+        server,
+        "/v1/shares",
+        Operation.of("shares", shares::list, "user", "client", "under", "after", "limit"),
+        Operation.of("share", shares::change, "user", "client", "prefix", "access"));
   }
 
   /** Adds the operator routes. */

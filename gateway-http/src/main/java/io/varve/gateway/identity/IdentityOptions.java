@@ -1,6 +1,7 @@
 package io.varve.gateway.identity;
 
 import io.varve.sources.LogNames;
+import io.varve.sources.ShareRecords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
  * @param issuers the trusted identity providers. Default none
  * @param administrators ids of the clients that may use the administrative HTTP routes, such as
  *     grant and revoke. Default none
+ * @param shareable the source prefixes under which shares count. Default none
  */
 public record IdentityOptions(
     IdentityMode mode,
@@ -39,7 +41,8 @@ public record IdentityOptions(
     Grants defaultGrants,
     SecureCookie secureCookie,
     List<Issuer> issuers,
-    Set<String> administrators) {
+    Set<String> administrators,
+    List<String> shareable) {
 
   /** The maximum token lifetime. */
   public static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(24);
@@ -68,6 +71,8 @@ public record IdentityOptions(
     }
     issuers = List.copyOf(issuers);
     administrators = Set.copyOf(administrators);
+    shareable = List.copyOf(shareable);
+    shareable.forEach(IdentityOptions::requireShareable);
     requireApart(issuers);
     if (mode == IdentityMode.OPEN && !issuers.isEmpty()) {
       throw new IllegalArgumentException("issuers need the mode 'keys'");
@@ -76,7 +81,7 @@ public record IdentityOptions(
     require(challengeLifetime, "challengeLifetime", MIN_CHALLENGE_LIFETIME, MAX_CHALLENGE_LIFETIME);
   }
 
-  /** Creates options without issuers or administrators. */
+  /** Creates options without issuers, administrators or shares. */
   public IdentityOptions(
       IdentityMode mode,
       String audience,
@@ -98,7 +103,8 @@ public record IdentityOptions(
         defaultGrants,
         secureCookie,
         List.of(),
-        Set.of());
+        Set.of(),
+        List.of());
   }
 
   /**
@@ -192,6 +198,21 @@ public record IdentityOptions(
     return with(copy -> copy.administrators = clientIds);
   }
 
+  /** Returns a copy in which shares count under these prefixes. */
+  public IdentityOptions withShareable(List<String> prefixes) {
+    return with(copy -> copy.shareable = prefixes);
+  }
+
+  private static void requireShareable(String prefix) {
+    Optional<String> why =
+        prefix.contains("{")
+            ? Optional.of("a shared prefix has no placeholders")
+            : ShareRecords.whyUnshareable(prefix);
+    if (why.isPresent()) {
+      throw new IllegalArgumentException(why.get() + ": '" + prefix + "'");
+    }
+  }
+
   private static void requireApart(List<Issuer> issuers) {
     for (Issuer one : issuers) {
       if (issuers.stream()
@@ -241,6 +262,7 @@ public record IdentityOptions(
     private SecureCookie secureCookie;
     private List<Issuer> issuers;
     private Set<String> administrators;
+    private List<String> shareable;
 
     private Copy(IdentityOptions of) {
       mode = of.mode;
@@ -254,6 +276,7 @@ public record IdentityOptions(
       secureCookie = of.secureCookie;
       issuers = of.issuers;
       administrators = of.administrators;
+      shareable = of.shareable;
     }
 
     private IdentityOptions build() {
@@ -268,7 +291,8 @@ public record IdentityOptions(
           defaultGrants,
           secureCookie,
           issuers,
-          administrators);
+          administrators,
+          shareable);
     }
   }
 }

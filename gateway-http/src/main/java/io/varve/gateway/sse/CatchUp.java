@@ -33,7 +33,7 @@ final class CatchUp {
    *
    * @param after the exclusive start position
    * @param atLeast the position that the serving node must have applied
-   * @param bytes the size limit per read; the first event is always included
+   * @param bytes the page's size limit; the first event is always included
    * @param typicalBytes the estimated event size, used to request only as many events as fit,
    *     because discarded events waste the node's time and shared bandwidth
    */
@@ -50,13 +50,28 @@ final class CatchUp {
     long upTo = Long.MAX_VALUE;
     for (ReadOptions.Builder options : reads) {
       upTo = read(client, options.limit(limit), after, upTo, atLeast, bytes, frames);
-    }
-    if (reads.size() > 1) {
-      long reached = upTo;
-      frames.removeIf(frame -> frame.position() > reached);
-      frames.sort(Comparator.comparingLong(Frame::position));
+      upTo = trim(frames, upTo, bytes);
     }
     return new Page(frames, upTo);
+  }
+
+  /**
+   * Sorts the frames, and drops those beyond a position or a size. Returns up to where they are
+   * complete.
+   */
+  private static long trim(List<Frame> frames, long upTo, int bytes) {
+    frames.removeIf(frame -> frame.position() > upTo);
+    frames.sort(Comparator.comparingLong(Frame::position));
+    long size = 0;
+    for (int i = 0; i < frames.size(); i++) {
+      size += frames.get(i).size();
+      // Gap markers of several reads can have one position.
+      if (i > 0 && size > bytes && frames.get(i).position() > frames.get(i - 1).position()) {
+        frames.subList(i, frames.size()).clear();
+        return frames.get(i - 1).position();
+      }
+    }
+    return upTo;
   }
 
   private static long read(

@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.HttpResponseWriter;
 import io.netty.channel.EventLoop;
 import io.varve.client.ReadOptions;
 import io.varve.client.retry.Backoff;
+import io.varve.gateway.web.Permissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -68,6 +69,7 @@ final class ClientStream {
   // Guarded by this.
   private final FrameQueue queue;
   private Mode mode = Mode.BEHIND;
+  private Optional<String> grantsTag;
   private long upTo;
   private long told;
   private long toldNanos = System.nanoTime();
@@ -103,6 +105,7 @@ final class ClientStream {
     this.selection = query.selection();
     this.omissions = query.omissions();
     this.takesMissing = query.missing();
+    this.grantsTag = query.grantsTag();
     this.upTo = after;
     this.told = after;
     this.head = head;
@@ -377,6 +380,16 @@ final class ClientStream {
   private synchronized void addUnlessEnding(Frame frame) {
     if (mode != Mode.ENDING && mode != Mode.ENDED && mode != Mode.HALTED) {
       add(frame);
+    }
+  }
+
+  /** Notifies a client that wants to hear of changes, if it knows other grants than these. */
+  synchronized void reportGrants(Permissions grants) {
+    Optional<String> current = grantsTag.map(any -> grants.tag());
+    if (!current.equals(grantsTag)) {
+      grantsTag = current;
+      addUnlessEnding(Frame.grants(current.orElseThrow()));
+      schedule();
     }
   }
 

@@ -40,7 +40,7 @@ final class FeedMembers {
       for (String name : sources.names()) {
         bySource.computeIfAbsent(name, none -> new LinkedHashSet<>()).add(stream);
       }
-      for (String prefix : sources.prefixes()) {
+      for (String prefix : sources.prefixes().toList()) {
         byPrefixOfLength
             .computeIfAbsent(prefix.length(), none -> new HashMap<>())
             .computeIfAbsent(prefix, none -> new LinkedHashSet<>())
@@ -62,7 +62,7 @@ final class FeedMembers {
       for (String name : sources.names()) {
         removeFrom(bySource, name, stream);
       }
-      for (String prefix : sources.prefixes()) {
+      for (String prefix : sources.prefixes().toList()) {
         byPrefixOfLength.computeIfPresent(
             prefix.length(),
             (length, byPrefix) -> {

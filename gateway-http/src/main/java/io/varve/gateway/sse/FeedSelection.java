@@ -7,7 +7,9 @@ import io.varve.client.ReadOptions;
 import io.varve.client.SubscribeOptions;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.PrefixSet;
 import io.varve.gateway.web.ProblemException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -68,29 +70,20 @@ sealed interface FeedSelection {
    * Selects by source name and source prefix. Entries that a prefix covers are dropped, so an event
    * matches at most one entry.
    */
-  record Sources(SortedSet<String> names, SortedSet<String> prefixes) implements FeedSelection {
+  record Sources(SortedSet<String> names, PrefixSet prefixes) implements FeedSelection {
     Sources(SortedSet<String> names) {
-      this(names, new TreeSet<>());
+      this(names, new PrefixSet(List.of()));
     }
 
     public Sources {
-      SortedSet<String> shortest = new TreeSet<>();
-      // A prefix sorts before those that it covers.
-      for (String prefix : prefixes) {
-        if (shortest.stream().noneMatch(prefix::startsWith)) {
-          shortest.add(prefix);
-        }
-      }
       SortedSet<String> uncovered = new TreeSet<>(names);
-      uncovered.removeIf(name -> shortest.stream().anyMatch(name::startsWith));
+      uncovered.removeIf(prefixes::covers);
       names = Collections.unmodifiableSortedSet(uncovered);
-      prefixes = Collections.unmodifiableSortedSet(shortest);
     }
 
     @Override
     public boolean includes(Event event) {
-      return names.contains(event.source())
-          || (!prefixes.isEmpty() && prefixes.stream().anyMatch(event.source()::startsWith));
+      return names.contains(event.source()) || prefixes.covers(event.source());
     }
 
     @Override
@@ -115,22 +108,23 @@ sealed interface FeedSelection {
     @Override
     public void requireRead(Caller caller) {
       names.forEach(name -> Access.requireRead(caller, name, "source"));
-      prefixes.forEach(prefix -> Access.requireReadPrefix(caller, prefix, "under"));
+      prefixes.toList().forEach(prefix -> Access.requireReadPrefix(caller, prefix, "under"));
     }
 
     private boolean isOneSource() {
-      return names.size() == 1 && prefixes.isEmpty();
+      return names.size() == 1 && prefixes.toList().isEmpty();
     }
 
     /** Filters that together match exactly these events. */
     private List<Filter> filters() {
       return Stream.concat(
               groups(names).map(Sources::anyOf),
-              groups(prefixes).map(group -> new Filter(List.of(), Optional.of(List.of()), group)))
+              groups(prefixes.toList())
+                  .map(group -> new Filter(List.of(), Optional.of(List.of()), group)))
           .toList();
     }
 
-    private static Stream<List<String>> groups(SortedSet<String> texts) {
+    private static Stream<List<String>> groups(Collection<String> texts) {
       List<String> all = List.copyOf(texts);
       return IntStream.iterate(0, from -> from < all.size(), from -> from + MAX_FILTER_ITEMS)
           .mapToObj(from -> all.subList(from, Math.min(all.size(), from + MAX_FILTER_ITEMS)));

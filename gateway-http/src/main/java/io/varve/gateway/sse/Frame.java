@@ -128,6 +128,10 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
     return named("renew", Json.object(out -> out.writeStringField("expires", expires.toString())));
   }
 
+  static Frame grants(String tag) {
+    return named("grants", Json.object(out -> out.writeStringField("tag", tag)));
+  }
+
   static Frame reconnect(String reason) {
     return named("reconnect", Json.object(out -> out.writeStringField("reason", reason)));
   }

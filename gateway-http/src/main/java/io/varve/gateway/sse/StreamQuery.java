@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.client.Filter;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Operation;
+import io.varve.gateway.web.PrefixSet;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
 import io.varve.gateway.web.Since;
@@ -24,6 +25,7 @@ import java.util.UUID;
  * @param afterField the parameter or header that supplied {@code after}, for error messages
  * @param logIdentity the expected log identity; empty accepts any
  * @param missing whether to send gap markers for expired events
+ * @param grantsTag the tag of the grants that the client knows, if it wants to hear of changes
  */
 record StreamQuery(
     FeedSelection selection,
@@ -33,10 +35,11 @@ record StreamQuery(
     String afterField,
     Optional<UUID> logIdentity,
     boolean missing,
-    Omissions omissions) {
+    Omissions omissions,
+    Optional<String> grantsTag) {
 
   /** How many sources and prefixes one stream may name. */
-  static final int MAX_SOURCES = 64;
+  static final int MAX_SOURCES = 1_024;
 
   /** How long a source's name may be, in bytes of UTF-8. */
   private static final int MAX_SOURCE_BYTES = 512;
@@ -57,6 +60,7 @@ record StreamQuery(
             "since",
             "missing",
             "erasures",
+            "grants",
             "ownClient",
             "ownBuffer",
             "ownFrom")
@@ -112,7 +116,8 @@ record StreamQuery(
         afterField,
         query.uuid("logIdentity"),
         query.flag("missing"),
-        Omissions.of(query, sources, prefixes));
+        Omissions.of(query, sources, prefixes),
+        query.name("grants"));
   }
 
   /** Whether the path's query string identifies an {@code EventSource} polyfill. */
@@ -150,7 +155,7 @@ record StreamQuery(
     }
     return sources.isEmpty() && prefixes.isEmpty()
         ? new FeedSelection.WholeLog()
-        : new FeedSelection.Sources(sources, prefixes);
+        : new FeedSelection.Sources(sources, new PrefixSet(prefixes));
   }
 
   private static String source(String value, String field) {

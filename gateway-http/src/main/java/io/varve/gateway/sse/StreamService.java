@@ -76,7 +76,7 @@ public final class StreamService implements Endpoint {
       Clock clock) {
     this.options = options;
     this.logs = logs;
-    this.streams = new Streams(logs.own(), authenticator, options, metrics, clock);
+    this.streams = new Streams(logs, authenticator, options, metrics, clock);
     this.places = new StreamSlots(options.maxStreams(), options.maxStreamsPerClient());
   }
 

@@ -3,6 +3,7 @@ package io.varve.gateway.sse;
 import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Problem;
@@ -63,12 +64,12 @@ final class Streams {
   private long closingNanos;
 
   Streams(
-      Cluster own,
+      ServedLogs logs,
       Authenticator authenticator,
       StreamOptions options,
       MetricRegistry registry,
       Clock clock) {
-    this.own = own;
+    this.own = logs.own();
     this.context =
         new StreamContext(
             options,
@@ -77,7 +78,7 @@ final class Streams {
             new StreamMemory(options.bufferBytes(), options.streamBufferBytes()),
             new StreamMetrics(registry));
     this.fetcher = new Fetcher(context);
-    this.sessions = new Sessions(authenticator, context);
+    this.sessions = new Sessions(authenticator, logs.shares(), context);
     registry.registerGauge("varve_gateway_streams_open", count::get);
     registry.registerGauge("varve_gateway_streams_behind", () -> behind);
     registry.registerGauge(
@@ -182,6 +183,7 @@ final class Streams {
                 return;
               }
               stream.start(words);
+              stream.reportGrants(caller.grants());
               if (stream.history().isOver()) {
                 reset(stream.history().log(), List.of(stream));
               }

@@ -37,6 +37,17 @@ public record Caller(
     this(clientId, grants, expires, Optional.empty(), "", false);
   }
 
+  /** Returns this caller with these shares, in place of any that it had. */
+  public Caller withShares(List<HeldShares> held) {
+    List<HeldShares> shares = held.stream().filter(one -> !one.prefixes().isEmpty()).toList();
+    String note =
+        shares.stream().anyMatch(HeldShares::truncated)
+            ? "it has too many shares, and only the first " + HeldShares.MAX + " count"
+            : ungranted;
+    Permissions own = grants instanceof SharedPermissions shared ? shared.grants() : grants;
+    return new Caller(clientId, new SharedPermissions(own, shares), expires, user, note, renewable);
+  }
+
   /** Removes any client-supplied user tags and adds the authenticated user's tag, if any. */
   public NewEvent attributed(NewEvent event) {
     if (user.isEmpty()

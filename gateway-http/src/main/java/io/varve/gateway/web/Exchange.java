@@ -12,14 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** An endpoint's view of one request. */
+/** An endpoint's view of one request. Used by one thread at a time. */
 public final class Exchange {
   private final ServiceRequestContext context;
   private final HttpRequest request;
   private final Query query;
-  private final Optional<Caller> caller;
   private final ByteBudget bodies;
+  private Optional<Caller> caller;
+  private @Nullable CompletableFuture<byte[]> body;
 
   /**
    * @param query the query, already checked against the route's parameters
@@ -60,6 +62,12 @@ public final class Exchange {
   public Caller caller() {
     return caller.orElseThrow(
         () -> new IllegalStateException("the caller has not been authenticated"));
+  }
+
+  /** Replaces the caller, before an endpoint's first or repeated attempt. */
+  public Exchange as(Caller withShares) {
+    caller = Optional.of(withShares);
+    return this;
   }
 
   /** The log identity the query expects. */
@@ -110,8 +118,15 @@ public final class Exchange {
     return bytes().thenApply(Bodies::text);
   }
 
-  /** Reads the body, enforcing the route's size limit. */
+  /** Reads the body, enforcing the route's size limit. A repeated attempt gets it again. */
   public CompletableFuture<byte[]> bytes() {
+    if (body == null) {
+      body = receive();
+    }
+    return body;
+  }
+
+  private CompletableFuture<byte[]> receive() {
     Bodies.requirePlain(request.headers());
     long declared = request.headers().contentLength();
     long max = context.maxRequestLength();

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Describes one HTTP method of a route. Immutable.
@@ -83,13 +83,14 @@ public record Operation(
         endpoint);
   }
 
-  /** Returns a copy that calls the endpoint only after {@code step} succeeds. */
-  public Operation after(Function<Exchange, CompletableFuture<Void>> step) {
-    Endpoint later =
+  /** Returns a copy that leaves it to {@code decorator} to call the endpoint. */
+  public Operation decorated(
+      BiFunction<Exchange, Endpoint, CompletableFuture<HttpResponse>> decorator) {
+    Endpoint outer =
         new Endpoint() {
           @Override
           public CompletableFuture<HttpResponse> answer(Exchange exchange) {
-            return step.apply(exchange).thenCompose(done -> endpoint.answer(exchange));
+            return decorator.apply(exchange, endpoint);
           }
 
           @Override
@@ -97,7 +98,7 @@ public record Operation(
             return endpoint.refuse(request, problem);
           }
         };
-    return new Operation(name, parameters, repeatable, open, readsQuery, streams, bodyBytes, later);
+    return new Operation(name, parameters, repeatable, open, readsQuery, streams, bodyBytes, outer);
   }
 
   /** Returns a copy with the given body size limit. */

@@ -26,11 +26,22 @@ public interface Permissions {
   /** Whether a client may write intents. */
   boolean mayIntend(String clientId);
 
-  /** The prefixes of the sources that may be read; {@code *} = all. */
+  /** The prefixes of the sources that may be read, without shares; {@code *} = all. */
   List<String> read();
 
-  /** The prefixes of the sources that may be appended to. */
+  /** The prefixes of the sources that may be appended to, without shares. */
   List<String> append();
+
+  /** The shares of the caller's user and client in the request's log. */
+  default List<HeldShares> shares() {
+    return List.of();
+  }
+
+  /** A text that changes with the granted prefixes and the shares. */
+  default String tag() {
+    return HeldShares.digest(
+        List.of(read(), append(), shares().stream().map(HeldShares::digest).toList()));
+  }
 
   /** Whether these permissions apply to the log. */
   boolean mayUse(String log);

@@ -25,7 +25,8 @@ import java.util.UUID;
 public final class Query {
 
   /** Enough for any route, including repeated tags. */
-  private static final int MAX_PARAMETERS = 256;
+  /** A stream can have three for each of its 1,024 sources. */
+  private static final int MAX_PARAMETERS = 4_096;
 
   private final Map<String, List<String>> values;
 

@@ -118,6 +118,7 @@ class OpenApiTest extends RouteTest {
   /** Everything that routes answer: results, conflicts, refusals. */
   private void exercise(Http client) {
     client.get("/v1/logs");
+    client.post("/v1/shares?user=u&prefix=p&access=none", "");
     client.post("/v1/erasures", "{}");
     client.get("/v1/erasures/status");
     client.post("/v1/erasures/purge", "{}");
@@ -191,6 +192,8 @@ class OpenApiTest extends RouteTest {
         at,
         "{\"events\":[{\"type\":\"U\"}],\"timers\":[{\"name\":\"t\",\"afterMillis\":900000,\"event\":{\"type\":\"T\",\"data\":1}}]}");
     assertThat(client.get("/v1/timers?source=" + encoded).json().path("timers")).hasSize(1);
+    client.get("/v1/grants");
+    client.get("/v1/shares");
     client.get("/v1/latest?source=" + encoded);
     client.get("/v1/head");
     client.get("/v1/cluster");

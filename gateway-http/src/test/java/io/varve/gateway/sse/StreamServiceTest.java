@@ -142,7 +142,7 @@ class StreamServiceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 16, 17, 40, 64})
+  @ValueSource(ints = {2, 16, 17, 40, 64, 200})
   void sourcesOnOneStreamComeInTheOrderOfTheLog(int count) {
     List<String> sources = IntStream.range(0, count).mapToObj(i -> fresh()).toList();
     long after = varve.client().head().position();
@@ -401,12 +401,12 @@ class StreamServiceTest {
   @Test
   void tooManySourcesAreAProblem() {
     String query =
-        IntStream.rangeClosed(1, 65)
+        IntStream.rangeClosed(1, 1_025)
             .mapToObj(i -> "source=s" + i)
             .collect(Collectors.joining("&", "?", ""));
     try (Http1Sse client = new Http1Sse(defaults.port(), query)) {
       assertThat(client.status()).isEqualTo(400);
-      assertThat(client.body()).contains("at most 64 sources, got 65");
+      assertThat(client.body()).contains("at most 1024 sources, got 1025");
     }
   }
 

@@ -10,6 +10,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Origin;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
+import io.varve.client.Share;
 import io.varve.client.VarveClient;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
@@ -93,6 +94,14 @@ class ClusterTokenTest {
     try (EventStream landed = service.read(ReadOptions.ofSource(source))) {
       assertThat(landed.stream()).extracting(Event::type).containsExactly("Painted");
     }
+  }
+
+  @Test
+  void sharingNeedsAGatewayToken() {
+    AppendRequest request = AppendRequest.builder().share(Share.with("ada").read("p/")).build();
+    assertThatThrownBy(() -> service.append(request))
+        .isInstanceOf(PermissionDeniedException.class)
+        .hasMessageContaining("append.shares[0]");
   }
 
   /** Its clients are not at fault: they are not refused, and go on trying. */

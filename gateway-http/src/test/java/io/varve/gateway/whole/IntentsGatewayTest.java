@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Erasures;
 import io.varve.client.GroupStart;
+import io.varve.client.ListSharesOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.PendingTimer;
 import io.varve.client.ReadOptions;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
@@ -57,7 +59,8 @@ class IntentsGatewayTest extends WholeGatewayTest {
   @Override
   IdentityOptions identity() {
     return super.identity()
-        .withDefaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)));
+        .withDefaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)))
+        .withShareable(List.of("box/"));
   }
 
   @Test
@@ -143,6 +146,35 @@ class IntentsGatewayTest extends WholeGatewayTest {
           .containsExactly(log.source(hall).lastPosition());
     }
     assertThat(log.listTimers(hall).stream().map(PendingTimer::name)).containsExactly("hold");
+  }
+
+  @Command
+  record RentBox(@Key String box, List<Share.Holder> caller) {
+    Object handle(Decision decision) {
+      return decision.sharedAccess(caller, box).mayRead()
+          ? List.of(caller.get(0).withdraw(box), new AlreadyTaken(box))
+          : List.of(new SeatTaken("owner"), caller.get(0).read(box));
+    }
+  }
+
+  @Test
+  void verdictGivesAShareThatItsDeviceUsesAtOnce() {
+    String box = fresh("box/");
+    IntentHandlers handlers =
+        IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
+            .on(SeatWanted.class, (wanted, intent) -> new RentBox(box, intent.caller()))
+            .build();
+    try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
+        LocalBuffer buffer = open("tenant")) {
+      assertThat(verdict(buffer, buffer.intend(request("hall/1", "1A"))).positions())
+          .containsExactly(log.source(box).lastPosition());
+      buffer.source(box).caughtUp().join();
+      assertThat(verdict(buffer, buffer.intend(request("hall/1", "1A"))).state())
+          .isEqualTo(LocalIntent.State.REFUSED);
+    }
+    assertThat(log.listShares(ListSharesOptions.all().under(box)).stream())
+        .as("a rejection changes no share")
+        .hasSize(1);
   }
 
   @EventType("AnySeatWanted")

@@ -17,8 +17,8 @@ final class IntentAppends {
   static Optional<Error> check(Append append, ActiveLevel level) {
     boolean decides = Intents.isVerdict(append.getReaction());
     int last = append.getEventsCount() - 1;
-    // Timers are stored first, wherever they stand.
-    while (last > 0 && append.getEvents(last).hasTimer()) {
+    // Timers and shares are stored first, wherever they stand.
+    while (last > 0 && (append.getEvents(last).hasTimer() || append.getEvents(last).hasShare())) {
       last--;
     }
     for (int i = 0; i <= last; i++) {

@@ -10,6 +10,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
@@ -88,6 +89,11 @@ final class LogGate {
                     : Optional.empty())
         .or(
             () ->
+                ShareRecords.hasShares(append)
+                    ? checkLevel("append.events.share", Capability.SHARES)
+                    : Optional.empty())
+        .or(
+            () ->
                 append.hasReaction()
                     ? checkLevel("append.reaction", Capability.GROUPS)
                     : Optional.empty());
@@ -116,7 +122,7 @@ final class LogGate {
         .or(() -> logIdentity().isEmpty() ? Optional.of(notFounded()) : Optional.empty());
   }
 
-  /** Rejects origins and system records, which only gateways may write. */
+  /** Rejects origins, shares and system records, which need a gateway token. */
   private static Optional<Error> checkRights(Append append) {
     if (append.hasOrigin()) {
       return Optional.of(
@@ -125,6 +131,11 @@ final class LogGate {
               "append.origin is set; with gateway tokens on, only gateways may set it"));
     }
     for (int i = 0; i < append.getEventsCount(); i++) {
+      if (append.getEvents(i).hasShare()) {
+        String field = "append.events[" + i + "].share";
+        return Optional.of(
+            denied(field, field + " is set; with gateway tokens on, sharing needs one"));
+      }
       if (SystemSource.hasRecords(append.getEvents(i).getSource())) {
         String field = "append.events[" + i + "].source";
         return Optional.of(

@@ -14,6 +14,8 @@ import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendResponse;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
+import io.varve.proto.v1.CheckShareRequest;
+import io.varve.proto.v1.CheckShareResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GetAppendRequest;
 import io.varve.proto.v1.GetAppendResponse;
@@ -29,6 +31,8 @@ import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
+import io.varve.proto.v1.ListSharesRequest;
+import io.varve.proto.v1.ListSharesResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.ListTimersRequest;
@@ -217,6 +221,24 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
         request.getLog(),
         gate -> gate.checkRead(request.getLogIdentity()),
         deadline -> reads.timers(request, deadline),
+        responses);
+  }
+
+  @Override
+  public void listShares(ListSharesRequest request, StreamObserver<ListSharesResponse> responses) {
+    answer(
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.shares(request, deadline),
+        responses);
+  }
+
+  @Override
+  public void checkShare(CheckShareRequest request, StreamObserver<CheckShareResponse> responses) {
+    answer(
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.checkShare(request, deadline),
         responses);
   }
 

@@ -21,8 +21,8 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Reads the image of a log that does not change: its rows, erasure records, settings and groups.
- * Holds no state, so any node can continue. Thread-safe.
+ * Reads the image of a log that does not change: its rows, erasures and withdrawals, settings and
+ * groups. Holds no state, so any node can continue. Thread-safe.
  *
  * @param as the log's name at the target
  */
@@ -64,9 +64,12 @@ public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry lo
     if (section < ERASURES) {
       content = rows(from, to);
     } else if (section == ERASURES) {
-      content = erasures(from, to);
+      content =
+          from.getKey().startsWith(firstWithdrawal())
+              ? keyed(SystemSource.WITHDRAWALS, from, to)
+              : erasures(from, to);
     } else if (section < GROUPS) {
-      content = settings(from, to);
+      content = keyed(sourceOf(section), from, to);
     } else {
       content = group(from, to);
     }
@@ -103,18 +106,22 @@ public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry lo
         bytes += record.map(NewEvent::getSerializedSize).orElse(0);
       }
     }
+    if (to.getKey().isEmpty() && logs.readImage(log, LogImage::hasShares)) {
+      to.setKey(firstWithdrawal());
+    }
     return records.build().toByteString();
   }
 
-  private ByteString settings(ImageProgress from, ImageProgress.Builder to) {
+  /** Withdrawals follow the erasures in their section, since older nodes know no further one. */
+  private ByteString firstWithdrawal() {
+    return ByteString.copyFromUtf8(log.name() + " ");
+  }
+
+  private ByteString keyed(SystemSource source, ImageProgress from, ImageProgress.Builder to) {
     ImageRecords.Builder records = ImageRecords.newBuilder();
     int bytes = 0;
     for (Iterator<StoredEvent> events =
-            LogSettingRecords.of(
-                    defaultLog,
-                    sourceOf(from.getSection()),
-                    log.name(),
-                    from.getKey().toStringUtf8())
+            LogSettingRecords.of(defaultLog, source, log.name(), from.getKey().toStringUtf8())
                 .iterator();
         events.hasNext() && to.getKey().isEmpty(); ) {
       StoredEvent event = events.next();

@@ -119,6 +119,9 @@ public final class ImageTransfer {
       if (leader.logs().readImage(log, LogImage::hasTimers)) {
         leader.requireLevel(Capability.TIMERS);
       }
+      if (leader.logs().readImage(log, LogImage::hasShares)) {
+        leader.requireLevel(Capability.SHARES);
+      }
       step.getNextBuilder()
           .setImage(
               leader.logs().readImage(log, LogImage::summary).toBuilder()
@@ -131,11 +134,14 @@ public final class ImageTransfer {
       throws InvalidProtocolBufferException {
     Map<String, NewEvent> byKey = new LinkedHashMap<>();
     for (NewEvent record : ImageRecords.parseFrom(content).getRecordsList()) {
-      if (!record.getSource().equals(source.source())
+      boolean isWithdrawal =
+          source == SystemSource.ERASURES
+              && record.getSource().equals(SystemSource.WITHDRAWALS.source());
+      if (!(isWithdrawal || record.getSource().equals(source.source()))
           || !LogSettingRecords.isKeyOf(log, record.getKey())) {
         throw damaged("it has a record of another log");
       }
-      // A log that moves back and forth brings the same erasures again.
+      // A log that moves back and forth brings the same records again.
       if (source != SystemSource.ERASURES
           || leader.defaultLog().newestOfKey(record.getSource(), record.getKey()) == 0) {
         byKey.put(record.getKey(), record);

@@ -140,6 +140,8 @@ public final class MoveStatus {
       response
           .getContextBuilder()
           .setFormatLevel(leader.defaultLog().formatLevel())
+          .setHasShares(
+              leader.readable(name).filter(reader -> reader.sharesFrom().isPresent()).isPresent())
           .setHasTimers(leader.readable(name).flatMap(LogReader::timerState).isPresent())
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
           .addAllPrefixSchemas(schemas.inherited(name));

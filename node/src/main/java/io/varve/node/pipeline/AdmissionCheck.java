@@ -38,7 +38,7 @@ final class AdmissionCheck {
 
   /** Runs on the submitting thread, and leaves anything costly to {@link DeferredChecks}. */
   void onArrival(PendingAppend append) {
-    Optional<NotAppended> overQuota = quotas.admit(append.log());
+    Optional<NotAppended> overQuota = quotas.admit(append.log(), append.isWithdrawal());
     if (overQuota.isPresent()) {
       append.screened(
           revision(), new AppendRejection(AppendRejection.WHOLE_APPEND, overQuota.get()));

@@ -53,8 +53,12 @@ final class LogQuotas {
             .build(CacheLoader.from(() -> new Use(nanoTime.getAsLong())));
   }
 
-  /** Charges an append to its log's quota, or returns the rejection. */
-  Optional<NotAppended> admit(String log) {
+  /**
+   * Charges an append to its log's quota, or returns the rejection.
+   *
+   * @param exemptFromSize whether only the rate limit applies
+   */
+  Optional<NotAppended> admit(String log, boolean exemptFromSize) {
     if (log.isEmpty()) {
       return Optional.empty();
     }
@@ -67,7 +71,7 @@ final class LogQuotas {
         use.measureAt = now + SECOND;
       }
       LogQuota quota = use.quota;
-      if (use.bytes > quota.bytes()) {
+      if (use.bytes > quota.bytes() && !exemptFromSize) {
         return refused(
             Reason.STORAGE_FULL,
             log,

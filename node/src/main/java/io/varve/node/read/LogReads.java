@@ -8,6 +8,8 @@ import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.proto.v1.CheckShareRequest;
+import io.varve.proto.v1.CheckShareResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.GetAppendRequest;
@@ -24,6 +26,8 @@ import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
+import io.varve.proto.v1.ListSharesRequest;
+import io.varve.proto.v1.ListSharesResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.ListTimersRequest;
@@ -83,6 +87,7 @@ public final class LogReads implements AutoCloseable {
   private final ServedLog defaultLog;
   private final Selections selections;
   private final LogLists lists;
+  private final ShareReads shares;
   private final BatchReads batches;
   private final Set<OpenCall> calls = ConcurrentHashMap.newKeySet();
   private final Set<ServerStream<?>> streams = ConcurrentHashMap.newKeySet();
@@ -113,6 +118,7 @@ public final class LogReads implements AutoCloseable {
     this.defaultLog = serve("", 0, reader, logIdentity, window);
     this.selections = new Selections(validator);
     this.lists = new LogLists(reader, logs);
+    this.shares = new ShareReads(reader, validator);
     this.batches = new BatchReads(this::served, selections, histories, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, window);
     idleStreams.every(
@@ -286,6 +292,30 @@ public final class LogReads implements AutoCloseable {
           return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
         log -> log.pages().timers(request));
+  }
+
+  /** A page of shares. */
+  public CompletableFuture<ListSharesResponse> shares(
+      ListSharesRequest request, long deadlineNanos) {
+    return answer(
+        request.getLog(),
+        log -> {
+          shares.validate(request);
+          return log.freshness().reached(request.getConsistency(), deadlineNanos);
+        },
+        log -> shares.list(log.reader(), request));
+  }
+
+  /** What a caller's shares allow. */
+  public CompletableFuture<CheckShareResponse> checkShare(
+      CheckShareRequest request, long deadlineNanos) {
+    return answer(
+        request.getLog(),
+        log -> {
+          shares.validate(request);
+          return log.freshness().linearizable(deadlineNanos);
+        },
+        log -> shares.check(log.reader(), request));
   }
 
   /** The newest position recorded at or before a time. */

@@ -174,7 +174,7 @@ final class PageReads {
     }
   }
 
-  private static void throwIfPresent(Optional<Refused> refused) {
+  static void throwIfPresent(Optional<Refused> refused) {
     if (refused.isPresent()) {
       throw new ErrorException(Errors.of(refused.get()));
     }

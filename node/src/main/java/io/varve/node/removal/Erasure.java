@@ -18,7 +18,7 @@ import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ErasurePlanner;
-import io.varve.statemachine.expiry.TimerErasure;
+import io.varve.statemachine.expiry.RelatedRecords;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.util.Iterator;
 import java.util.List;
@@ -93,7 +93,12 @@ public final class Erasure {
           "this log has timers, which hold copies of events: erase with a client of version 0.5 or newer");
     }
 
-    TimerErasure all = TimerErasure.of(log, request.getPositionsList());
+    if (log.sharesFrom().isPresent() && !request.getIncludesShares()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          "this log has shares, which name users: erase with a client of version 0.6 or newer");
+    }
+    RelatedRecords all = RelatedRecords.of(log, request.getPositionsList());
     EraseResponse.Builder response =
         EraseResponse.newBuilder()
             .setCoversExpired(Capability.ERASURE_OF_EXPIRED.isIn(leader.defaultLog().formatLevel()))
@@ -190,7 +195,7 @@ public final class Erasure {
     }
     if (log.event(position) instanceof StoredEvent event
         && !event.isErased()
-        && !EraseOperation.canErase(event)) {
+        && !EraseOperation.canErase(event, log.formatLevel())) {
       throw Fields.invalid(field, "is " + position + ", a system record, which cannot be erased");
     }
   }

@@ -12,6 +12,7 @@ import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
@@ -22,7 +23,7 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.ErasurePlanner;
-import io.varve.statemachine.expiry.TimerErasure;
+import io.varve.statemachine.expiry.RelatedRecords;
 import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.time.Instant;
@@ -38,7 +39,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/** Replays erasures and drops in a restored store before it is served. Not thread-safe. */
+/**
+ * Replays erasures, drops and withdrawals of shares in a restored store before it is served. Not
+ * thread-safe.
+ */
 public final class ErasureReplay {
   private static final String REASON = "repeated after a restore";
   private static final int KEYS_PER_SCAN = 50_000;
@@ -52,6 +56,7 @@ public final class ErasureReplay {
 
   private final StoreCore core;
   private final OfflineCommands commands;
+  private final WithdrawalReplay withdrawals;
   private final Set<ToRepeat> toRepeat = new LinkedHashSet<>();
   private final List<String> dropped = new ArrayList<>();
   private final Set<String> droppedInFork = new TreeSet<>();
@@ -71,16 +76,23 @@ public final class ErasureReplay {
   private final Table<LogSource, String, Long> erasedKeys = HashBasedTable.create();
 
   private long erased;
+  private long withdrawn;
 
   /** Requires a store that Raft is not writing to. */
   public ErasureReplay(StoreCore core) {
     this.core = core;
     this.commands = new OfflineCommands(core);
+    this.withdrawals = new WithdrawalReplay(core);
   }
 
   /** How many events were erased. */
   public long erased() {
     return erased;
+  }
+
+  /** How many shares were withdrawn or reduced. */
+  public long withdrawn() {
+    return withdrawn;
   }
 
   /** The logs that were dropped. */
@@ -123,12 +135,16 @@ public final class ErasureReplay {
   }
 
   /**
-   * Replays and appends an {@link ErasureRecord}; ignores other events. Call {@link #finish} after
-   * the last one.
+   * Replays and appends an {@link ErasureRecord} or a withdrawal; ignores other events. Call {@link
+   * #finish} after the last one.
    *
    * @param spared the dropped logs to keep
    */
   public void repeat(NewEvent event, Predicate<String> spared) {
+    if (event.getSource().equals(SystemSource.WITHDRAWALS.source())) {
+      withdrawals.add(event);
+      return;
+    }
     Optional<ErasureRecord> parsed = ErasureRecord.parse(event.getType(), event.getData());
     if (parsed.isEmpty()) {
       return;
@@ -193,6 +209,8 @@ public final class ErasureReplay {
     Set<String> related = eraseInRelatedLogs();
     eraseOlderOfKeys();
     eraseWholeSources();
+    // After the erasures, or a withdrawal would name an erased user again.
+    withdrawn = withdrawals.finish();
     // Without a record under its own name, a log that moves on would store retries of erased data.
     related.stream()
         .filter(erasedLogs::containsKey)
@@ -327,7 +345,7 @@ public final class ErasureReplay {
   }
 
   private void erase(String name, LogReader log, List<Long> positions) {
-    for (List<Long> step : TimerErasure.of(log, positions).steps()) {
+    for (List<Long> step : RelatedRecords.of(log, positions).steps()) {
       Erase.Builder erase = ErasurePlanner.plan(log, step).command();
       if (erase.getPositionsCount() > 0) {
         erasedLogs.putIfAbsent(name, log.head());

@@ -17,6 +17,7 @@ import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.SetRuleResponse;
 import io.varve.proto.v1.TrimRequest;
 import io.varve.proto.v1.TrimResponse;
+import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.LogReader;
@@ -56,7 +57,7 @@ public final class RuleChanges {
       throw Fields.invalid("rule", "is required");
     }
     Fields.requireAtMost("rule.prefix", rule.getPrefixBytes().size(), MAX_PREFIX_BYTES, "bytes");
-    if (SystemSource.hasRecords(rule.getPrefix())
+    if ((SystemSource.hasRecords(rule.getPrefix()) || ShareRecords.areIn(rule.getPrefix()))
         && Stream.of(SystemSource.values())
             .noneMatch(own -> own.mayExpire() && own.source().startsWith(rule.getPrefix()))) {
       throw Fields.invalid(

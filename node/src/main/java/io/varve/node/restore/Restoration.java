@@ -115,6 +115,7 @@ public final class Restoration {
    * @param movedInFork the logs that are served although a fork of this history has moved them
    * @param toRepeat the erasures that only the operator can repeat
    * @param moved the restored logs that are not served, because they have moved or were sealed
+   * @param withdrawnAgain the number of restored shares that were withdrawn or reduced again
    */
   public record Result(
       UUID clusterId,
@@ -130,7 +131,8 @@ public final class Restoration {
       List<String> movedInFork,
       List<ErasureReplay.ToRepeat> toRepeat,
       List<String> moved,
-      RestoredTimers timers) {
+      RestoredTimers timers,
+      long withdrawnAgain) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -225,7 +227,8 @@ public final class Restoration {
         event -> {
           if (event.getSource().equals(SystemSource.MOVES.source())) {
             laterMoves.add(repeated(event));
-          } else if (!event.getSource().equals(SystemSource.ERASURES.source())) {
+          } else if (!event.getSource().equals(SystemSource.ERASURES.source())
+              && !event.getSource().equals(SystemSource.WITHDRAWALS.source())) {
             revoked.add(repeated(event));
           }
         });
@@ -272,7 +275,8 @@ public final class Restoration {
         movedInFork,
         replay.toRepeat(),
         moved,
-        timers);
+        timers,
+        replay.withdrawn());
   }
 
   /** Read before the logs are cut and get new identities. */

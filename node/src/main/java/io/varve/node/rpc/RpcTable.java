@@ -87,6 +87,12 @@ public final class RpcTable {
     row(LogServiceGrpc.getListTimersMethod())
         .log(r -> r.getLog())
         .permit((grant, r) -> TokenPermissions.read(grant, r.getSource(), "source"));
+    row(LogServiceGrpc.getListSharesMethod())
+        .log(r -> r.getLog())
+        .permit((grant, r) -> TokenPermissions.readShares(grant, r.getUnder(), "under"));
+    row(LogServiceGrpc.getCheckShareMethod())
+        .log(r -> r.getLog())
+        .permit((grant, r) -> TokenPermissions.readShares(grant, r.getSource(), "source"));
     // Needs no right: a writer learns the version from a conflict anyway.
     row(LogServiceGrpc.getGetSourceMethod())
         .log(r -> r.getLog())

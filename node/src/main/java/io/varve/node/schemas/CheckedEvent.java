@@ -3,6 +3,7 @@ package io.varve.node.schemas;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.Intents;
+import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
@@ -22,7 +23,7 @@ record CheckedEvent(
 
   static CheckedEvent of(NewEvent event) {
     return new CheckedEvent(
-        TimerRecords.sourceOf(event),
+        event.hasShare() ? ShareRecords.SOURCES : TimerRecords.sourceOf(event),
         event.getType(),
         event.getTombstone() || event.getTimer().hasCancel(),
         event.getContentType(),

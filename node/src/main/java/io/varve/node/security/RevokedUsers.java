@@ -9,6 +9,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ShareHolder;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import java.io.IOException;
@@ -24,6 +25,12 @@ public final class RevokedUsers {
   /** A user has a record only while it is revoked. */
   private static final SystemRecords<RawRecord> IDENTITIES =
       SystemRecords.raw(SystemSource.IDENTITY);
+
+  private static final SystemRecords<String> STATUSES =
+      new SystemRecords<>(
+          SOURCE,
+          SystemRecords.OnMalformed.SKIP,
+          event -> Optional.of(RecordJson.read(event.data()).path("status").asText()));
 
   private RevokedUsers() {}
 
@@ -46,6 +53,13 @@ public final class RevokedUsers {
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether the default log records a user or a client as revoked. */
+  public static boolean isRevoked(ShareHolder holder, LogReader reader) {
+    return holder.hasUser()
+        ? IDENTITIES.get(reader, "user/" + holder.getUser()).isPresent()
+        : STATUSES.get(reader, "client/" + holder.getClient()).equals(Optional.of("revoked"));
   }
 
   private static Optional<String> activeUser(NewEvent event) {

@@ -27,6 +27,8 @@ public enum Right {
   GROUPS,
   /** Register schemas and set schema modes for the token's logs. */
   SCHEMAS,
+  /** Give, withdraw and list shares, under the token's prefixes if it has any. */
+  SHARE,
   /** All rights, plus managing tokens and members. */
   ADMINISTER;
 
@@ -51,7 +53,7 @@ public enum Right {
                         + word
                         + "' is not one of the rights read, append, gateway, backup,"
                         + " create-logs, drop-logs, erase, rules, consume, groups, schemas,"
-                        + " administer"));
+                        + " share, administer"));
   }
 
   boolean includes(Right other) {

@@ -8,11 +8,13 @@ import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.sources.LogNames;
+import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.TimerRecords;
 import java.util.Optional;
@@ -73,10 +75,16 @@ public final class TokenPermissions {
             ? right(grant, Right.ADMINISTER, "append.recorded")
             : append.hasOrigin()
                 ? right(grant, Right.GATEWAY, "append.origin")
-                : right(grant, Right.APPEND, "");
+                : right(grant, hasOnlyShares(append) ? Right.SHARE : Right.APPEND, "");
     for (int i = 0; error.isEmpty() && i < append.getEventsCount(); i++) {
       String source = TimerRecords.sourceOf(append.getEvents(i));
-      if (SystemSource.isReserved(source)) {
+      if (append.getEvents(i).hasShare()) {
+        error =
+            share(
+                grant,
+                append.getEvents(i).getShare().getPrefix(),
+                "append.events[" + i + "].share");
+      } else if (SystemSource.isReserved(source)) {
         error = reserved(grant, source, "append.events[" + i + "].source");
       } else if (!grant.covers(source)) {
         error = source(grant, source, "append.events[" + i + "].source");
@@ -93,13 +101,33 @@ public final class TokenPermissions {
         error =
             filter(
                 grant, condition.getConcurrencyScope().getFilter(), "append.conditions[" + i + "]");
-      } else if (!grant.covers(condition.getExpectedVersion().getSource())) {
+      } else if (!maySeeVersion(grant, condition.getExpectedVersion().getSource())) {
         error =
             source(
                 grant, condition.getExpectedVersion().getSource(), "append.conditions[" + i + "]");
       }
     }
     return error;
+  }
+
+  private static boolean hasOnlyShares(Append append) {
+    return ShareRecords.hasShares(append)
+        && !append.hasReaction()
+        && append.getEventsList().stream().allMatch(NewEvent::hasShare);
+  }
+
+  private static Optional<Error> share(Grant grant, String prefix, String field) {
+    return right(grant, Right.SHARE, field).or(() -> source(grant, prefix, field + ".prefix"));
+  }
+
+  /** CheckShare returns conditions on the sources of shares, which no prefix covers. */
+  private static boolean maySeeVersion(Grant grant, String source) {
+    return grant.covers(source) || (ShareRecords.areIn(source) && grant.has(Right.SHARE));
+  }
+
+  /** Checks access to the shares of the sources under a prefix. */
+  public static Optional<Error> readShares(Grant grant, String prefix, String field) {
+    return readAllOr(grant, Right.SHARE).or(() -> source(grant, prefix, field));
   }
 
   private static Optional<Error> reserved(Grant grant, String source, String field) {

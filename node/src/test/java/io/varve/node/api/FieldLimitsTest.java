@@ -19,6 +19,7 @@ import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.CheckSchemasRequest;
+import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
@@ -50,6 +51,9 @@ import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.SetRuleRequest;
+import io.varve.proto.v1.Share;
+import io.varve.proto.v1.ShareAccess;
+import io.varve.proto.v1.ShareHolder;
 import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
@@ -201,6 +205,32 @@ class FieldLimitsTest {
             bad("a\0b", "NUL"),
             bad("_varve/a", "system")));
     RULES.put("Timer.name", requiredName());
+    RULES.put("NewEvent.share", refuses(bad(Share.getDefaultInstance()).at(".access")));
+    RULES.put("Share.holder", refuses(bad(UNSET, "a user or a client")));
+    RULES.put("Share.access", refuses(bad(UNSET, "READ_AND_APPEND")));
+    RULES.put(
+        "Share.prefix",
+        refuses(
+            bad(""),
+            bad("a/*", "literally"),
+            bad("_", "system"),
+            bad("_varve/a", "system"),
+            bad("a\0b", "NUL"),
+            bad("x".repeat(513), "512", "513")));
+    RULES.put(
+        "ShareHolder.user",
+        refuses(bad(""), bad("a\0b", "NUL"), bad("x".repeat(401), "400", "401")));
+    RULES.put("ShareHolder.client", refuses(bad("alice", "43")));
+    RULES.put(
+        "ListSharesRequest.holder",
+        refuses(bad(ShareHolder.getDefaultInstance(), "a user or a client")));
+    RULES.put("ListSharesRequest.under", name());
+    RULES.put("ListSharesRequest.after", refuses(bad("?", "next"), bad("AAAA", "next")));
+    RULES.put("ListSharesRequest.limit", limitOfPage());
+    RULES.put(
+        "CheckShareRequest.holders",
+        refuses(bad(UNSET, "0 entries"), bad(Collections.nCopies(3, holder()), "3 entries")));
+    RULES.put("CheckShareRequest.source", requiredName());
     RULES.put(
         "Timer.at",
         refuses(
@@ -381,6 +411,7 @@ class FieldLimitsTest {
             "GetErasureStatusRequest.force",
             "EraseRequest.may_match_expired",
             "EraseRequest.includes_timers",
+            "EraseRequest.includes_shares",
             "SetRuleRequest.remove",
             "Rule.newest_per_key")) {
       RULES.put(flag, free());
@@ -546,6 +577,9 @@ class FieldLimitsTest {
     if (empty instanceof AppendStreamRequest) {
       return AppendStreamRequest.newBuilder().setAppend(append(on)).build();
     }
+    if (empty instanceof CheckShareRequest) {
+      return CheckShareRequest.newBuilder().addHolders(holder()).setSource("s").build();
+    }
     if (empty instanceof GetAppendRequest) {
       return GetAppendRequest.newBuilder().setAppendId(Requests.id(UUID.randomUUID(), 0)).build();
     }
@@ -651,8 +685,21 @@ class FieldLimitsTest {
         .build();
   }
 
+  private static ShareHolder holder() {
+    return ShareHolder.newBuilder().setUser("alice").build();
+  }
+
   private static Append append(Set<String> on) {
     Append.Builder append = Append.newBuilder().addEvents(Requests.event("s", "T"));
+    if (on.contains("share")) {
+      append
+          .getEventsBuilder(0)
+          .clear()
+          .getShareBuilder()
+          .setHolder(holder())
+          .setPrefix("p/")
+          .setAccess(ShareAccess.SHARE_ACCESS_READ);
+    }
     if (on.contains("timer")) {
       append
           .getEventsBuilder(0)

@@ -28,10 +28,10 @@ class LogQuotasTest {
     LogQuotas quotas = quotas(1_000, 0);
     int admitted = 0;
     for (int step = 0; step < 100_000; step++, now += 100_000) {
-      admitted += quotas.admit("flooded").isEmpty() ? 1 : 0;
-      assertThat(quotas.admit("")).isEmpty();
+      admitted += quotas.admit("flooded", false).isEmpty() ? 1 : 0;
+      assertThat(quotas.admit("", false)).isEmpty();
       if (step % 100 == 0) {
-        assertThat(quotas.admit("quiet")).isEmpty();
+        assertThat(quotas.admit("quiet", false)).isEmpty();
       }
     }
 
@@ -42,16 +42,17 @@ class LogQuotasTest {
   void aLogThatHasOutgrownItsSizeIsRefused() {
     LogQuotas quotas = quotas(0, 1_000);
     stored = 1_000;
-    assertThat(quotas.admit("large")).isEmpty();
+    assertThat(quotas.admit("large", false)).isEmpty();
 
     stored = 1_001;
     now += 1_000_000_000;
 
-    assertThat(quotas.admit("large"))
+    assertThat(quotas.admit("large", false))
         .contains(
             new NotAppended(
                 Reason.STORAGE_FULL, "the log \"large\" has 1001 bytes; its quota allows 1000"));
-    assertThat(quotas.admit("small")).isEmpty();
+    assertThat(quotas.admit("small", false)).isEmpty();
+    assertThat(quotas.admit("large", true)).as("a withdrawal").isEmpty();
   }
 
   @ParameterizedTest

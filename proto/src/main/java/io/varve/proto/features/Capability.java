@@ -31,7 +31,9 @@ public enum Capability {
   STANDBYS(5, "standbys"),
   SCHEMA_DIALECTS(5, "older schema drafts and ECMAScript patterns"),
 
-  TIMERS(6, "timers");
+  TIMERS(6, "timers"),
+
+  SHARES(7, "shares");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;
@@ -51,6 +53,11 @@ public enum Capability {
   /** The lowest format level with this capability. */
   public int level() {
     return level;
+  }
+
+  /** Its name in messages. */
+  public String description() {
+    return description;
   }
 
   /** Whether a cluster at the active level has this capability. */

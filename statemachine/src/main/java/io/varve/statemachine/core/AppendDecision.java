@@ -3,7 +3,7 @@ package io.varve.statemachine.core;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
-import io.varve.sources.TimerRecords;
+import io.varve.sources.ShareRecords;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
@@ -20,9 +20,10 @@ import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.validation.AppendStructure;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * Decides one append after the other: structure, then append id or origin, then the mark of a
@@ -77,7 +78,7 @@ final class AppendDecision {
       return landPlain(recordedMicros);
     }
     Append append = bytes.parse();
-    Optional<Refused> malformed = AppendStructure.check(append, hasTimerLevel());
+    Optional<Refused> malformed = AppendStructure.check(append, log.formatLevel());
     if (malformed.isPresent()) {
       return malformed.get();
     }
@@ -105,7 +106,9 @@ final class AppendDecision {
   }
 
   private AppendOutcome decide(Append append, long recordedMicros, LogSettings settings) {
-    List<NewEvent> timers = encode(append);
+    List<NewEvent> timers = entries(append, Capability.TIMERS, NewEvent::hasTimer);
+    List<NewEvent> shares = entries(append, Capability.SHARES, NewEvent::hasShare);
+    encode(append, timers, shares);
     RecordedTime recorded = recorded(append, recordedMicros);
     if (append.hasOrigin()) {
       return origins.decide(append, encoded, recorded);
@@ -148,30 +151,39 @@ final class AppendDecision {
     if (reacts) {
       log.reacted(append.getReaction());
     }
-    if (timers.isEmpty()) {
-      return appended;
+    if (!timers.isEmpty()) {
+      log.timers().apply(timers, appended.firstPosition());
     }
-    log.timers().apply(timers, appended.firstPosition());
-    return appended.withoutTimerRecords(timers.size());
+    if (!shares.isEmpty()) {
+      log.shares().apply(shares, appended.firstPosition() + timers.size(), encoded, recordedMicros);
+    }
+    int records = timers.size() + shares.size();
+    return records == 0 ? appended : appended.withoutRecords(records);
   }
 
-  private boolean hasTimerLevel() {
-    return Capability.TIMERS.isIn(log.formatLevel());
+  /** An append's entries of one kind; none below that kind's format level. */
+  private List<NewEvent> entries(
+      Append append, Capability capability, Predicate<NewEvent> isOfKind) {
+    List<NewEvent> entries = new ArrayList<>(0);
+    for (int i = 0; i < append.getEventsCount() && capability.isIn(log.formatLevel()); i++) {
+      if (isOfKind.test(append.getEvents(i))) {
+        entries.add(append.getEvents(i));
+      }
+    }
+    return entries;
   }
 
-  /** Encodes the records of an append's timers and then its events, and returns the timers. */
-  private List<NewEvent> encode(Append append) {
-    if (!hasTimerLevel() || !TimerRecords.hasTimers(append)) {
+  /** Encodes the records of an append's timers, then those of its shares, then its events. */
+  private void encode(Append append, List<NewEvent> timers, List<NewEvent> shares) {
+    if (timers.isEmpty() && shares.isEmpty()) {
       plain.encodeAll(append);
-      return List.of();
+      return;
     }
-    List<NewEvent> timers = append.getEventsList().stream().filter(NewEvent::hasTimer).toList();
-    encoded.encode(
-        Stream.concat(
-                timers.stream().map(StoredTimer::record),
-                append.getEventsList().stream().filter(event -> !event.hasTimer()))
-            .toList());
-    return timers;
+    List<NewEvent> all = new ArrayList<>(append.getEventsCount());
+    timers.forEach(timer -> all.add(StoredTimer.record(timer)));
+    shares.forEach(entry -> all.add(ShareRecords.record(entry.getShare())));
+    append.getEventsList().stream().filter(event -> !event.getSource().isEmpty()).forEach(all::add);
+    encoded.encode(all);
   }
 
   private boolean exceedsLimit(List<NewEvent> timers) {

@@ -39,7 +39,8 @@ public final class ErasurePlanner {
     Map<List<String>, Origin.Builder> origins = new LinkedHashMap<>();
     List<Long> old = new ArrayList<>();
     for (long position : new TreeSet<>(positions)) {
-      if (log.event(position) instanceof StoredEvent event && EraseOperation.canErase(event)) {
+      if (log.event(position) instanceof StoredEvent event
+          && EraseOperation.canErase(event, log.formatLevel())) {
         recorded.put(position, event.recordedMicros());
         erase.addPositions(position);
         if (event.clientSequence() != StoredEvent.NO_ORIGIN) {

@@ -19,6 +19,7 @@ import io.varve.statemachine.TimerState;
 import io.varve.statemachine.core.StoreCore;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -165,6 +166,11 @@ final class SwitchingReader implements LogReader {
   @Override
   public long mark(Reaction reaction) {
     return read(reader -> reader.mark(reaction));
+  }
+
+  @Override
+  public OptionalLong sharesFrom() {
+    return read(LogReader::sharesFrom);
   }
 
   @Override

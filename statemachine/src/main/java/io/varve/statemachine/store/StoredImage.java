@@ -122,6 +122,11 @@ public final class StoredImage implements LogImage {
   }
 
   @Override
+  public boolean hasShares() {
+    return log.meta().sharesFrom().isPresent();
+  }
+
+  @Override
   public boolean hasTimers() {
     return log.timers().state().isPresent();
   }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.validation;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Condition;
@@ -38,9 +39,9 @@ public final class AppendStructure {
   /**
    * Refuses a malformed append with INVALID_ARGUMENT and the first offending field.
    *
-   * @param timers false below their format level, where their field is ignored
+   * @param level the format level; fields of higher levels are ignored
    */
-  public static Optional<Refused> check(Append append, boolean timers) {
+  public static Optional<Refused> check(Append append, int level) {
     Optional<Refused> refused = Optional.empty();
     if (append.hasOrigin()) {
       refused = checkRun(append);
@@ -53,8 +54,7 @@ public final class AppendStructure {
     }
     List<NewEvent> events = append.getEventsList();
     for (int i = 0; i < events.size() && refused.isEmpty(); i++) {
-      refused =
-          timers && events.get(i).hasTimer() ? checkTimer(append, i) : check(events.get(i), i);
+      refused = checkEntry(append, i, level);
     }
     List<Condition> conditions = append.getConditionsList();
     for (int i = 0; i < conditions.size() && refused.isEmpty(); i++) {
@@ -193,6 +193,16 @@ public final class AppendStructure {
     return name.size() <= ORIGIN_NAME_BYTES
         ? Optional.empty()
         : refused(field, name.size() + " bytes, at most " + ORIGIN_NAME_BYTES + " are allowed");
+  }
+
+  private static Optional<Refused> checkEntry(Append append, int index, int level) {
+    NewEvent entry = append.getEvents(index);
+    if (entry.hasShare() && Capability.SHARES.isIn(level)) {
+      return ShareStructure.check(append, index);
+    }
+    return entry.hasTimer() && Capability.TIMERS.isIn(level)
+        ? checkTimer(append, index)
+        : check(entry, index);
   }
 
   private static Optional<Refused> checkTimer(Append append, int index) {

@@ -3,6 +3,7 @@ package io.varve.statemachine.validation;
 import static io.varve.statemachine.validation.AppendStructure.refused;
 
 import com.google.protobuf.Timestamp;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Condition;
@@ -47,7 +48,7 @@ public final class AppendValidator {
     // field that older releases do not know.
     Optional<Refused> refused = checkNarrow(append.getConditionsList());
     if (refused.isEmpty()) {
-      refused = AppendStructure.check(append, true);
+      refused = AppendStructure.check(append, Capability.NEWEST_LEVEL);
     }
     if (refused.isPresent()) {
       return refused;
@@ -183,7 +184,8 @@ public final class AppendValidator {
         event.hasOccurred() ? time(path, ".occurred", event.getOccurred()) : Optional.empty(),
         name(path, ".id", event.getId()),
         name(path, ".timer.source", event.getTimer().getSource()),
-        name(path, ".timer.name", event.getTimer().getName()));
+        name(path, ".timer.name", event.getTimer().getName()),
+        name(path, ".share.prefix", event.getShare().getPrefix()));
   }
 
   private Optional<Refused> check(Condition condition, String path) {

@@ -7,11 +7,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.Reaction;
+import io.varve.proto.v1.Share;
 import io.varve.proto.v1.Timer;
 import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.condition.ConditionCheck;
@@ -46,13 +48,16 @@ class PlainAppendTest {
     }
 
     seen.add(NewEvent.getDescriptor().findFieldByName("timer")); // See the next test.
+    seen.add(NewEvent.getDescriptor().findFieldByName("share"));
     assertThat(seen).containsExactlyInAnyOrderElementsOf(NewEvent.getDescriptor().getFields());
   }
 
   @Test
-  void leavesTimersToTheParser() {
+  void leavesTimersAndSharesToTheParser() {
+    NewEvent share = event().toBuilder().setShare(Share.getDefaultInstance()).build();
     NewEvent timer = event().toBuilder().setTimer(Timer.getDefaultInstance()).build();
 
+    assertThat(read(usual().addEvents(share).build().toByteArray())).isFalse();
     assertThat(read(usual().addEvents(timer).build().toByteArray())).isFalse();
   }
 
@@ -173,7 +178,7 @@ class PlainAppendTest {
 
   private void assertReadAs(Append append) {
     assertHasTheEventsOf(append);
-    assertThat(AppendStructure.check(append, true)).isEmpty();
+    assertThat(AppendStructure.check(append, Capability.NEWEST_LEVEL)).isEmpty();
     assertThat(append.hasOrigin() || append.hasRecorded() || append.hasReaction()).isFalse();
     assertThat(plain.holdsIn(log))
         .isEqualTo(new ConditionCheck(log).check(append.getConditionsList(), 0).isEmpty());

@@ -22,7 +22,7 @@ import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.condition.FilterMatcher;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.ExpiryPass;
-import io.varve.statemachine.expiry.TimerErasure;
+import io.varve.statemachine.expiry.RelatedRecords;
 import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
@@ -140,7 +140,7 @@ class ErasureAndExpiryTest {
             apply(
                 Planner.erase(
                     calm.reader(),
-                    TimerErasure.of(calm.reader(), some).positions(),
+                    RelatedRecords.of(calm.reader(), some).positions(),
                     model.recordedMicros() + 1));
         case 1 -> {
           // A notice never goes before what it names, and timer records expire only by a rule.

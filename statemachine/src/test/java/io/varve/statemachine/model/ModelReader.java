@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -56,6 +57,11 @@ final class ModelReader implements LogReader {
   @Override
   public ByteString logIdentity() {
     return model.logIdentity();
+  }
+
+  @Override
+  public OptionalLong sharesFrom() {
+    return OptionalLong.empty();
   }
 
   @Override

@@ -3,55 +3,20 @@ package io.varve.statemachine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.FireTimers;
-import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Timer;
-import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.TimerState;
 import io.varve.statemachine.audit.StoreAudit;
-import io.varve.statemachine.core.StoreCore;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The limits and the index of timers, which histories of the model do not reach. */
-class TimerStoreTest {
-  @TempDir Path store;
-  private long index;
-
-  private List<AppendOutcome> apply(Command.Builder command) {
-    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL.withFlushOnClose(true))) {
-      return core.apply(1, index++, command.build().toByteString()).outcomes();
-    }
-  }
-
-  private void bootstrap(int level) {
-    Command.Builder command = Command.newBuilder().setFormat(level);
-    command
-        .getFoundingBuilder()
-        .setLogIdentity(Planner.id(1))
-        .setLog("default")
-        .setDedupWindow(9)
-        .setScopeStepLimit(9);
-    apply(command);
-  }
-
-  private AppendOutcome append(NewEvent.Builder entry) {
-    AppendBatch.Builder batch =
-        AppendBatch.newBuilder()
-            .setSaltSeed(Planner.id(2))
-            .addAppends(Append.newBuilder().addEvents(entry));
-    return apply(Planner.command(batch).toBuilder()).get(0);
-  }
-
+class TimerStoreTest extends ReopenedStoreTest {
   private static NewEvent.Builder set(String name) {
     NewEvent.Builder entry = NewEvent.newBuilder().setType("T");
     entry.getTimerBuilder().setSource("a").setName(name).getAtBuilder().setSeconds(0);

@@ -10,6 +10,7 @@ import static io.varve.statemachine.core.TestLog.when;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.ConcurrencyScope;
@@ -147,7 +148,8 @@ class AppendValidatorTest {
   @ParameterizedTest
   @MethodSource("malformed")
   void refusesWhatIsMalformedWhateverTheLimits(String field, Append append) {
-    assertThat(AppendStructure.check(append, true)).isEqualTo(validator.check(append));
+    assertThat(AppendStructure.check(append, Capability.NEWEST_LEVEL))
+        .isEqualTo(validator.check(append));
     assertRefused(validator.check(append), field, "");
   }
 
@@ -233,7 +235,9 @@ class AppendValidatorTest {
   @MethodSource("tooLarge")
   void refusesWhatIsOverALimit(String field, String named, Append append) {
     assertRefused(validator.check(append), field, named);
-    assertThat(AppendStructure.check(append, true)).as("no matter of structure").isEmpty();
+    assertThat(AppendStructure.check(append, Capability.NEWEST_LEVEL))
+        .as("no matter of structure")
+        .isEmpty();
   }
 
   @Test

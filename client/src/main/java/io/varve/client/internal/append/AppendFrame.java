@@ -9,8 +9,10 @@ import io.varve.client.AppendRequest;
 import io.varve.client.Condition;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.internal.transport.Convert;
+import io.varve.client.internal.transport.ShareMessages;
 import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -108,7 +110,7 @@ public final class AppendFrame {
   /**
    * Encodes the fields common to all attempts, using the given conditions instead of the request's.
    *
-   * @param writes false to leave out the events and timers
+   * @param writes false to leave out the events, timers and shares
    */
   public static byte[] encodeBody(
       AppendRequest request, boolean writes, List<Condition> conditions) {
@@ -121,6 +123,9 @@ public final class AppendFrame {
       }
       for (Timer timer : request.timers()) {
         append.addEvents(Convert.timer(timer));
+      }
+      for (Share share : request.shares()) {
+        append.addEvents(ShareMessages.entry(share));
       }
     }
     for (Condition condition : conditions) {

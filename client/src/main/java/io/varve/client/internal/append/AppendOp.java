@@ -77,6 +77,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
 
   private String traceparent = "";
   private int firstTimer = Integer.MAX_VALUE;
+  private int firstShare = Integer.MAX_VALUE;
 
   public AppendOp(AppendRequest.Identity identity, byte[] body, long deadlineNanos) {
     this.body = body;
@@ -103,32 +104,38 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     return this;
   }
 
-  /** Notes which of the body's entries are timers. Call it before submitting. */
+  /** Notes which of the body's entries are timers and shares. Call it before submitting. */
   public AppendOp of(AppendRequest request) {
-    firstTimer = request.timers().isEmpty() ? Integer.MAX_VALUE : request.events().size();
+    firstTimer = request.events().size();
+    firstShare = firstTimer + request.timers().size();
     return this;
   }
 
-  /** Restates an error about an entry that is a timer in the terms of the request. */
+  /** Restates an error about an entry that is a timer or a share in the terms of the request. */
   Error restate(Error error) {
     Matcher entry = ENTRY.matcher(error.getField());
-    int timer = entry.matches() ? Integer.parseInt(entry.group(1)) - firstTimer : -1;
-    if (timer < 0) {
+    int index = entry.matches() ? Integer.parseInt(entry.group(1)) : -1;
+    if (index < firstTimer) {
       return error;
     }
+    String kind = index < firstShare ? "timer" : "share";
     if (error.getMessage().endsWith("an event needs a source")) {
       return Error.newBuilder()
           .setCode(ErrorCode.ERROR_CODE_FAILED_PRECONDITION)
           .setMessage(
-              "this node predates timers: upgrade all nodes, then run 'varve cluster activate'")
+              "this node predates "
+                  + kind
+                  + "s: upgrade all nodes, then run 'varve cluster activate'")
           .build();
     }
     String part = entry.group(2);
     String field =
-        "append.timers["
-            + timer
+        "append."
+            + kind
+            + "s["
+            + (index - (index < firstShare ? firstTimer : firstShare))
             + "]"
-            + (part.startsWith(".timer") ? part.substring(".timer".length()) : ".event" + part);
+            + (part.startsWith("." + kind) ? part.substring(1 + kind.length()) : ".event" + part);
     return error.toBuilder()
         .setField(field)
         .setMessage(error.getMessage().replace(error.getField(), field))

@@ -66,7 +66,8 @@ public final class TraceMetadata {
         request.deadline(),
         request.recorded(),
         request.reaction(),
-        request.timers().stream().map(timer -> timer.mapEvent(inject)).toList());
+        request.timers().stream().map(timer -> timer.mapEvent(inject)).toList(),
+        request.shares());
   }
 
   /** Splices the text, because rewriting it could change numbers, escapes and spacing. */

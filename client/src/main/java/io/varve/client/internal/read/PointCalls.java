@@ -9,6 +9,7 @@ import io.varve.client.Head;
 import io.varve.client.InternalException;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
+import io.varve.client.ListSharesOptions;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.ListTimersOptions;
 import io.varve.client.NodeReport;
@@ -16,14 +17,19 @@ import io.varve.client.OriginProgress;
 import io.varve.client.PendingTimer;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
+import io.varve.client.Share;
+import io.varve.client.ShareCheck;
+import io.varve.client.SharesPage;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.TimersPage;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.ShareMessages;
 import io.varve.client.internal.transport.Unary;
 import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
@@ -35,6 +41,7 @@ import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.ListSharesRequest;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.ListTimersRequest;
@@ -319,6 +326,34 @@ public final class PointCalls {
             one ->
                 new ListTimersOptions(
                     asked.source(), one.due(), one.position(), asked.pageSize())));
+  }
+
+  /** A page of shares. */
+  public CompletableFuture<SharesPage> shares(ListSharesOptions options) {
+    ListSharesRequest request = ShareMessages.request(options);
+    return unary.call(
+        LogServiceGrpc.getListSharesMethod(),
+        () -> request.toBuilder().setLog(log.name()).setLogIdentity(log.identity()).build(),
+        response -> {
+          log.learn(response.getLogIdentity(), response.getHead());
+          return ShareMessages.page(options, response);
+        },
+        !options.consistency().answersLocally(),
+        deadline);
+  }
+
+  /** What a caller's shares allow. */
+  public CompletableFuture<ShareCheck> checkShare(List<Share.Holder> caller, String source) {
+    CheckShareRequest request = ShareMessages.request(caller, source);
+    return unary.call(
+        LogServiceGrpc.getCheckShareMethod(),
+        () -> request.toBuilder().setLog(log.name()).setLogIdentity(log.identity()).build(),
+        response -> {
+          log.learn(response.getLogIdentity(), response.getHead());
+          return ShareMessages.check(response);
+        },
+        true,
+        deadline);
   }
 
   /** The newest position recorded at or before a time. */

@@ -15,6 +15,7 @@ import io.varve.client.VarveClient;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.moves.ImageReader;
 import io.varve.node.moves.MoveStatus;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.ImageChunk;
 import io.varve.proto.v1.ImageProgress;
@@ -66,7 +67,8 @@ final class ExactCopy {
             why -> {
               throw CommandException.refused(why);
             });
-    store.logs().reader(log).timerState().ifPresent(any -> cluster.requireTimerLevel());
+    store.logs().reader(log).sharesFrom().ifPresent(any -> cluster.requireLevel(Capability.SHARES));
+    store.logs().reader(log).timerState().ifPresent(any -> cluster.requireLevel(Capability.TIMERS));
     if (!from.equals(as)) {
       store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));
     }

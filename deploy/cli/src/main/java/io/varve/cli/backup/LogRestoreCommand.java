@@ -267,6 +267,9 @@ public final class LogRestoreCommand extends ClientCommand {
     if (log.timerState().isPresent()) {
       output.remark("Warning: this copy leaves timers out. --exact keeps them.");
     }
+    if (log.sharesFrom().isPresent()) {
+      output.remark("Warning: this copy leaves shares out. --exact keeps them.");
+    }
     client.logs().create(as);
     new LogCopy(log, cut, position)
         .into(
@@ -282,8 +285,8 @@ public final class LogRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Replays later erasures recorded in the target, and in the cluster if it shares the backup's
-   * history.
+   * Replays later erasures and withdrawals recorded in the target, and in the cluster if it shares
+   * the backup's history.
    *
    * @return the erasures that the operator must repeat in the new log
    */
@@ -297,9 +300,11 @@ public final class LogRestoreCommand extends ClientCommand {
     Consumer<NewEvent> repeat =
         record -> {
           moves.add(record);
-          if (ErasureRecord.parse(record.getType(), record.getData())
-              .filter(one -> one.log().equals(from) || one.lineage().equals(ownLineage))
-              .isPresent()) {
+          if (record.getSource().equals(SystemSource.WITHDRAWALS.source())
+              ? record.getKey().startsWith(from + " ")
+              : ErasureRecord.parse(record.getType(), record.getData())
+                  .filter(one -> one.log().equals(from) || one.lineage().equals(ownLineage))
+                  .isPresent()) {
             replay.repeat(
                 record, log -> spare || record.getTagsList().contains(ErasureRecord.SPARED));
           }
@@ -310,7 +315,8 @@ public final class LogRestoreCommand extends ClientCommand {
     Lineage lineage = Lineage.read(target);
     UUID running = client.head().logIdentity();
     if (identities(client).stream().anyMatch(identity -> lineage.related(identity, backedUp))) {
-      for (SystemSource source : List.of(SystemSource.ERASURES, SystemSource.MOVES)) {
+      for (SystemSource source :
+          List.of(SystemSource.ERASURES, SystemSource.MOVES, SystemSource.WITHDRAWALS)) {
         try (EventStream later =
             client.read(
                 ReadOptions.builder()

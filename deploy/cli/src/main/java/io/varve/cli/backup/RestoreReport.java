@@ -54,6 +54,7 @@ final class RestoreReport {
           out.writeNumberField("leftOut", taken.head() - taken.position());
           writeUnconfirmed(out, backup, LogNames.DEFAULT, taken.position());
           out.writeNumberField("revokedAgain", result.revokedAgain());
+          out.writeNumberField("withdrawnAgain", result.withdrawnAgain());
           out.writeNumberField("erasedAgain", result.erasedAgain());
           Json.writeTexts(out, "droppedAgain", result.droppedAgain());
           Json.writeTexts(out, "droppedInFork", result.droppedInFork());
@@ -181,6 +182,11 @@ final class RestoreReport {
     if (result.revokedAgain() > 0) {
       text.append(" Later revocations that still apply: ")
           .append(result.revokedAgain())
+          .append('.');
+    }
+    if (result.withdrawnAgain() > 0) {
+      text.append("\nShares that were withdrawn or reduced later, and are again: ")
+          .append(result.withdrawnAgain())
           .append('.');
     }
     if (result.erasedAgain() > 0) {

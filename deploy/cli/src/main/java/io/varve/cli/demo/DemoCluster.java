@@ -143,6 +143,7 @@ public final class DemoCluster implements AutoCloseable {
             .withCreateSigningKeys(true)
             .withSelfRegistration(true)
             .withAdministrators(Set.of(Access.EVERY_CLIENT))
+            .withShareable(List.of("projects/"))
             .withDefaultGrants(
                 new Grants(
                     List.of("*"),

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.varve.cli.command.CommandException;
 import io.varve.client.text.Printable;
 import io.varve.node.moves.ImageTransfer;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.LogContext;
@@ -35,8 +36,10 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
       throw CommandException.invalid("--to names the cluster that has the log", "--to");
     }
     requireVacant(log.getName(), to, source.clusterId());
-    if (from.getContext().getHasTimers()) {
-      target.requireTimerLevel();
+    if (from.getContext().getHasShares()) {
+      target.requireLevel(Capability.SHARES);
+    } else if (from.getContext().getHasTimers()) {
+      target.requireLevel(Capability.TIMERS);
     }
     List<String> risks = new ArrayList<>();
     if (to.getMove().getState() != MoveState.MOVE_STATE_ARRIVING) {

@@ -241,12 +241,17 @@ public final class MoveSide {
     }
   }
 
-  /** Refuses this cluster as the target of a log with timer records, unless it supports them. */
-  public void requireTimerLevel() {
-    if (!Capability.TIMERS.isIn(describe(true).getContext().getFormatLevel())) {
+  /**
+   * Refuses this cluster as the target of a log that has had timers or shares, unless it supports
+   * them.
+   */
+  public void requireLevel(Capability used) {
+    if (!used.isIn(describe(true).getContext().getFormatLevel())) {
       throw CommandException.refused(
-          "the log has had timers, so the target needs format level "
-              + Capability.TIMERS.level()
+          "the log has had "
+              + used.description()
+              + ", so the target needs format level "
+              + used.level()
               + ": upgrade all its nodes, then run 'varve cluster activate'");
     }
   }

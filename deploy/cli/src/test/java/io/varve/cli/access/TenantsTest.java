@@ -22,6 +22,7 @@ import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.InvalidArgumentException;
+import io.varve.client.ListSharesOptions;
 import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.LogWatch;
@@ -32,6 +33,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.Rule;
 import io.varve.client.SchemaMode;
 import io.varve.client.Schemas;
+import io.varve.client.Share;
 import io.varve.client.StorageFullException;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
@@ -47,6 +49,7 @@ import io.varve.node.removal.ErasureRecord;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.sources.ShareRecords;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,6 +110,43 @@ class TenantsTest {
 
   private static NewEvent event(String source) {
     return NewEvent.builder(source, "Written").build();
+  }
+
+  @Test
+  void sharesNeedTheirOwnRightWithinThePrefix() throws IOException {
+    cluster.administer("log create shared");
+    Share.Holder ada = Share.with("ada");
+    AppendRequest give = AppendRequest.builder().share(ada.read("own/1/")).build();
+    try (VarveClient client = holder("sharer --rights share --prefix own/ --log shared")) {
+      VarveClient log = client.log("shared");
+      log.append(give).orThrow();
+      assertThat(log.listShares(ListSharesOptions.all().under("own/")).stream())
+          .containsExactly(ada.read("own/1/"));
+      log.append(
+              AppendRequest.builder()
+                  .conditions(log.checkShare(List.of(ada), "own/1/a").conditions())
+                  .share(ada.withdraw("own/1/"))
+                  .build())
+          .orThrow();
+
+      for (Runnable denied :
+          List.<Runnable>of(
+              () -> tenant.log(MINE).append(give),
+              () -> log.append(AppendRequest.builder().share(ada.read("own")).build()),
+              () -> log.append(AppendRequest.builder().share(ada.withdraw("other/")).build()),
+              () ->
+                  log.append(
+                      AppendRequest.builder()
+                          .share(ada.read("own/"))
+                          .event(event("own/1"))
+                          .build()),
+              () -> log.listShares(ListSharesOptions.of(ada)).asOf(),
+              () -> log.checkShare(List.of(ada), "other/1"),
+              () -> administrator.append(event(ShareRecords.sourceOfUser("ada"))),
+              () -> administrator.append(event("_varve/withdrawals")))) {
+        assertThatThrownBy(denied::run).isInstanceOf(PermissionDeniedException.class);
+      }
+    }
   }
 
   @Test
@@ -189,9 +229,16 @@ class TenantsTest {
         switch (call.getBareMethodName()) {
           case "Append", "AppendStream" -> "log: 'LOG' append {events {source: 's' type: 'T'}}";
           case "GetAppend" -> "log: 'LOG' append_id {id: '0123456789abcdef' known_position: 0}";
-          case "Read", "Subscribe", "GetHead", "ListSources", "ListTimers", "GetChainHash" ->
+          case "Read",
+              "Subscribe",
+              "GetHead",
+              "ListSources",
+              "ListTimers",
+              "ListShares",
+              "GetChainHash" ->
               "log: 'LOG'";
           case "GetSource", "ReadLatest" -> "log: 'LOG' source: 'secret'";
+          case "CheckShare" -> "log: 'LOG' holders {user: 'u'} source: 'secret'";
           case "GetPosition" -> "log: 'LOG' recorded {}";
           case "GetOrigin" -> "log: 'LOG' client_id: 'c' buffer_id: 'b'";
           case "ReadBatch" ->

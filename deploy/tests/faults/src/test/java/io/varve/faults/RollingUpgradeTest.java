@@ -8,6 +8,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.ClusterDescription;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.NewEvent;
+import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.proto.features.Capability;
@@ -133,8 +134,12 @@ class RollingUpgradeTest {
       if (Capability.TIMERS.isIn(level)) {
         fireTimers(cluster);
       } else {
-        offerTimer(cluster);
+        offer(
+            cluster,
+            AppendRequest.builder()
+                .timer(Timer.after(Duration.ZERO, "t", NewEvent.builder("timed", "T").build())));
       }
+      offer(cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
       workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
     }
@@ -163,11 +168,9 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Old or new, leading or forwarding: no node may append the event at once, or drop the timer. */
-  private static void offerTimer(ProcessCluster cluster) {
-    NewEvent event = NewEvent.builder("timed", "T").build();
-    AppendRequest request =
-        AppendRequest.builder().event(event).timer(Timer.after(Duration.ZERO, "t", event)).build();
+  /** Old or new, leading or forwarding: no node may append an event without its timer or share. */
+  private static void offer(ProcessCluster cluster, AppendRequest.Builder inactive) {
+    AppendRequest request = inactive.event(NewEvent.builder("timed", "T").build()).build();
     for (String address : cluster.target().split(",", -1)) {
       try (VarveClient client =
           VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {

@@ -1,6 +1,6 @@
 package io.varve.statemachine.store.column;
 
-import io.varve.sources.TimerRecords;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.SourceVersion;
 import java.util.ArrayList;
@@ -56,12 +56,12 @@ public record AppendRow(
   public Appended originalAnswer(LongFunction<Optional<Landing>> landing) {
     Map<String, Long> versions = new LinkedHashMap<>();
     long recordedMicros = 0;
-    int timers = 0;
+    int records = 0;
     for (long i = firstPosition; i <= lastPosition(); i++) {
       Optional<Landing> appended = landing.apply(i);
       if (appended.isPresent()) {
         versions.put(appended.get().source(), appended.get().version());
-        timers += TimerRecords.areIn(appended.get().source()) ? 1 : 0;
+        records += SystemSource.precedesEvents(appended.get().source()) ? 1 : 0;
         recordedMicros = appended.get().recordedMicros();
       }
     }
@@ -69,6 +69,6 @@ public record AppendRow(
     versions.forEach((source, version) -> inOrder.add(new SourceVersion(source, version)));
     return new Appended(
             firstPosition, lastPosition(), inOrder, recordedMicros, true, List.of(), isUncompared())
-        .withoutTimerRecords(timers);
+        .withoutRecords(records);
   }
 }

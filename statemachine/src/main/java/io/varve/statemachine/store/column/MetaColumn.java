@@ -31,6 +31,7 @@ public final class MetaColumn extends Column {
   private static final byte[] SETTINGS_KEY = {2};
   private static final int CHAIN_KEY_PREFIX = 3;
   private static final byte[] LISTED_KEY = {4};
+  private static final byte[] SHARES_KEY = {14};
 
   public MetaColumn(Family family, int log) {
     super(family, KeyRange.prefixed(log));
@@ -82,7 +83,20 @@ public final class MetaColumn extends Column {
 
   /** The position up to which the index rows are complete; empty = always up to the head. */
   public OptionalLong listedUpTo() {
-    byte[] value = get(LISTED_KEY);
+    return position(LISTED_KEY);
+  }
+
+  /** The position from which share records count; empty if the log has had none. */
+  public OptionalLong sharesFrom() {
+    return position(SHARES_KEY);
+  }
+
+  public void putSharesFrom(Batch batch, long position) {
+    putLong(batch, SHARES_KEY, position);
+  }
+
+  private OptionalLong position(byte[] key) {
+    byte[] value = get(key);
     return value == null ? OptionalLong.empty() : OptionalLong.of(new ByteReader(value).readLong());
   }
 
@@ -155,7 +169,8 @@ public final class MetaColumn extends Column {
       return key[0] == FORMAT_KEY[0]
           || key[0] == STATE_KEY[0]
           || key[0] == SETTINGS_KEY[0]
-          || key[0] == LISTED_KEY[0];
+          || key[0] == LISTED_KEY[0]
+          || key[0] == SHARES_KEY[0];
     }
     if (key.length != 1 + Long.BYTES || key[0] != CHAIN_KEY_PREFIX) {
       return false;
@@ -175,6 +190,7 @@ public final class MetaColumn extends Column {
     return RemovalsColumn.isWellFormed(key, value)
         || TimersColumn.isWellFormed(key, value)
         || Arrays.equals(key, SETTINGS_KEY)
+        || (Arrays.equals(key, SHARES_KEY) && value.length == Long.BYTES)
         || (Arrays.equals(key, STATE_KEY) && readState(new ByteReader(value)).head() >= 0)
         || (key[0] == CHAIN_KEY_PREFIX
             && isExpected(key, Long.MAX_VALUE)

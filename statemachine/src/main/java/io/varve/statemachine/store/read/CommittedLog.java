@@ -30,6 +30,7 @@ import io.varve.statemachine.store.column.OriginsColumn;
 import io.varve.statemachine.store.index.Gap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
@@ -249,6 +250,11 @@ public final class CommittedLog implements LogReader {
   @Override
   public long mark(Reaction reaction) {
     return readingUnbounded(() -> log.marks().version(MarksColumn.key(reaction)));
+  }
+
+  @Override
+  public OptionalLong sharesFrom() {
+    return readingUnbounded(log.meta()::sharesFrom);
   }
 
   @Override

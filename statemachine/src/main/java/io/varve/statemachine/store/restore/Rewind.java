@@ -132,6 +132,9 @@ final class Rewind {
     log.appends().deleteRange(batch, Keys.of(wholeUpTo + 1), AFTER_ALL);
     log.events().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
     log.meta().deleteChainHashes(batch, position);
+    log.meta()
+        .sharesFrom()
+        .ifPresent(from -> log.meta().putSharesFrom(batch, Math.min(from, position + 1)));
     StoreState after =
         new StoreState(
             before.appliedTerm(),

@@ -1,10 +1,12 @@
 package io.varve.statemachine.store.write;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.ErasedSource;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.Notice;
@@ -43,8 +45,10 @@ public final class EraseOperation {
   }
 
   /** Whether an event is erasable and not yet erased. */
-  public static boolean canErase(StoredEvent event) {
-    return !SystemSource.hasRecords(event.source()) && !SystemType.isSystem(event.type());
+  public static boolean canErase(StoredEvent event, int formatLevel) {
+    return !SystemSource.hasRecords(event.source())
+        && !SystemType.isSystem(event.type())
+        && (Capability.SHARES.isIn(formatLevel) || !ShareRecords.areIn(event.source()));
   }
 
   /**
@@ -75,7 +79,7 @@ public final class EraseOperation {
       if (log.event(position) instanceof StoredEvent event) {
         if (event.isErased() && erase.getAgain()) {
           doom(event, Stub.of(event));
-        } else if (canErase(event)) {
+        } else if (canErase(event, staged.formatLevel())) {
           proof(event, hashes).ifPresent(proof -> take(event, proof));
         }
       }

@@ -51,6 +51,7 @@ public final class StagedLog implements LogView {
   private final LabelTable labels;
   private final OriginTable origins;
   private final StagedTimers timers;
+  private final StagedShares shares;
   private final StagedStore staged;
   private final ChainHasher chain;
   private final Salts salts;
@@ -79,6 +80,7 @@ public final class StagedLog implements LogView {
     this.labels = new LabelTable(log, names, committed.nextLabel());
     this.origins = new OriginTable(log);
     this.timers = new StagedTimers(this, log);
+    this.shares = new StagedShares(staged, this, log);
     this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -310,6 +312,10 @@ public final class StagedLog implements LogView {
     return timers;
   }
 
+  public StagedShares shares() {
+    return shares;
+  }
+
   LogColumns columns() {
     return log;
   }
@@ -390,6 +396,7 @@ public final class StagedLog implements LogView {
     stagedEvents.clear(head);
     stagedAppends.clear();
     stagedMarks.clear();
+    shares.written();
   }
 
   /** Closes the open iterators. */

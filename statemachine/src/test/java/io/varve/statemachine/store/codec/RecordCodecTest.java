@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RecordCodecTest {
@@ -87,7 +88,7 @@ class RecordCodecTest {
     assertThat(FULL.getAllFields().keySet())
         .containsExactlyElementsOf(
             NewEvent.getDescriptor().getFields().stream()
-                .filter(field -> !field.getName().equals("timer"))
+                .filter(field -> !Set.of("timer", "share").contains(field.getName()))
                 .toList());
     assertThat(event.toMessage()).isEqualTo(TestRecords.recorded(FULL, 300, 2, 1_000_000).build());
     assertThat(

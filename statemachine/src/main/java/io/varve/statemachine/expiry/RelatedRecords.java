@@ -1,5 +1,6 @@
 package io.varve.statemachine.expiry;
 
+import io.varve.sources.SystemSource;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
@@ -17,20 +18,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The timer records that must be erased with some events: those of the timer that fired an event,
- * which hold its copy, and a record's earlier ones, which a restore would take for pending.
+ * The records that must be erased with some events: those of the timer that fired an event, which
+ * hold its copy, and a timer's or share's earlier ones, which a restore would take for current.
  *
  * @param positions the events and these records, ascending
  * @param mayMatchExpired whether an event may have been fired by a timer whose records have expired
  */
-public record TimerErasure(List<Long> positions, boolean mayMatchExpired) {
+public record RelatedRecords(List<Long> positions, boolean mayMatchExpired) {
 
-  public static TimerErasure of(LogReader log, Collection<Long> selected) {
+  public static RelatedRecords of(LogReader log, Collection<Long> selected) {
     SortedSet<Long> positions = new TreeSet<>(selected);
     boolean mayMatchExpired = false;
-    // By source and timer name, the newest record to erase.
+    // By source and key, the newest record to erase.
     Map<String, Map<String, Long>> newest = new HashMap<>();
-    for (long position : log.timerState().isEmpty() ? List.<Long>of() : selected) {
+    boolean hasRecords = log.timerState().isPresent() || log.sharesFrom().isPresent();
+    for (long position : hasRecords ? selected : List.<Long>of()) {
       if (!(log.event(position) instanceof StoredEvent event) || event.isErased()) {
         continue;
       }
@@ -41,7 +43,7 @@ public record TimerErasure(List<Long> positions, boolean mayMatchExpired) {
                   && StoredTimer.is(fired, TimerRecords.FIRED)
               ? fired
               : event;
-      if (TimerRecords.areIn(record.source())) {
+      if (SystemSource.precedesEvents(record.source())) {
         newest
             .computeIfAbsent(record.source(), any -> new HashMap<>())
             .merge(record.key(), record.position(), Math::max);
@@ -50,7 +52,7 @@ public record TimerErasure(List<Long> positions, boolean mayMatchExpired) {
       }
     }
     newest.forEach((source, ofNames) -> addUpTo(log, source, ofNames, positions));
-    return new TimerErasure(List.copyOf(positions), mayMatchExpired);
+    return new RelatedRecords(List.copyOf(positions), mayMatchExpired);
   }
 
   private static void addUpTo(

@@ -1,0 +1,62 @@
+package io.varve.cli.shares;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.Share;
+import io.varve.client.VarveClient;
+import io.varve.client.json.ResultJson;
+import io.varve.client.text.Printable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve share add}: gives or changes a share. */
+@Command(
+    name = "add",
+    sortOptions = false,
+    description = {
+      "Let a user or a client read and append to the sources under a prefix.",
+      "Gateways ignore it unless the prefix is under their identity.shareable."
+    },
+    footer = {"", "Examples:", "  varve share add projects/7/ --user alice"})
+public final class ShareAddCommand extends EventsCommand {
+  @Parameters(paramLabel = "PREFIX", description = "A source prefix; end it with a separator.")
+  private String prefix = "";
+
+  @Mixin private final HolderOptions holder = new HolderOptions();
+
+  @Option(names = "--read-only", description = "Allow only reading.")
+  private boolean readOnly;
+
+  public ShareAddCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    var unused = holder.required();
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Share share =
+        readOnly ? holder.required().read(prefix) : holder.required().readAndAppend(prefix);
+    AppendResult result = client.append(AppendRequest.builder().share(share).build());
+    output.line(
+        output.json()
+            ? ResultJson.write(result)
+            : Printable.line(
+                "shared "
+                    + prefix
+                    + " with "
+                    + HolderOptions.describe(share.holder())
+                    + (readOnly ? ", read-only" : "")));
+    return ExitCode.DONE;
+  }
+}

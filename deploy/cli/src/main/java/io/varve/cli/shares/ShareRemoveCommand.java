@@ -1,0 +1,70 @@
+package io.varve.cli.shares;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.ListSharesOptions;
+import io.varve.client.Paged;
+import io.varve.client.Share;
+import io.varve.client.VarveClient;
+import io.varve.client.json.ResultJson;
+import io.varve.client.text.Printable;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve share remove}: withdraws a share. */
+@Command(
+    name = "remove",
+    sortOptions = false,
+    description = {
+      "Withdraw a share, if it exists. The holder keeps its other grants.",
+      "Then fails if another of its shares still covers some of those sources."
+    },
+    footer = {"", "Examples:", "  varve share remove projects/7/ --user alice"})
+public final class ShareRemoveCommand extends EventsCommand {
+  @Parameters(paramLabel = "PREFIX", description = "Exactly the share's prefix.")
+  private String prefix = "";
+
+  @Mixin private final HolderOptions holder = new HolderOptions();
+
+  public ShareRemoveCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    var unused = holder.required();
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Share.Holder from = holder.required();
+    AppendResult result =
+        client.append(AppendRequest.builder().share(from.withdraw(prefix)).build());
+    String done = HolderOptions.describe(from) + " has no share of " + prefix + " now";
+    try (Paged<Share> narrower = client.listShares(ListSharesOptions.of(from).under(prefix))) {
+      Optional<String> other =
+          client.checkShare(List.of(from), prefix).access().mayRead()
+              ? Optional.of("a shorter prefix")
+              : narrower.stream().findFirst().map(Share::prefix);
+      if (other.isPresent()) {
+        throw CommandException.refused(
+            Printable.line(
+                done
+                    + ", but keeps access through the share of "
+                    + other.get()
+                    + ": see 'varve share list'"));
+      }
+    }
+    output.line(output.json() ? ResultJson.write(result) : Printable.line(done));
+    return ExitCode.DONE;
+  }
+}

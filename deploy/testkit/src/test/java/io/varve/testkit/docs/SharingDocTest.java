@@ -1,0 +1,101 @@
+package io.varve.testkit.docs;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.Share;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Key;
+import io.varve.client.commands.Rejection;
+import io.varve.testing.SnippetPage;
+import io.varve.testkit.Specification;
+import io.varve.testkit.VarveTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The Java of {@code docs/sharing.md}. */
+@VarveTest
+class SharingDocTest {
+  @Test
+  void thePageShowsExactlyTheseSnippets() throws IOException {
+    SnippetPage.assertShows(
+        Path.of("../../docs/sharing.md"),
+        Path.of("src/test/java/io/varve/testkit/docs/SharingDocTest.java"));
+  }
+
+  @EventType
+  record MemberAdded(String user) {}
+
+  @EventType
+  record MemberRemoved(String user) {}
+
+  record NotAMember() implements Rejection {}
+
+  // snippet: members
+  @Command
+  record AddMember(@Key String id, String user) {
+    Object handle() {
+      return List.of(new MemberAdded(user), Share.with(user).readAndAppend("projects/" + id + "/"));
+    }
+  }
+
+  @Command
+  record RemoveMember(@Key String id, String user) {
+    Object handle() {
+      return List.of(new MemberRemoved(user), Share.with(user).withdraw("projects/" + id + "/"));
+    }
+  }
+
+  // end
+
+  // snippet: invite
+  @Command
+  record Invite(@Key String id, String user, List<Share.Holder> caller) {
+    Object handle(Decision decision) {
+      return decision.sharedAccess(caller, "projects/" + id + "/").mayAppend()
+          ? new AddMember(id, user).handle()
+          : new NotAMember();
+    }
+  }
+
+  // end
+
+  // snippet: specification
+  @Test
+  void memberInvitesAColleague(Specification specification) {
+    specification
+        .given(Share.with("alice").readAndAppend("projects/7/"))
+        .when(new Invite("7", "bob", List.of(Share.with("alice"))))
+        .thenShares(Share.with("bob").readAndAppend("projects/7/"))
+        .thenEvents(new MemberAdded("bob"));
+  }
+
+  // end
+
+  @Test
+  void readerCannotInvite(Specification specification) {
+    specification
+        .given(Share.with("alice").read("projects/7/"))
+        .when(new Invite("7", "bob", List.of(Share.with("alice"))))
+        .thenRejected();
+  }
+
+  @Test
+  void invitationLosesTheRaceWithAWithdrawal(Specification specification) {
+    specification
+        .given(new AddMember("7", "alice"))
+        .meanwhile(new RemoveMember("7", "alice"))
+        .when(new Invite("7", "bob", List.of(Share.with("alice"))))
+        .thenViolation();
+  }
+
+  @Test
+  void unexpectedShareFailsTheSpecification(Specification specification) {
+    assertThatThrownBy(() -> specification.given().when(new AddMember("7", "bob")).thenShares())
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("projects/7/");
+  }
+}
