@@ -12,6 +12,7 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
+import org.slf4j.LoggerFactory;
 
 /**
  * Redirects standard output and error to a file in the directory {@code varve.test.logs}, and names
@@ -39,6 +40,8 @@ public final class TestLogFile implements TestExecutionListener {
   /** The redirection is never undone, because servers still log while the JVM shuts down. */
   @Override
   public void testPlanExecutionStarted(TestPlan plan) {
+    // While one class initializes logging, concurrent ones would get substitute loggers.
+    var unused = LoggerFactory.getILoggerFactory();
     if (directory.isEmpty() || redirected) {
       return;
     }
