@@ -3,7 +3,9 @@ package io.varve.gateway.http;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
+import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.cluster.ShareCache;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * {@code GET /v1/events}: pages by position through the log, a source or a filter's matches. With
@@ -25,9 +28,11 @@ import java.util.concurrent.CompletableFuture;
 final class PullEndpoint implements Endpoint {
   private final Workers reading;
   private final LongPolls waiters;
+  private final ShareCache shares;
   private final PageResponses responses;
 
-  PullEndpoint(Workers reading, LongPolls waiters, PageResponses responses) {
+  PullEndpoint(Workers reading, LongPolls waiters, PageResponses responses, ShareCache shares) {
+    this.shares = shares;
     this.reading = reading;
     this.waiters = waiters;
     this.responses = responses;
@@ -138,8 +143,21 @@ final class PullEndpoint implements Endpoint {
     return outcome.thenCompose(
         waited ->
             waited.matched()
-                ? reading.run(
-                    () -> Page.read(client, query.continuedAfter(empty.next(), waited.position())))
+                ? readIfStillAllowed(
+                    exchange, client, query.continuedAfter(empty.next(), waited.position()))
                 : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
+  }
+
+  /** Access may have been revoked or withdrawn during the wait. */
+  private CompletableFuture<Page> readIfStillAllowed(
+      Exchange exchange, VarveClient client, PullQuery query) {
+    Cluster log = ServedLogs.of(exchange);
+    Function<Caller, CompletableFuture<Page>> read =
+        caller -> {
+          Access.requireLog(caller, log.name());
+          authorize(caller, query);
+          return reading.run(() -> Page.read(client, query));
+        };
+    return exchange.reauthenticate().thenCompose(caller -> shares.authorize(caller, log, read));
   }
 }

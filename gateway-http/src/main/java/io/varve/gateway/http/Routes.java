@@ -154,7 +154,7 @@ public final class Routes implements AutoCloseable {
                 logs.onAny(
                     Operation.of(
                         "pull",
-                        new PullEndpoint(reading, waiters, responses),
+                        new PullEndpoint(reading, waiters, responses, logs.shares()),
                         PullQuery.PARAMETERS)),
                 HttpMethod.POST,
                 logs.onAny(

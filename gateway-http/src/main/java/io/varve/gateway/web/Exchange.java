@@ -20,6 +20,7 @@ public final class Exchange {
   private final HttpRequest request;
   private final Query query;
   private final ByteBudget bodies;
+  private final Authenticator authenticator;
   private Optional<Caller> caller;
   private @Nullable CompletableFuture<byte[]> body;
 
@@ -33,7 +34,9 @@ public final class Exchange {
       HttpRequest request,
       Query query,
       Optional<Caller> caller,
-      ByteBudget bodies) {
+      ByteBudget bodies,
+      Authenticator authenticator) {
+    this.authenticator = authenticator;
     this.context = context;
     this.request = request;
     this.query = query;
@@ -62,6 +65,11 @@ public final class Exchange {
   public Caller caller() {
     return caller.orElseThrow(
         () -> new IllegalStateException("the caller has not been authenticated"));
+  }
+
+  /** Checks the request's credentials again, after a long wait. */
+  public CompletableFuture<Caller> reauthenticate() {
+    return authenticator.authenticate(headers());
   }
 
   /** Replaces the caller, before an endpoint's first or repeated attempt. */

@@ -24,7 +24,6 @@ import java.util.UUID;
  */
 public final class Query {
 
-  /** Enough for any route, including repeated tags. */
   /** A stream can have three for each of its 1,024 sources. */
   private static final int MAX_PARAMETERS = 4_096;
 

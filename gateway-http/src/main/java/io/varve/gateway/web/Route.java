@@ -99,7 +99,9 @@ final class Route implements HttpService {
     return caller.thenCompose(
         known -> {
           Query query = checked.orElseGet(() -> query(request, operation));
-          return operation.endpoint().answer(new Exchange(context, request, query, known, bodies));
+          return operation
+              .endpoint()
+              .answer(new Exchange(context, request, query, known, bodies, authenticator));
         });
   }
 

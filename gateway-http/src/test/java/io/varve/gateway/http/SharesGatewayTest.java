@@ -203,6 +203,18 @@ class SharesGatewayTest {
   }
 
   @Test
+  void longPollDoesNotOutliveAWithdrawal() {
+    append(log, user.read(project));
+    CompletableFuture<Http.Answer> poll =
+        CompletableFuture.supplyAsync(() -> http.get("/v1/events?wait=30&source=" + project));
+    Eventually.holds(() -> gateway.gauge("waiting_requests") == 1);
+    append(log, user.withdraw(project));
+    Eventually.holds(() -> read(project) == 403);
+    log.append(NewEvent.builder(project, "Set").build()).orThrow();
+    assertThat(poll.join().status()).isEqualTo(403);
+  }
+
+  @Test
   void streamReportsChangedGrants() {
     String known = http.get("/v1/grants").json().path("tag").asText();
     try (Http1Sse stream = stream("source=public&grants=" + known)) {

@@ -50,8 +50,8 @@ class QueryTest {
 
   @Test
   void aQueryHasSoManyParametersAtMost() {
-    assertThatThrownBy(() -> of("/x?" + "tag=1&".repeat(257))).hasMessageContaining("256");
-    assertThat(of("/x?" + "tag=1&".repeat(256)).all("tag")).hasSize(256);
+    assertThatThrownBy(() -> of("/x?" + "tag=1&".repeat(4_097))).hasMessageContaining("4096");
+    assertThat(of("/x?" + "tag=1&".repeat(4_096)).all("tag")).hasSize(4_096);
   }
 
   @Test
