@@ -36,13 +36,13 @@ class FormatLevelCommandsTest {
   @Test
   void aNewClusterHasTheNewestLevelAndKeepsTheTimesOfAnotherLog() {
     JsonNode described = cli.run("cluster", "describe", "--json").onlyJson();
-    assertThat(described.get("formatLevel").asInt()).isEqualTo(6);
-    assertThat(described.get("newestFormatLevel").asInt()).isEqualTo(6);
+    assertThat(described.get("formatLevel").asInt()).isEqualTo(7);
+    assertThat(described.get("newestFormatLevel").asInt()).isEqualTo(7);
     assertThat(described.get("activationWaitsFor")).isEmpty();
-    assertThat(cli.run("cluster", "describe").lines()).contains("format level 6");
-    assertThat(cli.run("cluster", "activate").out()).isEqualTo("format level 6 is active\n");
+    assertThat(cli.run("cluster", "describe").lines()).contains("format level 7");
+    assertThat(cli.run("cluster", "activate").out()).isEqualTo("format level 7 is active\n");
     assertThat(cli.run("cluster", "activate", "--json").onlyJson().get("formatLevel").asInt())
-        .isEqualTo(6);
+        .isEqualTo(7);
 
     String export =
         EVENT.formatted(1, "2020-01-01T00:00:00.000001Z")
