@@ -7,6 +7,7 @@ import type { Filter, Selection } from './filters.js';
 import type { CallOptions } from './options.js';
 import type { Read, ReadOptions } from './read/read.js';
 import { checkShape, SHAPES } from './shapes.js';
+import type { Caller, ShareCheck } from './shares.js';
 import { Backoff, type Signals, sleep } from './waiting.js';
 
 /** Reads for one attempt of a decision. All that it reads becomes a condition of the append. */
@@ -17,6 +18,8 @@ export interface Decision {
   read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]>;
   /** A source's version, without reading its events; `0n` if it has none. */
   version(source: string): Promise<bigint>;
+  /** Whether the shares of a caller, such as an intent, give at least this access. See `Log.checkShare`. */
+  hasShare(caller: Caller, source: string, access: 'read' | 'readAndAppend'): Promise<boolean>;
 }
 
 /** Reads, and returns the events to append, or none. It runs again after a conflict, so it must have no other effect. */
@@ -43,6 +46,7 @@ export interface DecisionLog {
   reacts: boolean;
   read(options: ReadOptions): Read;
   version(source: string): Promise<bigint>;
+  checkShare(caller: Caller, source: string): Promise<ShareCheck>;
   append(events: readonly NewEvent[], options: AppendOptions): Promise<Appended>;
   getAppend(id: AppendId): Promise<Appended | undefined>;
 }
@@ -95,6 +99,16 @@ class Attempt implements Decision {
       const version = await this.log.version(source);
       this.expect(source, version);
       return version;
+    });
+  }
+
+  hasShare(caller: Caller, source: string, access: string): Promise<boolean> {
+    return this.track(async () => {
+      if (access !== 'read' && access !== 'readAndAppend')
+        throw invalid('access', `must be read or readAndAppend, but is ${access}`);
+      const check = await this.log.checkShare(caller, source);
+      for (const condition of check.conditions) this.expect(condition.source, condition.version);
+      return check.access === access || check.access === 'readAndAppend';
     });
   }
 

@@ -103,6 +103,9 @@ export function toErasureNotice(event: RecordedEvent): ErasureNotice {
 export const TIMER: unique symbol = Symbol.for('varve.timer');
 
 /** @internal */
+export const SHARE: unique symbol = Symbol.for('varve.share');
+
+/** @internal */
 export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
   checkShape(field, event, SHAPES.event);
   checkNoStrayPayload(field, event);
@@ -130,6 +133,7 @@ export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
     occurred: event.occurred && toTimestamp(`${field}.occurred`, event.occurred),
     id: label('id'),
     timer: (event as { [TIMER]?: pb.Timer })[TIMER],
+    share: (event as { [SHARE]?: pb.Share })[SHARE],
   };
 }
 

@@ -27,5 +27,6 @@ export type { Projection } from './projection/projection.js';
 export type { ProjectionOptions } from './projection/types.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';
+export { type Caller, Share, type ShareAccess, type ShareCheck, type ShareHolder } from './shares.js';
 export { type PendingTimer, Timer } from './timers.js';
 export type { Tracing } from './tracing/tracing.js';

@@ -2,7 +2,7 @@ import { integer, invalid } from './checks.js';
 import type { ClientContext } from './client-context.js';
 import type { Decider, Decision } from './decide.js';
 import { hasCode, VarveError } from './errors.js';
-import { type NewEvent, OwnType, type RecordedEvent, TIMER, toNewEvent } from './events.js';
+import { type NewEvent, OwnType, type RecordedEvent, SHARE, TIMER, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';
 import type { ConsumeOptions, GroupName, HandlerContext } from './groups/types.js';
 import { MAX_GENERATION, readData, readMetadata } from './intent-json.js';
@@ -27,7 +27,7 @@ export interface Intent {
   readonly client: string;
   /** Who had logged in there; undefined for a client that has only its key. */
   readonly user: string | undefined;
-  /** The prefixes of the sources that the client could read and append to when the intent landed; `*` means all. */
+  /** The source prefixes of the client's grants when the intent landed; `*` means all. For shares, ask `hasShare`. */
   readonly rights: { readonly read: readonly string[]; readonly append: readonly string[] };
   /** The id of an earlier intent of that client, which was accepted. */
   readonly buildsOn: string | undefined;
@@ -225,7 +225,7 @@ class Verdicts {
     const { id } = this.event;
     try {
       const decided = [await decider(decision)].flat().map((event, index) => this.tagged(event, index));
-      return [...decided, this.verdict(ACCEPTED, id, { events: decided.filter((event) => !(TIMER in event)).length })];
+      return [...decided, this.verdict(ACCEPTED, id, { events: decided.filter(isEvent).length })];
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       return [this.verdict(REFUSED, id, { reason: error.reason, details: error.details })];
@@ -235,7 +235,7 @@ class Verdicts {
   private tagged(event: NewEvent | undefined, index: number): NewEvent {
     if (event instanceof Refusal) throw event;
     if (!event) throw invalid('decider', `returned ${String(event)}; return [] to accept without events`);
-    if (TIMER in event) return event;
+    if (!isEvent(event)) return event;
     // Validate first: the added tag would hide a misspelled or malformed `tags`.
     const { tags } = toNewEvent(`append.events[${index}]`, { ...event, tags: event.tags ?? undefined });
     return { ...event, tags: [...tags, `_varve/intent:${this.event.id}`] };
@@ -251,6 +251,10 @@ class Verdicts {
       data: JSON.stringify({ intentPosition: Number(this.event.position), ...fields }, bigintAsNumber),
     };
   }
+}
+
+function isEvent(entry: NewEvent): boolean {
+  return !(TIMER in entry || SHARE in entry);
 }
 
 /** Lets details hold versions and positions. A bigint that would be rounded still fails. */

@@ -3,7 +3,7 @@ import { Erasures } from './admin/erasures.js';
 import { Rules } from './admin/rules.js';
 import { Schemas } from './admin/schemas.js';
 import { Appender } from './append/appender.js';
-import { isFromNodeWithoutTimers, toAppend, toAppended, toAppendId } from './append/messages.js';
+import { toAppend, toAppended, toAppendId, unsupportedFeature } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
 import { text } from './checks.js';
@@ -17,6 +17,16 @@ import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
 import { callVia, type Route } from './routing/route.js';
 import { checkShape, SHAPES } from './shapes.js';
+import {
+  type Caller,
+  type Share,
+  type ShareCheck,
+  type ShareHolder,
+  toHolder,
+  toHolders,
+  toShare,
+  toShareCheck,
+} from './shares.js';
 import { type PendingTimer, toPendingTimer } from './timers.js';
 import { injectTraceparent } from './tracing/metadata.js';
 import type { Cluster, Method } from './transport/cluster.js';
@@ -75,7 +85,7 @@ export class Log {
   /**
    * Appends up to 4,096 events of together 4 MiB: all land, or none. The client repeats the append under its id until
    * it has an answer. Appends are sent in the order of the calls; one that a busy node refuses lands after those that
-   * were already sent behind it. Entries from `Timer` set and cancel timers in the same append.
+   * were already sent behind it. Entries from `Timer` and `Share` take effect in the same append.
    *
    * @throws ConflictError if a condition does not hold
    * @throws OutcomeUnknownError if the append may have landed
@@ -179,6 +189,29 @@ export class Log {
     }
   }
 
+  /** The shares whose prefixes begin with `under`. Without a `holder` it lists everyone's, at a lookup per holder. */
+  async *listShares(
+    options: FreshnessOptions & { holder?: ShareHolder; under?: string } = {},
+  ): AsyncGenerator<Share, void> {
+    checkShape('options', options, SHAPES.listShares, { log: this.name });
+    const holder = options.holder === undefined ? undefined : toHolder(options.holder);
+    const under = text('under', options.under ?? '');
+    let after = '';
+    do {
+      const request = { ...this.fresh(options), holder, under, after, limit: 0 };
+      const page = await this.call(Service.listShares, request, options).catch(explainMissingShares);
+      after = page.next;
+      yield* page.shares.map(toShare);
+    } while (after);
+  }
+
+  /** What a caller's shares allow for a source, or for all sources under a prefix. It ignores other grants. */
+  async checkShare(caller: Caller, source: string, options: CallOptions = {}): Promise<ShareCheck> {
+    checkShape('options', options, SHAPES.logCall, { log: this.name });
+    const request = { ...this.state.named, holders: toHolders('caller', caller), source: text('source', source) };
+    return toShareCheck(await this.call(Service.checkShare, request, options).catch(explainMissingShares));
+  }
+
   /**
    * The newest event of each of a source's keys that begin with `keyPrefix`, by key, without tombstones. To keep up from
    * there, take the `head()` before this call, subscribe after it, and let the higher position win.
@@ -222,11 +255,8 @@ export class Log {
       } catch (error) {
         // The caller's retry must send the same metadata.
         if (traceparent && error instanceof OutcomeUnknownError) Object.assign(error.appendId, { traceparent });
-        if (isFromNodeWithoutTimers(error, append))
-          throw new VarveError(
-            'FAILED_PRECONDITION',
-            "this node predates timers: upgrade all nodes, then run 'varve cluster activate'",
-          );
+        const feature = unsupportedFeature(error, append);
+        if (feature) throw new VarveError('FAILED_PRECONDITION', predates(feature));
         if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
       }
       const conditions = await narrowScopes(this, options.conditions ?? [], {
@@ -245,6 +275,7 @@ export class Log {
       reacts: reaction !== undefined,
       read: (what) => new Read(this.route, this.state, what),
       version: async (source) => (await this.source(source, call)).version,
+      checkShare: (caller, source) => this.checkShare(caller, source, call),
       append: (events, how) => this.appendFor(reaction, events, how),
       getAppend: (id) => this.getAppend(id, call),
     };
@@ -264,4 +295,12 @@ export class Log {
     this.state.learn(answer.logIdentity, answer.head ?? answer.asOf ?? 0n);
     return answer;
   }
+}
+
+function predates(feature: string): string {
+  return `this node predates ${feature}: upgrade all nodes, then run 'varve cluster activate'`;
+}
+
+function explainMissingShares(error: unknown): never {
+  throw hasCode(error, 'UNIMPLEMENTED') ? new VarveError('UNIMPLEMENTED', predates('shares')) : error;
 }

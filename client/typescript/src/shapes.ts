@@ -113,6 +113,12 @@ export const SHAPES = {
   }),
   listSources: call('local atLeast prefix', { ...OF_LOG, ...IN_LOOP, 'sourcePrefix filter': 'use prefix' }),
   listTimers: call('local atLeast source', { ...OF_LOG, ...IN_LOOP, 'prefix filter name': 'use source' }),
+  listShares: call('local atLeast holder under', {
+    ...OF_LOG,
+    ...IN_LOOP,
+    'user userId client clientId caller': 'use holder',
+    'prefix source sourcePrefix filter': 'use under',
+  }),
   readLatest: call('local atLeast keyPrefix', { ...OF_LOG, ...IN_LOOP, 'prefix filter': 'use keyPrefix' }),
   listLogs: call('prefix', { ...IN_LOOP, logPrefix: 'use prefix' }),
   groupName: shape('name log logPrefix', { prefix: 'use logPrefix', logName: 'use log' }),

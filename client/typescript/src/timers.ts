@@ -44,6 +44,7 @@ export interface PendingTimer {
 export function toPendingTimer({ name, due, event }: WirePendingTimer): PendingTimer {
   const fields = { ...(event as pb.NewEvent) };
   delete fields.timer;
+  delete fields.share;
   return {
     name,
     due: new Date(toMillis(due)),

@@ -14,6 +14,7 @@ import type {
 } from '../src/index.js';
 import { readData } from '../src/intent-json.js';
 import { type IntentDecider, type IntentOptions, Intents, Refusal } from '../src/intents.js';
+import { Share } from '../src/shares.js';
 import { Timer } from '../src/timers.js';
 
 const context = { log: 'default', signal: new AbortController().signal } as HandlerContext;
@@ -82,8 +83,12 @@ test('generations are validated', async () => {
     );
 });
 
-test('a returned refusal discards the events beside it', async () => {
-  const { payloads } = await decide(() => [{ source: 's', type: 'T' }, new Refusal('no')]);
+test('a returned refusal discards the events and shares beside it', async () => {
+  const { payloads } = await decide(() => [
+    { source: 's', type: 'T' },
+    Share.read({ user: 'u' }, 'p/'),
+    new Refusal('no'),
+  ]);
 
   assert.deepEqual(payloads, ['{"intentPosition":1,"reason":"no"}']);
 });

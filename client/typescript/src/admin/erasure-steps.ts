@@ -7,7 +7,7 @@ const MAX_WHOLE_SOURCES = 1_000;
 
 /** The result of an erasure or its dry run. */
 export interface ErasureReport {
-  /** How many events and timer records were erased. */
+  /** How many events, timer records and share records were erased. */
   events: bigint;
   /**
    * What became of matching events that had expired. `unidentified`: no notice names them, so older backups and read

@@ -128,7 +128,7 @@ function withTimers(name: string): string[] {
 }
 
 function hasSystemRecords(source: string): boolean {
-  return /^_varve\/(?!(intents|verdicts|timers)\/)/.test(source);
+  return /^_varve\/(?!(intents|verdicts|timers|shares)\/)/.test(source);
 }
 
 const LABELS = ['source', 'sourceType', 'streamType', 'streamId'] as const;

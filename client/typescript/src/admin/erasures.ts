@@ -65,7 +65,7 @@ export class Erasures {
     const { reason, by = '', signal, timeoutMs } = options;
     const dryRun = Boolean(options.dryRun);
     const steps = new ErasureSteps(
-      { reason: text('reason', reason), by: text('by', by), dryRun, includesTimers: true },
+      { reason: text('reason', reason), by: text('by', by), dryRun, includesTimers: true, includesShares: true },
       (request) => callVia(this.route, Service.erase, { ...request, ...this.state.named }, options),
     );
     await steps.check(positions);

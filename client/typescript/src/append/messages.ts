@@ -22,13 +22,11 @@ export function toAppend(
   };
 }
 
-/** Such a node takes the first timer for an event without a source. */
-export function isFromNodeWithoutTimers(error: unknown, { events }: pb.Append): boolean {
-  return (
-    error instanceof VarveError &&
-    error.field === `append.events[${events.findIndex((event) => event.timer)}].source` &&
-    error.message.includes('an event needs a source')
-  );
+/** A node that predates timers or shares takes one for an event without a source. */
+export function unsupportedFeature(error: unknown, { events }: pb.Append): 'timers' | 'shares' | undefined {
+  if (!(error instanceof VarveError) || !error.message.includes('an event needs a source')) return undefined;
+  const entry = events.find((_, index) => error.field === `append.events[${index}].source`);
+  return entry?.share ? 'shares' : entry?.timer && 'timers';
 }
 
 export function toAppendId({ id, knownPosition }: AppendId): pb.AppendId {

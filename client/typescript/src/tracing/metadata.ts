@@ -16,6 +16,7 @@ export function injectTraceparent(events: NewEvent[], traceparent: string): void
     throw invalid('appendId.traceparent', `must be 00-TRACE-SPAN-FLAGS in lowercase hex, but is "${traceparent}"`);
   if (events.reduce((sum, event) => sum + contentBytes(event), 0) > MAX_CONTENT_BYTES) return;
   for (const event of events) {
+    if (event.share) continue;
     const object = event.metadata.length === 0 ? Buffer.from('{}') : asBuffer(event.metadata);
     const members = parseObject(object);
     if (!members || 'traceparent' in members) continue;

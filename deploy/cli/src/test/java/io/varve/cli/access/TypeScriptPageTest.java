@@ -89,6 +89,7 @@ class TypeScriptPageTest {
               fulfilled, rejected
               PaymentTimedOut is pending
               none is pending
+              bob may read
               read Opened \\{"owner":"Ada"}
               followed version 4
               followed version 5
@@ -104,7 +105,7 @@ class TypeScriptPageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nodes", "projections"})
+  @ValueSource(strings = {"nodes", "projections", "shares"})
   void whatTheExamplesLeaveOutWorksToo(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();
