@@ -1,6 +1,15 @@
 """The client of the Varve event store: `Client` blocks, and `AsyncClient` is for asyncio."""
 
-from ._append.types import Appended, AppendId, Condition, ExpectedVersion, FailedCondition, Scope, SourceExists
+from ._append.types import (
+    Appended,
+    AppendId,
+    Condition,
+    ExpectedVersion,
+    FailedCondition,
+    Scope,
+    ShareCheck,
+    SourceExists,
+)
 from ._blocking.api import Client, Consumer, Context, Decision, Group, Log, Logs, Projection
 from ._blocking.wrappers import Stream
 from ._client import AsyncClient
@@ -40,6 +49,7 @@ from ._log import AsyncLog
 from ._logs import AsyncLogs, LogChanges, LogInfo
 from ._projection.checkpoints import CHECKPOINT_DDL
 from ._projection.projection import AsyncProjection
+from ._shares import Share, ShareAccess
 from ._streams import AsyncStream
 from ._transport.channels import Tls
 
@@ -97,6 +107,9 @@ __all__ = [
     "SchemaViolation",
     "Scope",
     "ScopeTooWideError",
+    "Share",
+    "ShareAccess",
+    "ShareCheck",
     "SourceExists",
     "StorageFullError",
     "Stream",

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias, TypeVar
 
 from ._append.types import Appended, AppendId, Condition, ExpectedVersion, Scope, to_entries
 from ._errors import AppendIdReusedError, ConflictError, EventsGoneError, VarveError, invalid
@@ -56,6 +56,17 @@ class AsyncDecision:
         """Returns a source's version without reading its events; 0 if it has none."""
         return self._reads.track(lambda: self._version(source))
 
+    def has_share(
+        self,
+        source: str,
+        access: Literal["read", "read_and_append"],
+        *,
+        user: str | None = None,
+        client: str | None = None,
+    ) -> Coroutine[Any, Any, bool]:
+        """Returns whether a caller's shares give at least this access. See the log's `check_share`."""
+        return self._reads.track(lambda: self._has_share(source, access, user, client))
+
     async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
         if source is None and filter is None:
             raise invalid("source", "a decision reads a source or a filter")
@@ -80,6 +91,14 @@ class AsyncDecision:
         version = await self._log.version(source, timeout=self._timeout)
         self._require(ExpectedVersion(source, version))
         return version
+
+    async def _has_share(self, source: str, access: str, user: str | None, client: str | None) -> bool:
+        if access not in ("read", "read_and_append"):
+            raise invalid("access", f"must be 'read' or 'read_and_append', but is {access!r}")
+        check = await self._log.check_share(source, user=user, client=client, timeout=self._timeout)
+        for condition in check.conditions:
+            self._require(condition)
+        return check.access in (access, "read_and_append")
 
     def _require(self, condition: Condition) -> None:
         if condition not in self._conditions:

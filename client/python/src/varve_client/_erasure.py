@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from ._log import AsyncLog
 
 _TIMERS = "_varve/timers/"
+_APPLICATION_DATA = ("_varve/intents/", "_varve/verdicts/", "_varve/shares/", _TIMERS)
 _MAX_TIMER_OWNER_BYTES = 512 - len(_TIMERS)
 _MAX_PASSES = 10
 # Every node reads and hashes a step's events, and applies nothing else meanwhile.
@@ -27,7 +28,7 @@ _PAGE_EVENTS = 32_768
 class ErasureReport:
     """The result of an erasure or its dry run."""
 
-    #: How many events and timer records were erased.
+    #: How many events, timer records and share records were erased.
     events: int
     #: What became of matching events that had expired. `unidentified`: no notice names them, so older backups and
     #: read models may keep them. `not-covered`: activate format level 5, and erase again.
@@ -77,7 +78,7 @@ async def erase(
 
 
 def _has_system_records(source: str) -> bool:
-    return source.startswith("_varve/") and not source.startswith(("_varve/intents/", "_varve/verdicts/", _TIMERS))
+    return source.startswith("_varve/") and not source.startswith(_APPLICATION_DATA)
 
 
 class _Erasure:
@@ -225,7 +226,7 @@ class _Erasure:
         self._total.MergeFrom(response)
 
     async def _call(self, **fields: Any) -> Message:
-        fields |= {"reason": self._template.reason, "by": self._template.by, "includes_timers": True}
+        fields.update(reason=self._template.reason, by=self._template.by, includes_timers=True, includes_shares=True)
         return await self._log._cluster.call(rpc.Erase, self._timeout, **self._log._state.fields(), **fields)
 
     def report(self) -> ErasureReport:

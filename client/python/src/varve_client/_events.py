@@ -8,6 +8,7 @@ from typing import Any, TypeAlias
 
 from ._errors import EventsGoneError, invalid
 from ._protocol import Message
+from ._shares import Share, to_share
 from ._values import collection, from_timestamp, tags_or_prefixes, text, to_duration, to_timestamp
 
 ERASED = "_varve/Erased"
@@ -92,8 +93,9 @@ class PendingTimer:
     event: NewEvent
 
 
-#: What an append takes: one event or timer, or several.
-Entries: TypeAlias = NewEvent | Timer | Iterable[NewEvent | Timer]
+Entry: TypeAlias = NewEvent | Timer | Share
+#: What an append takes.
+Entries: TypeAlias = Entry | Iterable[Entry]
 
 
 @dataclass(frozen=True)
@@ -185,8 +187,10 @@ def tags_of(field: str, event: NewEvent) -> list[str]:
 def to_new_event(field: str, event: object) -> dict[str, Any]:
     if isinstance(event, Timer):
         return _to_timer(field, event)
+    if isinstance(event, Share):
+        return {"share": to_share(field, event)}
     if not isinstance(event, NewEvent):
-        raise invalid(field, f"must be a NewEvent or a Timer, but is {type(event).__name__}")
+        raise invalid(field, f"must be a NewEvent, a Timer or a Share, but is {type(event).__name__}")
     fields: dict[str, Any] = {
         "source": text(f"{field}.source", event.source),
         "type": text(f"{field}.type", event.type),

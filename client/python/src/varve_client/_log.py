@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncGenerator, Coroutine, Iterable, Sequence
 from datetime import datetime
+from types import EllipsisType
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -13,6 +14,7 @@ from ._append.types import (
     ExpectedVersion,
     FailedCondition,
     Scope,
+    ShareCheck,
     conflict,
     from_appended,
     to_append,
@@ -22,13 +24,14 @@ from ._append.types import (
 )
 from ._decide import AsyncDecider, decide
 from ._erasure import ErasureReport, erase
-from ._errors import FailedPreconditionError, InvalidArgumentError, ScopeTooWideError, invalid
-from ._events import Entries, Event, NewEvent, PendingTimer, Timer, from_new_event, from_recorded
+from ._errors import FailedPreconditionError, InvalidArgumentError, ScopeTooWideError, UnimplementedError, invalid
+from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_recorded
 from ._filters import Filter, to_selection
 from ._protocol import Message, Method, pb, rpc
 from ._read.batches import ReadBatches
 from ._read.read import Read
 from ._read.subscribe import subscribe
+from ._shares import Share, from_access, from_share, to_holder, to_holders
 from ._streams import AsyncStream
 from ._transport.cluster import Cluster
 from ._transport.log_state import LogState
@@ -67,7 +70,7 @@ class AsyncLog:
         append_id: AppendId | None = None,
         timeout: float | None = None,
     ) -> Coroutine[Any, Any, Appended]:
-        """Atomically appends up to 4,096 events and timers of 4 MiB in total, and retries under one append id.
+        """Atomically appends up to 4,096 events, timers and shares of 4 MiB in total, and retries under one append id.
 
         `expected_version` is the version that the events' only source must have; 0 means that it has no event.
         Raises `ConflictError` if a condition does not hold, and `OutcomeUnknownError` if the append may have
@@ -216,6 +219,40 @@ class AsyncLog:
 
         return AsyncStream(pages())
 
+    def list_shares(
+        self,
+        under: str = "",
+        *,
+        user: str | EllipsisType = ...,
+        client: str | EllipsisType = ...,
+        timeout: float | None = None,
+    ) -> AsyncStream[Share]:
+        """The shares whose prefixes start with `under`: a user's, a client's, or everyone's at a lookup per holder."""
+        # None, as left by a failed lookup, must not select everyone's.
+        ids = {kind: id for kind, id in (("user", user), ("client", client)) if id is not ...}
+        fields = {"under": text("under", under), "holder": to_holder(**ids) if ids else None}
+
+        async def pages() -> AsyncGenerator[list[Share], None]:
+            after, more = "", True
+            while more:
+                page = await self._call_shares(rpc.ListShares, timeout, **fields, after=after)
+                after, more = page.next, bool(page.next)
+                yield list(map(from_share, page.shares))
+
+        return AsyncStream(pages())
+
+    async def check_share(
+        self, source: str, *, user: str | None = None, client: str | None = None, timeout: float | None = None
+    ) -> ShareCheck:
+        """Returns what a caller's shares allow for a source, or for all under a prefix. It ignores other grants.
+
+        Pass the caller's user, its client, or both.
+        """
+        holders = to_holders(user=user, client=client)
+        response = await self._call_shares(rpc.CheckShare, timeout, holders=holders, source=text("source", source))
+        conditions = [ExpectedVersion(one.source, one.exactly) for one in response.conditions]
+        return ShareCheck(from_access(response.access), conditions)
+
     async def erase(
         self,
         *,
@@ -246,15 +283,21 @@ class AsyncLog:
         self._state.learn(response.log_identity, getattr(response, "head", 0))
         return response
 
+    async def _call_shares(self, method: Method, timeout: float | None, **fields: Any) -> Message:
+        try:
+            return await self._call(method, timeout, **fields)
+        except UnimplementedError as error:
+            raise UnimplementedError(_predates("shares")) from error
+
     @staticmethod
     def _conditional(
         events: Entries, expected_version: int | None, conditions: Iterable[Condition]
-    ) -> tuple[list[NewEvent | Timer], list[Condition]]:
+    ) -> tuple[list[Entry], list[Condition]]:
         entries = to_entries(events)
         required = collection("conditions", conditions, "conditions")
         if expected_version is None:
             return entries, required
-        sources = {getattr(entry, "source", "") for entry in entries}
+        sources = {getattr(entry, "source", "") for entry in entries if not isinstance(entry, Share)}
         if len(sources) != 1:
             raise invalid(
                 "expected_version", f"needs events of one source, not {len(sources)}; pass conditions instead"
@@ -263,7 +306,7 @@ class AsyncLog:
 
     def _append(
         self,
-        events: Sequence[NewEvent | Timer],
+        events: Sequence[Entry],
         conditions: Sequence[Condition],
         append_id: AppendId | None,
         reaction: Message | None,
@@ -285,10 +328,8 @@ class AsyncLog:
                     raise
                 await self._narrow_scopes(append, conditions, timeout)
             except InvalidArgumentError as error:
-                timers = (f"append.events[{i}].source" for i, event in enumerate(append.events) if event.timer.source)
-                if error.field in timers and "an event needs a source" in str(error):
-                    message = "this node predates timers: upgrade all nodes, then run 'varve cluster activate'"
-                    raise FailedPreconditionError(message) from error
+                if feature := _unsupported_feature(error, append):
+                    raise FailedPreconditionError(_predates(feature)) from error
                 raise
         if response.HasField("appended"):
             return from_appended(response.appended)
@@ -309,6 +350,18 @@ class AsyncLog:
                     if not event.is_missing:
                         raise conflict([FailedCondition(scope, 0, event.position)])
             append.conditions[index].CopyFrom(pb.Condition(**to_condition(Scope(scope.filter, head))))
+
+
+def _unsupported_feature(error: InvalidArgumentError, append: Message) -> str | None:
+    """A node that predates timers or shares takes one for an event without a source."""
+    for index, entry in enumerate(append.events):
+        if error.field == f"append.events[{index}].source" and "an event needs a source" in str(error):
+            return "shares" if entry.HasField("share") else "timers" if entry.timer.source else None
+    return None
+
+
+def _predates(feature: str) -> str:
+    return f"this node predates {feature}: upgrade all nodes, then run 'varve cluster activate'"
 
 
 def _optional(field: str, value: int | None) -> int | None:

@@ -7,9 +7,10 @@ from typing import Any, TypeAlias
 from uuid import UUID
 
 from .._errors import ConflictError, invalid
-from .._events import Entries, NewEvent, Timer, to_new_event
+from .._events import Entries, Entry, to_new_event
 from .._filters import Filter, to_filter
 from .._protocol import Message, pb
+from .._shares import ShareAccess
 from .._values import collection, from_timestamp, integer, text
 
 _MUST_EXIST = 1
@@ -39,6 +40,16 @@ class Scope:
 
 
 Condition: TypeAlias = ExpectedVersion | SourceExists | Scope
+
+
+@dataclass(frozen=True)
+class ShareCheck:
+    """What a caller's shares allow for a source."""
+
+    #: The highest access of the shares that cover it; "none" for a revoked user or client.
+    access: ShareAccess
+    #: Add these to an append that relies on the answer. They fail once any share of the caller has changed.
+    conditions: Sequence[ExpectedVersion]
 
 
 @dataclass(frozen=True)
@@ -76,17 +87,17 @@ class FailedCondition:
     position: int
 
 
-def to_entries(events: Entries) -> list[NewEvent | Timer]:
-    if isinstance(events, NewEvent | Timer):
+def to_entries(events: Entries) -> list[Entry]:
+    if isinstance(events, Entry):
         return [events]
     if not isinstance(events, Iterable) or isinstance(events, Mapping | str | bytes):
-        raise invalid("append.events", f"must be a NewEvent, a Timer or a list of them, but is {type(events).__name__}")
-    return collection("append.events", events, "NewEvent or Timer")
+        raise invalid(
+            "append.events", f"must be a NewEvent, a Timer, a Share or a list of them, but is {type(events).__name__}"
+        )
+    return collection("append.events", events, "NewEvent, Timer or Share")
 
 
-def to_append(
-    events: Sequence[NewEvent | Timer], conditions: Sequence[Condition], append_id: AppendId | None
-) -> Message:
+def to_append(events: Sequence[Entry], conditions: Sequence[Condition], append_id: AppendId | None) -> Message:
     return pb.Append(
         events=[to_new_event(f"append.events[{index}]", event) for index, event in enumerate(events)],
         conditions=[to_condition(condition) for condition in conditions],

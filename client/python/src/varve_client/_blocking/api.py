@@ -13,7 +13,7 @@ from .._append.types import Appended, AppendId, to_entries
 from .._client import AsyncClient
 from .._decide import AsyncDecider, AsyncDecision
 from .._errors import invalid
-from .._events import Entries, ErasureNotice, Event, NewEvent, Timer
+from .._events import Entries, Entry, ErasureNotice, Event
 from .._filters import Filter
 from .._groups.consumer import AsyncConsumer
 from .._groups.context import AsyncContext
@@ -39,13 +39,14 @@ class Decision:
 
     read = blocking(AsyncDecision.read)
     version = blocking(AsyncDecision.version)
+    has_share = blocking(AsyncDecision.has_share)
 
 
 Decider: TypeAlias = Callable[[Decision], Entries | None]
 
 
 def _on_caller(decider: Decider) -> AsyncDecider:
-    def decide(decision: AsyncDecision) -> list[NewEvent | Timer] | None:
+    def decide(decision: AsyncDecision) -> list[Entry] | None:
         decided = require_blocking(decider(Decision(decision)))
         # A generator's code must run on this thread too.
         return None if decided is None else to_entries(decided)
@@ -83,12 +84,14 @@ class Log:
     head = blocking(AsyncLog.head)
     version = blocking(AsyncLog.version)
     position_at = blocking(AsyncLog.position_at)
+    check_share = blocking(AsyncLog.check_share)
     erase = blocking(AsyncLog.erase)
     read = streaming(AsyncLog.read)
     subscribe = streaming(AsyncLog.subscribe)
     read_latest = streaming(AsyncLog.read_latest)
     list_sources = streaming(AsyncLog.list_sources)
     list_timers = streaming(AsyncLog.list_timers)
+    list_shares = streaming(AsyncLog.list_shares)
 
 
 class Logs:

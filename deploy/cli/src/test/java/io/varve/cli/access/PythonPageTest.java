@@ -57,6 +57,7 @@ class PythonPageTest {
               True
               {'account-1': 5}
               ['payment']
+              bob may read
               Opened {'owner': 'Ada'}
               followed version 4
               followed version 5

@@ -1,0 +1,73 @@
+"""Shares: access to a source prefix through gateways."""
+
+from dataclasses import KW_ONLY, dataclass
+from typing import Any, Literal, TypeAlias
+
+from ._errors import invalid
+from ._protocol import Message
+from ._values import at_most_one, text
+
+ShareAccess: TypeAlias = Literal["none", "read", "read_and_append"]
+
+_ACCESS: dict[int, ShareAccess] = {1: "none", 2: "read", 3: "read_and_append"}
+
+
+@dataclass(frozen=True)
+class Share:
+    """Gives either a user or a client access, or withdraws it, atomically with the append that it is part of.
+
+    A share is identified by its log, holder and prefix, and the newest one counts. Needs format level 7 and, with
+    access tokens, the right `share`.
+    """
+
+    #: Matched literally, so end it with a separator.
+    prefix: str
+    access: ShareAccess
+    _: KW_ONLY
+    #: Includes the issuer's `userPrefix`.
+    user: str | None = None
+    client: str | None = None
+
+    @staticmethod
+    def read(prefix: str, *, user: str | None = None, client: str | None = None) -> "Share":
+        return Share(prefix, "read", user=user, client=client)
+
+    @staticmethod
+    def read_and_append(prefix: str, *, user: str | None = None, client: str | None = None) -> "Share":
+        return Share(prefix, "read_and_append", user=user, client=client)
+
+    @staticmethod
+    def withdraw(prefix: str, *, user: str | None = None, client: str | None = None) -> "Share":
+        """Withdraws the share of exactly this prefix, if there is one."""
+        return Share(prefix, "none", user=user, client=client)
+
+
+def to_holders(**ids: object) -> list[dict[str, str]]:
+    holders = [{kind: text(kind, id)} for kind, id in ids.items() if id is not None]
+    if not holders:
+        raise invalid("user", "pass a user or a client that is not None")
+    return holders
+
+
+def to_holder(**ids: object) -> dict[str, str]:
+    at_most_one(**ids)
+    return to_holders(**ids)[0]
+
+
+def to_share(field: str, share: Share) -> dict[str, Any]:
+    if share.access not in _ACCESS.values():
+        raise invalid(f"{field}.access", f"must be 'none', 'read' or 'read_and_append', but is {share.access!r}")
+    return {
+        "holder": to_holder(user=share.user, client=share.client),
+        "prefix": text(f"{field}.prefix", share.prefix),
+        "access": "SHARE_ACCESS_" + share.access.upper(),
+    }
+
+
+def from_access(access: int) -> ShareAccess:
+    return _ACCESS.get(access, "none")
+
+
+def from_share(share: Message) -> Share:
+    holder = share.holder
+    return Share(share.prefix, from_access(share.access), user=holder.user or None, client=holder.client or None)

@@ -1,0 +1,105 @@
+import asyncio
+
+import pytest
+
+from varve_client import (
+    AsyncClient,
+    ConflictError,
+    FailedPreconditionError,
+    Filter,
+    InvalidArgumentError,
+    NewEvent,
+    Share,
+    Timer,
+    UnimplementedError,
+)
+from varve_client._errors import invalid
+
+DEVICE = "d" * 43
+EVENT = NewEvent("p/1/members", "Added")
+GIVE, WITHDRAW = Share.read("p/1/", user="ada"), Share.withdraw("p/1/", user="ada")
+
+
+def test_shares_are_listed_in_pages_and_erased_by_tag(client):
+    many = [Share.read_and_append(f"q/{n:04}/", client=DEVICE) for n in range(1001)]
+
+    assert client.append([EVENT, GIVE, *many], expected_version=0).versions == {EVENT.source: 1}
+
+    assert list(client.list_shares(client=DEVICE)) == many
+    assert list(client.list_shares("p/")) == [GIVE]
+    assert client.erase(filter=Filter(tags=["_varve/user:ada"]), reason="test").events == 1
+    assert list(client.list_shares()) == many
+
+
+def test_conditions_of_a_check_fail_after_a_withdrawal(client, settings):
+    async def main():
+        async with AsyncClient(**settings) as log:
+            await log.append(GIVE)
+            check = await log.check_share(EVENT.source, user="ada", client=DEVICE)
+            await log.append(WITHDRAW, conditions=check.conditions)
+            with pytest.raises(ConflictError):
+                await log.append(EVENT, conditions=check.conditions)
+            return check.access, (await log.check_share(EVENT.source, user="ada")).access
+
+    assert asyncio.run(main()) == ("read", "none")
+
+
+def test_decision_runs_again_if_the_callers_shares_change(client):
+    changes, answers = [WITHDRAW, GIVE], []
+
+    def decider(decision):
+        answers.append([decision.has_share("p/1/", access, user="ada") for access in ("read", "read_and_append")])
+        if changes:
+            client.append(changes.pop())
+        return Share.read("p/1/", user="bob") if answers[-1][0] else None
+
+    client.append(Share.read_and_append("p/1/", user="ada"))
+
+    assert client.decide(decider) is None
+    assert answers == [[True, True], [True, False], [False, False]]
+
+
+def test_repeated_reaction_does_not_restore_a_withdrawn_share(client):
+    client.append(EVENT)
+    group = client.group("g")
+    group.create(filter=Filter(types=["Added"]))
+
+    for expected in ([GIVE], []):
+        group.rewind("first")
+        group.consumer(lambda event, context: context.append(GIVE), until_idle=True).run()
+        assert list(client.list_shares()) == expected
+        client.append(WITHDRAW)
+
+
+def test_missing_or_misspelled_access_or_holder_is_rejected(client):
+    for field, call in [
+        ("append.events[0].access", lambda: client.append(Share("p/", "readonly", user="ada"))),
+        ("append.events[0].access", lambda: client.append(Share("p/", None, user="ada"))),
+        ("user", lambda: client.append(Share.read("p/"))),
+        ("client", lambda: client.append(Share.read("p/", user="ada", client=DEVICE))),
+        ("user", lambda: client.check_share("p/")),
+        ("user", lambda: list(client.list_shares(user=None))),
+        ("holder.user", lambda: list(client.list_shares(user=""))),
+        ("access", lambda: client.decide(lambda decision: decision.has_share("p/", "none", user="ada"))),
+    ]:
+        with pytest.raises(InvalidArgumentError) as raised:
+            call()
+        assert raised.value.field == field
+    assert client.head() == 0
+
+
+def test_node_that_predates_shares_gives_a_clear_error(client, monkeypatch):
+    async def append(*arguments):
+        raise invalid("append.events[1].source", "an event needs a source")
+
+    async def call(*arguments, **fields):
+        raise UnimplementedError("Method not found")
+
+    monkeypatch.setattr(client._core._appender, "append", append)
+    monkeypatch.setattr(client._core, "_call", call)
+
+    with pytest.raises(FailedPreconditionError, match="predates shares"):
+        client.append([Timer.cancel("s", "t"), GIVE])
+    for read in (lambda: client.check_share("p/", user="ada"), lambda: list(client.list_shares())):
+        with pytest.raises(UnimplementedError, match="predates shares"):
+            read()
