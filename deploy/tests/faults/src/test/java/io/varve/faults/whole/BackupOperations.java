@@ -125,6 +125,7 @@ final class BackupOperations {
     for (ExpectedLog log : world.logs.values()) {
       repeatErasures(log, recorded, markers(log.name));
       repeatTimerErasures(log, recorded, log.name);
+      new ShareOperations(world).replay(log, List.of(recorded));
       log.erased.forEach(event -> world.destroyed.add(event.marker()));
     }
     Checks.members(world);
@@ -172,6 +173,7 @@ final class BackupOperations {
         ExpectedLog log = saved.copy();
         log.cut(event -> event.recorded().isAfter(until));
         log.timers.changes.removeIf(change -> change.recorded().isAfter(until));
+        log.shares.changes.removeIf(change -> change.recorded().isAfter(until));
         world.logs.put(log.name, log);
       }
     }
@@ -296,6 +298,7 @@ final class BackupOperations {
       List<String> copied = markers(copy);
       log.cut(event -> event.position() > until);
       log.timers.changes.removeIf(change -> change.position() > until);
+      log.shares.changes.removeIf(change -> change.position() > until);
       List<Removals> known = List.of(recorded, world.unrecorded);
       known.forEach(removals -> repeatErasures(log, removals, copied));
       assertThat(copied)
@@ -305,9 +308,14 @@ final class BackupOperations {
       if (exact) {
         known.forEach(removals -> repeatTimerErasures(log, removals, copy));
         ExpectedLog same = log.copy(copy);
+        new ShareOperations(world).replay(same, known);
         Checks.reads(world.client(same), same);
         new WriteOperations(world).retryAll(same);
         new WriteOperations(world).react(same);
+      } else {
+        assertThat(ShareOperations.list(world.client.log(copy)))
+            .as("shares of a plain copy")
+            .isEmpty();
       }
       world.client.logs().drop(copy);
     }

@@ -2,6 +2,7 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
 import io.varve.cli.Cli;
 import io.varve.client.Event;
 import io.varve.client.Filter;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Compares the cluster with the model. */
 final class Checks {
@@ -36,14 +36,17 @@ final class Checks {
     assertThat(all.stream().filter(Event::isErased).map(Event::position))
         .as("stubs of %s", log.name)
         .containsExactlyElementsOf(
-            Stream.concat(
+            Streams.concat(
                     log
                         .where(one -> log.erased.contains(one) && !log.expired.contains(one))
                         .stream()
                         .map(Written::position),
                     log.timers.changes.stream()
                         .filter(log.timers.erased::contains)
-                        .map(Change::position))
+                        .map(Change::position),
+                    log.shares.changes.stream()
+                        .filter(log.shares.erased::contains)
+                        .map(ExpectedShares.Change::position))
                 .sorted()
                 .toList());
     try (Paged<PendingTimer> pending = client.listTimers()) {
@@ -54,6 +57,10 @@ final class Checks {
                   .map(one -> one.position() + " " + one.event().orElseThrow().id())
                   .toList());
     }
+    assertThat(ShareOperations.list(client))
+        .as("shares of %s", log.name)
+        .containsExactlyInAnyOrderElementsOf(
+            log.shares.current().stream().map(ExpectedShares.Change::share).toList());
     Filter tagged = Filter.tags("user:0");
     assertThat(World.read(client, ReadOptions.builder().filter(tagged)))
         .as("tagged events of %s", log.name)

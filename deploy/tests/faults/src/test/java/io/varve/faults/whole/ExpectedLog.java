@@ -44,6 +44,7 @@ final class ExpectedLog {
   final Set<Written> expired = new HashSet<>();
 
   final ExpectedTimers timers = new ExpectedTimers();
+  final ExpectedShares shares = new ExpectedShares();
 
   /** Appends of which a restore has cut retained events. */
   final List<AppendRequest> cut = new ArrayList<>();
@@ -69,6 +70,7 @@ final class ExpectedLog {
     copy.expired.addAll(expired);
     copy.skipped.addAll(skipped);
     copy.timers.copyFrom(timers);
+    copy.shares.copyFrom(shares);
     copy.rewoundTo = rewoundTo;
     return copy;
   }

@@ -88,6 +88,8 @@ final class MoveOperations {
             writes::park,
             new TimerOperations(world)::set,
             new TimerOperations(world)::fire,
+            new ShareOperations(world)::change,
+            new ShareOperations(world)::erase,
             removals::eraseSource,
             removals::eraseTag,
             removals::erasePosition,

@@ -40,6 +40,9 @@ final class RandomHistory {
     add(6, "set a timer", true, timers::set);
     add(2, "cancel a timer", true, timers::cancel);
     add(4, "fire a timer", true, timers::fire);
+    ShareOperations shares = new ShareOperations(world);
+    add(12, "change shares", true, shares::change);
+    add(2, "erase shares", true, shares::erase);
     add(3, "create a log", true, log -> writes.createLog());
     add(3, "schema", true, writes::schema);
     add(3, "react", true, writes::react);
@@ -69,9 +72,7 @@ final class RandomHistory {
       try {
         new RandomHistory(world, directory).run(steps);
       } catch (AssertionError | IOException | RuntimeException e) {
-        throw new AssertionError(
-            "-Dvarve.faults.seed=" + seed + " fails after:\n" + String.join("\n", world.transcript),
-            e);
+        throw world.failure(seed, e);
       }
     }
   }

@@ -8,10 +8,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Erasures and drops, as a restore must repeat them. */
+/** Erasures, drops and withdrawals, as a restore must repeat them. */
 final class Removals {
   final Set<Written> erased = new HashSet<>();
   final Set<Change> erasedTimers = new HashSet<>();
+  final Set<ExpectedShares.Change> erasedShares = new HashSet<>();
+  final Set<ExpectedShares.Change> shareChanges = new HashSet<>();
   final Set<String> dropped = new HashSet<>();
 
   /** Expired events that an erasure matched but could not know, with its reason. */
@@ -23,11 +25,15 @@ final class Removals {
   void moveTo(Removals other) {
     other.erased.addAll(erased);
     other.erasedTimers.addAll(erasedTimers);
+    other.erasedShares.addAll(erasedShares);
+    other.shareChanges.addAll(shareChanges);
     other.dropped.addAll(dropped);
     other.toRepeat.putAll(toRepeat);
     other.wholeSources.putAll(wholeSources);
     erased.clear();
     erasedTimers.clear();
+    erasedShares.clear();
+    shareChanges.clear();
     dropped.clear();
     toRepeat.clear();
     wholeSources.clear();

@@ -33,7 +33,7 @@ final class World implements AutoCloseable {
   final SplittableRandom random;
   final Map<String, ExpectedLog> logs = new TreeMap<>();
 
-  /** The erasures and drops that no backup has recorded yet. */
+  /** The removals that no backup has recorded yet. */
   final Removals unrecorded = new Removals();
 
   /** Markers that no file may have after a purge. */
@@ -94,6 +94,11 @@ final class World implements AutoCloseable {
 
   void note(Object... words) {
     transcript.add(Stream.of(words).map(String::valueOf).collect(Collectors.joining(" ")));
+  }
+
+  AssertionError failure(long seed, Throwable cause) {
+    return new AssertionError(
+        "-Dvarve.faults.seed=" + seed + " fails after:\n" + String.join("\n", transcript), cause);
   }
 
   Cli.Result run(String... arguments) {
