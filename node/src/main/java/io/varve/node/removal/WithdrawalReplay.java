@@ -12,6 +12,7 @@ import io.varve.proto.v1.Share;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.StoredShares;
@@ -32,6 +33,14 @@ final class WithdrawalReplay {
   private record RecordId(long position, long recordedMicros) {}
 
   private record Link(RecordId replaced, RecordId by, int access) {}
+
+  /**
+   * A current share.
+   *
+   * @param leastAccess since a link's history forked from the restored one. A reduction to this has
+   *     been applied before, and the share may have been raised again
+   */
+  private record Restored(Share share, int leastAccess) {}
 
   private static final SystemRecords<List<Link>> LINKS =
       new SystemRecords<>(
@@ -85,19 +94,23 @@ final class WithdrawalReplay {
       return 0;
     }
     // For each record that the log lacks, the restored share that it succeeds.
-    Map<RecordId, Share> successors = new HashMap<>();
+    Map<RecordId, Restored> successors = new HashMap<>();
     Map<Share, Integer> reduced = new LinkedHashMap<>();
     // Keys sort by the replacing position, so each link follows the one that leads to it.
     LINKS
         .all(core.reader(), name + " ")
         .flatMap(List::stream)
+        .filter(link -> find(log, link.by).isEmpty())
         .forEachOrdered(
             link -> {
-              Share share = current(log, link.replaced).orElse(successors.get(link.replaced));
-              if (share != null) {
-                successors.put(link.by, share);
-                if (link.access < share.getAccessValue()) {
-                  reduced.merge(share, link.access, Math::min);
+              Restored restored =
+                  find(log, link.replaced)
+                      .flatMap(record -> follow(log, record))
+                      .orElse(successors.get(link.replaced));
+              if (restored != null) {
+                successors.put(link.by, restored);
+                if (link.access < restored.leastAccess) {
+                  reduced.merge(restored.share, link.access, Math::min);
                 }
               }
             });
@@ -114,11 +127,33 @@ final class WithdrawalReplay {
     return reduced.size();
   }
 
-  private static Optional<Share> current(LogReader log, RecordId id) {
+  private static Optional<StoredEvent> find(LogReader log, RecordId id) {
     return log.event(id.position) instanceof StoredEvent record
             && record.recordedMicros() == id.recordedMicros
-            && log.newestOfKey(record.source(), record.key()) == id.position
-        ? new StoredShares(log).decode(record)
+        ? Optional.of(record)
         : Optional.empty();
+  }
+
+  /** What has become of a record's share in the restored log; empty if it has ended. */
+  private static Optional<Restored> follow(LogReader log, StoredEvent record) {
+    StoredShares shares = new StoredShares(log);
+    Optional<Share> current =
+        shares.decode(record).flatMap(any -> shares.current(record.source(), record.key()));
+    if (current.isEmpty()) {
+      return Optional.empty();
+    }
+    int least = Integer.MAX_VALUE;
+    long last = log.newestOfKey(record.source(), record.key());
+    try (EventCursor records =
+        log.source(record.source(), record.version(), LogReader.Direction.FORWARD)) {
+      for (long position = 0; position < last; ) {
+        StoredEvent next = records.next().orElseThrow();
+        position = next.position();
+        if (next.key().equals(record.key())) {
+          least = Math.min(least, shares.decode(next).map(Share::getAccessValue).orElse(0));
+        }
+      }
+    }
+    return Optional.of(new Restored(current.get(), least));
   }
 }

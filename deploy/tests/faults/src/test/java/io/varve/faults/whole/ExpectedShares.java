@@ -60,4 +60,12 @@ final class ExpectedShares {
     erased.addAll(covered);
     return covered;
   }
+
+  /** Whether a change gives less than a share has had since their last common record. */
+  boolean reduces(Change later, Change record) {
+    return !erased.contains(record)
+        && later.share.access().compareTo(record.share.access()) < 0
+        && (record.isOrPrecedes(later)
+            || record.previous.filter(older -> reduces(later, older)).isPresent());
+  }
 }

@@ -86,10 +86,9 @@ final class ShareOperations {
     for (Change restored : log.shares.current()) {
       known.stream()
           .flatMap(removals -> removals.shareChanges.stream())
-          .filter(restored::isOrPrecedes)
+          .filter(later -> log.shares.reduces(later, restored))
           .map(Change::share)
           .min(Comparator.comparing(Share::access))
-          .filter(least -> !least.equals(restored.share()))
           .ifPresent(
               least -> {
                 Event record = newestRecord(log, least);

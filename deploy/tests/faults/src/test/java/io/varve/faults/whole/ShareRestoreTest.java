@@ -94,6 +94,23 @@ class ShareRestoreTest {
   }
 
   @Test
+  void withdrawalReachesAForkThatRepeatedTheShareButNotOneGivenAfterItsReplay() throws IOException {
+    String first = backUp();
+    append(tenant(), GIVEN);
+    String repeated = backUp();
+    world.restore(List.of(target, first));
+    append(tenant(), WITHDRAWN);
+    backUp();
+
+    world.restore(List.of(target, repeated));
+    assertShares(LOG, KEPT);
+
+    append(tenant(), GIVEN);
+    world.restore(List.of(target, backUp()));
+    assertShares(LOG, GIVEN, KEPT);
+  }
+
+  @Test
   void withdrawalOfAShareThatARestoreReducedHolds() throws IOException {
     String before = backUp();
     append(tenant(), REDUCED);
