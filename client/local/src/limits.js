@@ -8,7 +8,8 @@ const LIMITS = Object.freeze({
   pageEvents: 1000, // events asked for in one page of a pull
   answerBytes: 32 * 1024 * 1024, // a JSON answer
   sseBytes: 16 * 1024 * 1024, // one message of a stream
-  sources: 64, // sources that one stream follows
+  sources: 1024, // sources that one stream follows
+  releasedSources: 64, // the same at a gateway before 0.6
   keptLanded: 1000, // landed events kept for the cached state of a source that nobody has open
   keptIntents: 1000, // decided intents; older ones are forgotten
   listReplay: 10_000, // missed events that a list replays before it loads a snapshot instead

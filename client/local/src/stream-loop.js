@@ -106,7 +106,10 @@ class StreamLoop {
       } catch (error) {
         if (signal.aborted) break;
         if (error.code === 'ABORTED' || error.code === 'RESTART') continue;
-        if (!this.#findRefused(sources, error)) this.#host.syncFailed('stream', asVarveError(error, 'NETWORK', 'the stream broke'));
+        if (exceedsStreamLimit(error, sources.length)) {
+          this.#host.gateway.moveOn();
+          this.#host.syncFailed('stream', new VarveError('TOO_MANY_SOURCES', `the gateway or a proxy rejects a stream of ${sources.length} sources and lists: ${error.detail}`, error));
+        } else if (!this.#findRefused(sources, error)) this.#host.syncFailed('stream', asVarveError(error, 'NETWORK', 'the stream broke'));
         await this.#hurry.wait(signal, this.#host.delayAfter(error, this.#backoff));
       }
     }
@@ -218,6 +221,12 @@ class StreamLoop {
         throw new VarveError(data.code ?? 'NETWORK', data.detail ?? 'the stream failed', data);
     }
   }
+}
+
+/** Whether a stream was rejected for its size. Some proxies answer a long request line with a bare 400. */
+function exceedsStreamLimit({ status, code, field }, count) {
+  if (status === 414 || status === 431) return true;
+  return status === 400 && count > LIMITS.releasedSources && (code === 'HTTP_400' || ['source', 'under', 'query'].includes(field));
 }
 
 /** What one piece of a stream brought. */

@@ -630,8 +630,9 @@ scenario('bad events and options get errors that name the field', async (gateway
   await assert.rejects(openVarve({ gateway: '', store: memoryStore() }), { field: 'gateway' });
   await assert.rejects(openVarve({ gateway: 'http://h', name: '', store: memoryStore() }), { field: 'name' });
   await assert.rejects(openVarve({ gateway: 'http://h' }), { field: 'store' });
-  for (let n = 0; n < 63; n++) varve.source('s' + n);
-  assert.throws(() => varve.source('one too many'), /at most 64/);
+  varve.simulateOffline(true);
+  for (let n = 0; n < 1023; n++) varve.source('s' + n);
+  assert.throws(() => varve.source('one too many'), /at most 1024/);
   assert.equal(gateway.head, 0);
   assert.equal(source.pending, 0);
 });
