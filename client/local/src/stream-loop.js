@@ -121,6 +121,8 @@ class StreamLoop {
     if (!refusesSource(error) && error.code !== 'EVENTS_MISSING') return false;
     const again = this.#refused === JSON.stringify(sources);
     this.#refused = JSON.stringify(sources);
+    // A frozen tab would never take back its denied source, so all tabs announce theirs again.
+    this.#tabs.clear();
     this.#host.publish({ t: 'refused', sources });
     return !again;
   }
