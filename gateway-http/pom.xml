@@ -133,7 +133,7 @@
                       gateway.js, intent-record.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
                       places.js, users.js, pace.js,
                       folds.js, list-fold.js, own-types.js, scope.js, expiry-checks.js, source-view.js, sent-events.js, push-loop.js, stream-loop.js,
-                      tabs.js, facade.js, held-entries.js, append-queue.js, sleep-watch.js,
+                      tabs.js, grants.js, facade.js, held-entries.js, append-queue.js, sleep-watch.js,
                       intent-body.js, intents.js, verdicts.js, varve.js, open.js"/>
                   <filterchain>
                     <linecontainsregexp negate="true">

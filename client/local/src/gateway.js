@@ -56,7 +56,7 @@ class Gateway {
   #fetchingToken = null;
   #renewable = null; // the newest token that came with a login: a newer login lets it last longer
   #closing = new AbortController();
-  #plainUntil = 0; // so long, the gateway is taken to be of a release without the optional parameters
+  #plainUntil = {}; // by feature: so long, the gateway is taken to be of a release without the optional parameters
 
   constructor({ bases, log, fetch, identity, timing, cookie, login }) {
     this.#login = login;
@@ -85,14 +85,14 @@ class Gateway {
     );
   }
 
-  /** Sends a request with parameters that only make the answer smaller; again without them to a gateway that does not know them. */
-  async preferring(optional, send) {
-    if (Date.now() < this.#plainUntil) return send({});
+  /** Sends a request with optional parameters; again without them to a gateway that does not know them. */
+  async preferring(optional, send, feature = 'omissions') {
+    if (Date.now() < this.#plainUntil[feature]) return send({});
     try {
       return await send(optional);
     } catch (error) {
       if (error.status !== 400 || !Object.hasOwn(optional, error.field)) throw error;
-      this.#plainUntil = Date.now() + LIMITS.retryAfterMs;
+      this.#plainUntil[feature] = Date.now() + LIMITS.retryAfterMs;
       return send({});
     }
   }

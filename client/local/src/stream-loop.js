@@ -19,6 +19,7 @@ class StreamLoop {
   #connection = null;
   #restreaming = null;
   #refused = ''; // the sources of the last stream, if it was refused for one of them
+  #grantsTag; // the last one that a gateway reported
   #interrupted = false; // the last stream ended for another reason than a change of sources
 
   constructor(host) {
@@ -67,6 +68,11 @@ class StreamLoop {
 
   get isOpen() {
     return this.#connection?.open ?? false;
+  }
+
+  /** Undefined unless the stream would report a change. */
+  get grantsTag() {
+    return this.isOpen && this.#connection.reportsGrants ? this.#grantsTag : undefined;
   }
 
   #changed() {
@@ -139,9 +145,13 @@ class StreamLoop {
       this.#cursor = this.#wanted().after;
       const { gateway, sent } = this.#host;
       const { selection, parts } = streamParameters(sources);
-      const body = await gateway.preferring({ ...parts, ...sent.parameters }, (optional) =>
-        gateway.stream({ ...selection, after: this.#cursor, logIdentity, ...optional }, limit.signal),
-      );
+      const open = ({ grants }) => {
+        connection.reportsGrants = grants !== undefined;
+        return gateway.preferring({ ...parts, ...sent.parameters }, (optional) =>
+          gateway.stream({ ...selection, after: this.#cursor, logIdentity, grants, ...optional }, limit.signal),
+        );
+      };
+      const body = await gateway.preferring({ grants: this.#grantsTag ?? 'unknown' }, open, 'grants');
       const reader = body.getReader();
       const chunk = new ChunkOfStream();
       const parser = new SseParser({
@@ -169,6 +179,10 @@ class StreamLoop {
         await sent.complete(chunk.events, limit.signal);
         if (limit.signal.aborted) throw new VarveError('ABORTED', 'the stream was ended');
         this.#publish(chunk, logIdentity);
+        if (chunk.grantsTag !== undefined && chunk.grantsTag !== this.#grantsTag) {
+          this.#grantsTag = chunk.grantsTag;
+          this.#host.statusChanged();
+        }
         if (chunk.renew) this.#host.gateway.renewToken();
         chunk.renew = false;
         end = chunk.end;
@@ -237,6 +251,7 @@ class ChunkOfStream {
   #to = 0;
   #caughtUp = false;
   hello = null;
+  grantsTag;
   renew = false;
   end = null;
 
@@ -256,6 +271,9 @@ class ChunkOfStream {
         break;
       case 'hello':
         this.hello = value;
+        break;
+      case 'grants':
+        this.grantsTag = value.tag;
         break;
       case 'renew':
         this.renew = true;

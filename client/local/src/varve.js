@@ -3,6 +3,7 @@ import { asVarveError, closedError, invalid, plainError, refusesSource, VarveErr
 import { eventBody, name } from './event-body.js';
 import { facade } from './facade.js';
 import { ownEvent } from './folds.js';
+import { GrantsView } from './grants.js';
 import { HeldEntries } from './held-entries.js';
 import { intentBody } from './intent-body.js';
 import { Intents } from './intents.js';
@@ -29,6 +30,7 @@ class Varve {
   #onSignOut;
   #tabs;
   #views = new Set();
+  #grants = null;
   #appends;
   #sleep;
   #reloading = null;
@@ -55,6 +57,7 @@ class Varve {
   #simulated = false;
   #closing = null;
   logIdentity = null;
+  grantsTag; // as the leading tab's stream reports it
 
   constructor({ store, identity, gateway, timing, limits, onError, onRejected, whenRejected, overlay, insecure, name, id, places, users, onLog, onClose, onSignOut }) {
     this.store = store;
@@ -161,6 +164,11 @@ class Varve {
     const open = new Set([...this.#views].map((view) => view.scope.id)).add(scope.id);
     if (open.size > LIMITS.sources) throw invalid(isList ? 'prefix' : 'source', `at most ${LIMITS.sources} sources can be open: close one first`);
     return facade(this.openView(scope, options));
+  }
+
+  grants() {
+    if (this.#closing !== null) throw closedError();
+    return facade((this.#grants ??= new GrantsView(this, this.#stop.signal)));
   }
 
   async intend(wish) {
@@ -706,6 +714,7 @@ class Varve {
 
   #wakeViews() {
     for (const view of this.#views) view.wake();
+    this.#grants?.wake();
     this.verdicts.wake();
   }
 
@@ -762,6 +771,10 @@ class Varve {
     queueMicrotask(() => {
       this.#statusQueued = false;
       if (this.#stream !== null) this.#computeSync();
+      if (this.grantsTag !== this.#sync.grantsTag) {
+        this.grantsTag = this.#sync.grantsTag;
+        if (this.grantsTag !== undefined) this.#wakeViews(); // a denied view may be allowed now
+      }
       const status = this.#computeStatus();
       this.#checkDrained();
       if (JSON.stringify(status) === JSON.stringify(this.#status)) return;
@@ -781,6 +794,7 @@ class Varve {
       idle: this.#stream.isIdle,
       error: plainError(error),
       knowsScopes: true,
+      grantsTag: this.#stream.grantsTag,
     };
     if (JSON.stringify(this.#sync) !== before) this.#tabs.post({ t: 'sync', sync: this.#sync });
   }

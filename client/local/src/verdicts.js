@@ -26,7 +26,7 @@ function verdictFields({ type, key, data, position }, log) {
 class Verdicts {
   #host;
   #intents;
-  /** @type {any} the source of verdicts; opened with the first intent */
+  /** @type {any} the source of verdicts; opened with the first intent, or for grants */
   #view = null;
   #wake = new Wakeup();
   #stop = new AbortController();
@@ -43,13 +43,17 @@ class Verdicts {
 
   /** Intents have changed, or the network is back. */
   wake() {
-    if (this.#view === null && this.#intents.records.size > 0 && !this.#stop.signal.aborted) {
+    if (this.#intents.records.size > 0) this.follow();
+    this.#wake.raise();
+  }
+
+  follow() {
+    if (this.#view === null && !this.#stop.signal.aborted) {
       // The view keeps only its position: the verdicts go into the intents' records.
       this.#view = this.#host.openView(new Scope(this.source), { reduce: () => null, initial: null, cacheAs: '_varve/position', holdsEvents: false });
       this.#view.onChange(() => this.#wake.raise());
       this.#askWhenInDoubt();
     }
-    this.#wake.raise();
   }
 
   close() {

@@ -50,7 +50,7 @@ async function run(part, scope) {
 
 test('every piece of JavaScript on the page is run', () => {
   const all = [...PAGE.matchAll(/^```js$/gm)].length;
-  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|rejected) -->\n```js$/gm)].length;
+  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|grants|rejected) -->\n```js$/gm)].length;
   assert.equal(named, all);
 });
 
@@ -80,6 +80,13 @@ test('a list, and part of a source', async () => {
   for (const key of ['4:2', '5:1']) gateway.append({ source: 'board/main', type: 'Drawn', key });
   const varve = await openVarve();
   assert.deepEqual([...new Set(await run('list', { varve }))], ['job/17: Mend the roof', 'job/18: Paint the fence', '4:2']);
+  await varve.close();
+});
+
+test('grants and shares', async () => {
+  gateway.setShares('projects/7/');
+  const varve = await openVarve();
+  assert.deepEqual(await run('grants', { varve }), ['projects/7/: read']);
   await varve.close();
 });
 

@@ -19,6 +19,7 @@ export class FakeGateway {
   refusedClients = new Map(); // client id → problem code
   streams = new Set();
   requests = [];
+  shares = []; // listed for every caller, and not enforced
   unknownParameters = []; // as of a gateway of an earlier release
   heartbeatMs = 0;
   pageEvents = 1000;
@@ -135,6 +136,15 @@ export class FakeGateway {
     }
   }
 
+  setShares(...prefixes) {
+    this.shares = prefixes.map((prefix) => ({ prefix, access: 'read' }));
+    for (const stream of this.streams) this.#sendGrantsTag(stream);
+  }
+
+  #sendGrantsTag(stream) {
+    if (stream.query.has('grants')) this.#send(stream, `event: grants\ndata: ${json({ tag: json(this.shares) })}\n\n`);
+  }
+
   revokeTokens() {
     this.tokens.clear();
   }
@@ -200,6 +210,8 @@ export class FakeGateway {
         const numbers = this.origins.get(`${caller} ${seen.parameters.bufferId}`) ?? [];
         return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents: this.lostEvents });
       }
+      case 'GET /v1/grants':
+        return this.#answer(response, { tag: json(this.shares), read: ['*'], append: ['*'], shares: this.shares });
       case 'GET /v1/events':
         return this.#page(seen.parameters, response);
       case 'GET /v1/latest':
@@ -346,6 +358,7 @@ export class FakeGateway {
       return response.end();
     }
     this.#feed(stream);
+    this.#sendGrantsTag(stream);
     if (this.heartbeatMs > 0) {
       const timer = setInterval(() => this.#send(stream, ': heartbeat\n\n'), this.heartbeatMs);
       response.on('close', () => clearInterval(timer));

@@ -39,6 +39,7 @@ await useList(varve, 'job/').append('job/1', event);
 const counted: number = useSource(varve, 's', { keyPrefix: 'a', reduce: (n: number) => n + 1, initial: 0 }).state + useStatus(varve).pending;
 console.log(counted, useSource(varve, 's').state.get('k')?.data);
 console.log(useIntents(varve)[0]?.state, useStatus(null).state, useSource(undefined, 's').ready);
+varve.grants().onChange(({ state: grants, error }) => console.log(grants?.shares[0]?.access === 'read', error?.code));
 
 // @ts-expect-error a list's append names the source
 await varve.list('job/').append(event);

@@ -45,6 +45,7 @@ final class ConsoleGateways {
                 IdentityOptions.keys(signingKeys)
                     .withCreateSigningKeys(true)
                     .withSelfRegistration(true)
+                    .withShareable(List.of("projects/"))
                     .withAdministrators(Set.of(administrators)))
             .withListen(Ports.awaitFree(port)));
   }

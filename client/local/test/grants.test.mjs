@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { eventually, FAST } from './fake-gateway.mjs';
+import { journalIn, OFFLINE, scenario } from './scenario.mjs';
+
+/** With these timings only the stream can cause a refresh. */
+const NO_POLLING = { timing: { ...FAST, backoffMinMs: 2 ** 30, backoffMaxMs: 2 ** 30 } };
+
+const problem = (status, code, field) => ({ status, headers: { 'content-type': 'application/problem+json' }, body: JSON.stringify({ code, field, detail: code }) });
+const prefixes = (grants) => grants.state?.shares.map(({ prefix }) => prefix).join();
+const streaming = (gateway, count) => eventually(`a stream of ${count}`, () => [...gateway.streams].some(({ sources }) => sources.size === count));
+
+async function assertLive(gateway, view) {
+  const position = gateway.append({ source: view.source, type: 'T', key: 'k' });
+  await eventually('the event arrives', () => view.state.get('k')?.position === position);
+}
+
+scenario('grants follow the stream, open offline, and are deleted by signOut', async (gateway, open, root) => {
+  const varve = await open('a', NO_POLLING);
+  const grants = varve.grants();
+  const changes = [];
+  grants.onChange((change) => changes.push(prefixes(change)));
+  await streaming(gateway, 1);
+  gateway.setShares('projects/7/');
+  await eventually('the share arrives', () => prefixes(grants) === 'projects/7/');
+  assert.deepEqual(changes, ['', 'projects/7/']);
+  await varve.close();
+  assert.throws(() => varve.grants(), { code: 'CLOSED' });
+
+  const offline = await open('a', OFFLINE);
+  await offline.grants().ready;
+  assert.deepEqual(offline.grants().state, grants.state);
+  await offline.signOut();
+  assert.doesNotMatch(journalIn(join(root, 'a')), /projects/);
+  const next = (await open('a', OFFLINE)).grants();
+  await next.ready;
+  assert.equal(next.state, undefined);
+});
+
+scenario('a released gateway keeps syncing and leaves the known grants', async (gateway, open) => {
+  gateway.unknownParameters = ['grants'];
+  const varve = await open('a');
+  const grants = varve.grants();
+  await streaming(gateway, 1);
+  assert.ok([...gateway.streams][0].query.has('ownBuffer'), 'the other optional parameters stay');
+  gateway.setShares('projects/7/');
+  await eventually('polling finds the share, as in a mixed fleet', () => prefixes(grants) === 'projects/7/');
+
+  gateway.fault = ({ path }) => path === '/v1/grants' && problem(404, 'NOT_FOUND');
+  await eventually('the view has the error', () => grants.error?.code === 'NOT_FOUND');
+  await assertLive(gateway, varve.source('s'));
+  assert.deepEqual([prefixes(grants), varve.status.error], ['projects/7/', undefined]);
+  gateway.fault = () => null;
+  await eventually('the error ends', () => grants.error === undefined);
+});
+
+scenario('a denied view retries when a share arrives', async (gateway, open) => {
+  gateway.fault = ({ parameters }) => parameters.under && gateway.shares.length === 0 && problem(403, 'PERMISSION_DENIED');
+  const varve = await open('a', NO_POLLING);
+  varve.source('own');
+  await streaming(gateway, 1);
+  const project = varve.list('projects/7/');
+  await eventually('it is denied', () => project.error);
+  gateway.setShares('projects/7/');
+  await eventually('it recovers', () => project.caughtUp && project.error === undefined);
+});
+
+for (const [limit, answer] of Object.entries({ gateway: problem(400, 'INVALID_ARGUMENT', 'source'), 'request line': { status: 414 }, proxy: { status: 400 } })) {
+  scenario(`too many sources for the ${limit} are an error until some close`, async (gateway, open) => {
+    const fetchLimited = (url, init) => (new URL(url).searchParams.getAll('source').length > 64 ? new globalThis.Response(answer.body, answer) : fetch(url, init));
+    const varve = await open('a', { fetch: fetchLimited });
+    const views = Array.from({ length: 70 }, (_, n) => varve.source(`s${n}`));
+    await eventually('the error shows', () => varve.status.error?.code === 'TOO_MANY_SOURCES');
+    await views[0].append({ type: 'T' });
+    await varve.drained();
+    assert.equal(gateway.requests.filter(({ path }) => path === '/v1/events').length, 0, 'no view reloads');
+    for (const view of views.slice(64)) view.close();
+    await eventually('the error ends', () => varve.status.state === 'online');
+    await assertLive(gateway, views[0]);
+  });
+}
