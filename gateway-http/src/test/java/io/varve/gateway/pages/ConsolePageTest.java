@@ -12,6 +12,7 @@ import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
 import io.varve.client.Rule;
 import io.varve.client.SchemaMode;
+import io.varve.client.Share;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionStream;
 import io.varve.client.Timer;
@@ -274,6 +275,56 @@ class ConsolePageTest {
       there.open("/event/" + erased, "Event " + erased).awaitText("#view .notice", "was erased");
       assertThat(there.text("#view")).doesNotContain("live write", "no payload");
       eraseUnderAFilteredTail(there, log);
+    }
+  }
+
+  @Test
+  void sharesArePagedAndOnlyAdministratorsChangeThem() {
+    String tablet = "t".repeat(43);
+    AppendRequest.Builder shares = AppendRequest.builder().share(Share.with(HOSTILE).read(HOSTILE));
+    for (int i = 0; i < 51; i++) {
+      shares.share(Share.withClient(tablet).read("paged/" + i + "/"));
+    }
+    client.append(shares.build()).orThrow();
+    page.open("/shares?under=%3C", "Shares").awaitText(".shares tbody", HOSTILE);
+    page.assertNothingInjected();
+    page.open("/shares?client=" + tablet, "Shares").awaitCount(".shares tbody tr", 50);
+    page.click(".shares a", "Next page");
+    page.awaitCount(".shares tbody tr", 1);
+    page.click(".shares button", "Withdraw");
+    page.awaitText(".shares .notice", "identity.administrators");
+  }
+
+  @Test
+  void administratorGivesAndWithdrawsShares() {
+    Path signingKeys = directory.resolve("signing-keys.json");
+    int port = Ports.reserve();
+    client
+        .append(
+            AppendRequest.builder()
+                .share(Share.with("alice").read("boards/1/"))
+                .share(Share.with("bob").read("projects/7/"))
+                .build())
+        .orThrow();
+    try (Gateway keys =
+        ConsoleGateways.keys(
+            nodes, signingKeys, port, letThisBrowserIn(nodes, client, signingKeys, port))) {
+      ConsolePage there = new ConsolePage(browser, keys.uri()).open("/shares", "Shares");
+      there.type("With id", "alice");
+      there.click(".shares button", "Filter");
+      there.awaitCount(".shares tbody tr", 1);
+      there.type("Id", "alice");
+      there.type("Prefix", "projects/7/");
+      there.type("Access", "readAndAppend");
+      there.click(".shares button", "Share");
+      there.awaitText(".shares tbody", "Read and append");
+      assertThat(there.texts(".shares td:has(.badge)")).containsExactly("boards/1/ not shareable");
+      browser.screenshot("console-shares");
+      browser.look(Browser.Look.phone());
+      there.assertFits("shares on a phone");
+      there.click(".shares tr:has(.badge) button", "Withdraw");
+      there.awaitCount(".shares tbody tr", 1);
+      assertThat(there.text(".shares tbody")).contains("projects/7/");
     }
   }
 

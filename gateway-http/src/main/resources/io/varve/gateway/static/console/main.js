@@ -18,12 +18,13 @@ import * as health from './views/health.js';
 import * as log from './views/log.js';
 import * as logs from './views/logs.js';
 import * as overview from './views/overview.js';
+import * as shares from './views/shares.js';
 import * as source from './views/source.js';
 import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
 import * as timers from './views/timers.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, timers, schemas, rules, clients, erase, access };
+const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, timers, schemas, rules, clients, shares, erase, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
@@ -160,7 +161,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', d: 'timers', m: 'schemas', u: 'rules', c: 'clients', e: 'erase', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', d: 'timers', m: 'schemas', u: 'rules', c: 'clients', p: 'shares', e: 'erase', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {

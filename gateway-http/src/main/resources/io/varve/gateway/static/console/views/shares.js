@@ -1,0 +1,100 @@
+// @ts-check
+// The shares of the chosen log, which an administrator gives and withdraws here.
+import { field, h, label, link, replace, toast } from '../dom.js';
+import { table } from '../table.js';
+
+/** @typedef {{user?: string, client?: string, prefix: string, access: string}} Share */
+
+const PAGE = 50;
+const HOLDERS = { user: 'User', client: 'Client' };
+/** @type {Record<string, string>} */
+const ACCESS = { read: 'Read', readAndAppend: 'Read and append' };
+
+/**
+ * @param {Record<string, string>} options
+ * @param {string} [selected]
+ */
+const select = (options, selected) => h('select', {}, Object.entries(options).map(([value, text]) => h('option', { value, selected: value === selected }, text)));
+
+/**
+ * @param {Record<string, HTMLElement>} inputs by label
+ * @param {string} action
+ * @param {() => unknown} submit
+ */
+function form(inputs, action, submit) {
+  /** @param {Event} event */
+  const onsubmit = (event) => {
+    event.preventDefault();
+    submit();
+  };
+  return h('form', { class: 'row', onsubmit }, Object.entries(inputs).map(([name, input]) => field(name, input).element), h('button', { class: 'button' }, action));
+}
+
+/** @param {Record<string, string | null>} filter */
+function filterForm({ user, client, under }) {
+  const kind = select(HOLDERS, client ? 'client' : 'user');
+  const [id, prefix] = [client ?? user, under].map((value) => h('input', { type: 'search', value, spellcheck: 'false' }));
+  return form({ 'Held by': kind, 'With id': id, 'Prefix begins with': prefix }, 'Filter', () => location.assign(link('shares', { [kind.value]: id.value.trim(), under: prefix.value })));
+}
+
+/** @param {(share: Share) => unknown} save */
+function shareForm(save) {
+  const [kind, access] = [select(HOLDERS), select(ACCESS)];
+  const input = () => h('input', { type: 'text', required: true, spellcheck: 'false' });
+  const [id, prefix] = [input(), input()];
+  return form({ 'Share with': kind, Id: id, Prefix: prefix, Access: access }, 'Share', () => save({ [kind.value]: id.value.trim(), prefix: prefix.value, access: access.value }));
+}
+
+/** @param {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} context */
+export function show({ api, query, signal, fail }) {
+  const filter = { user: query.get('user'), client: query.get('client'), under: query.get('under') };
+  const list = h('div', { class: 'card' });
+  const hint = h('p', { class: 'fine' });
+  const problem = h('div');
+
+  const view = {
+    /** @param {Share} share */
+    async save(share) {
+      try {
+        await api.exchange('POST', 'shares', { query: share, signal });
+        toast(share.access === 'none' ? 'The share is withdrawn.' : 'The share is saved.');
+        await view.load();
+      } catch (error) {
+        if (signal.aborted) return;
+        replace(problem, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message))).scrollIntoView({ block: 'center' });
+      }
+    },
+
+    /**
+     * @param {Share} share
+     * @param {string[]} shareable
+     */
+    row: (share, shareable) => [
+      label(share.user ?? share.client), share.user ? HOLDERS.user : HOLDERS.client,
+      [label(share.prefix), ' ', !shareable.some((prefix) => share.prefix.startsWith(prefix)) && h('span', { class: 'badge warn' }, 'not shareable')],
+      ACCESS[share.access], h('button', { type: 'button', class: 'button', onclick: () => view.save({ ...share, access: 'none' }) }, 'Withdraw'),
+    ],
+
+    async load() {
+      try {
+        /** @type {Share[]} */
+        const shares = [];
+        let page = { shares, shareable: [], more: true, next: query.get('after') };
+        // A node bounds the work per request, so a page can be short or empty although more follow.
+        while (page.more && shares.length < PAGE) {
+          page = await api.get('shares', { ...filter, after: page.next, limit: PAGE - shares.length }, { signal });
+          shares.push(...page.shares);
+        }
+        replace(problem);
+        replace(hint, 'Shares count only under this gateway’s identity.shareable: ', label(page.shareable.join(', ') || 'none'));
+        replace(list, table(['Holder', 'Kind', 'Prefix', 'Access', 'Action'], shares.map((share) => view.row(share, page.shareable)), 'No shares found.'),
+          page.more && h('p', { class: 'pad' }, h('a', { href: link('shares', { ...filter, after: page.next }) }, 'Next page')));
+      } catch (error) {
+        if (!signal.aborted) replace(problem, fail(error, view.load));
+      }
+    },
+  };
+
+  view.load();
+  return { title: 'Shares', element: h('div', { class: 'shares' }, h('div', { class: 'card pad' }, hint, shareForm(view.save)), filterForm(filter), problem, list) };
+}
