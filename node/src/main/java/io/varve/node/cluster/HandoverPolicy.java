@@ -33,6 +33,11 @@ final class HandoverPolicy {
   /** The checks under load among which those are counted. Packet loss delays entries in bursts. */
   private static final int WINDOW = 24;
 
+  /** Delays this long also add up across windows, until one has no slow check. */
+  private static final Duration STALL = Duration.ofSeconds(1);
+
+  private static final int STALLED_CHECKS = 12;
+
   /**
    * A delay is judged this many checks late, when the followers' reports cover the same entries.
    */
@@ -66,6 +71,7 @@ final class HandoverPolicy {
   private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
   private final Queue<Optional<Duration>> unjudged = new ArrayDeque<>();
   private int idleChecks;
+  private int stalledChecks;
   private int handovers;
   private long backoffStartNanos;
 
@@ -102,6 +108,7 @@ final class HandoverPolicy {
     if (delay.isEmpty()) {
       if (++idleChecks == MAX_IDLE_CHECKS) {
         slowChecks.removeIf(slow -> slow);
+        stalledChecks = 0;
       }
       return Optional.empty();
     }
@@ -118,14 +125,22 @@ final class HandoverPolicy {
             : !sendsSnapshot && delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= majority;
     slowChecks.add(slow);
     int slowCount = Collections.frequency(slowChecks, true);
+    if (slowCount == 0) {
+      stalledChecks = 0;
+    } else if (slow && delay.get().compareTo(STALL) >= 0) {
+      stalledChecks++;
+    }
     if (slowCount == 0 && slowChecks.size() == WINDOW) {
       handovers = 0;
     }
-    if (!slow || slowCount < SLOW_CHECKS || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
+    if (!slow
+        || (slowCount < SLOW_CHECKS && stalledChecks < STALLED_CHECKS)
+        || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
       return Optional.empty();
     }
     handovers++;
     slowChecks.clear();
+    stalledChecks = 0;
     backoffStartNanos = nanoTime.getAsLong();
     return Optional.of(handoverToOneOf(faster, delay.get()));
   }

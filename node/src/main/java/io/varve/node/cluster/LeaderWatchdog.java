@@ -14,6 +14,7 @@ import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +34,8 @@ final class LeaderWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatchdog.class);
 
   /**
-   * Assumed for a follower that replicates but reports no delay: it runs a release before 0.6, or
-   * the leader's network is too slow for probes.
+   * Assumed for a follower that replicates but reports no delay: all followers run a release before
+   * 0.6, or the leader's network is too slow for probes.
    */
   private static final Duration UNKNOWN_DELAY = Duration.ofMillis(250);
 
@@ -73,12 +74,7 @@ final class LeaderWatchdog {
 
   /** Runs one check, with the responses to a probe that has just ended. */
   void check(RaftMember member, Map<String, ProbeResponse> answers) {
-    answers.forEach(
-        (id, answer) -> {
-          if (answer.hasSpeed()) {
-            delays.put(id, Duration.ofMillis(answer.getSpeed().getDelayMillis()));
-          }
-        });
+    delays.putAll(reportedDelays(answers));
     Optional<Duration> delay = member.sampleDelays(pipelineBlocked.getAsBoolean());
     Duration local = member.delays().local().plus(reads.longestDelay());
     List<String> voters = member.configuration().voters();
@@ -99,6 +95,21 @@ final class LeaderWatchdog {
     }
   }
 
+  /** A release before 0.6 reports none, and counts like the slowest voter that does. */
+  static Map<String, Duration> reportedDelays(Map<String, ProbeResponse> answers) {
+    Optional<Speed> slowest =
+        answers.values().stream()
+            .filter(peer -> Members.votes(peer) && peer.hasSpeed())
+            .map(ProbeResponse::getSpeed)
+            .max(Comparator.comparingLong(Speed::getDelayMillis));
+    Map<String, Duration> reported = new HashMap<>();
+    answers.forEach(
+        (id, peer) ->
+            (peer.hasSpeed() ? Optional.of(peer.getSpeed()) : slowest)
+                .ifPresent(speed -> reported.put(id, Duration.ofMillis(speed.getDelayMillis()))));
+    return reported;
+  }
+
   private Duration leaderProbeTime(RaftMember member, Map<String, ProbeResponse> answers) {
     return member
         .leader()
@@ -112,9 +123,9 @@ final class LeaderWatchdog {
    * How long requests take to reach this leader, at best. It cannot time that itself: they wait
    * while its process is paused or its client port is blocked.
    */
-  private static Duration timeToReachLeader(Map<String, ProbeResponse> answers) {
+  static Duration timeToReachLeader(Map<String, ProbeResponse> answers) {
     return answers.values().stream()
-        .filter(Members::votes)
+        .filter(peer -> Members.votes(peer) && peer.hasSpeed())
         .map(peer -> Duration.ofMillis(peer.getSpeed().getLeaderProbeMillis()))
         .min(Comparator.naturalOrder())
         .orElse(Duration.ZERO);

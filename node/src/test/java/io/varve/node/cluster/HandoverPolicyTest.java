@@ -175,10 +175,24 @@ class HandoverPolicyTest {
   void occasionalPausesAreIgnored() {
     for (int i = 0; i < 100; i++) {
       run(ofSeconds(3), ofSeconds(2));
+      run(ofSeconds(12), FAST);
+    }
+    for (int i = 0; i < 100; i++) {
+      run(ofSeconds(3), ofMillis(900));
       run(ofSeconds(9), FAST);
     }
 
     assertThat(handovers).isEmpty();
+  }
+
+  @Test
+  void leaderThatKeepsStallingHandsOverWithBackoff() {
+    for (int i = 0; i < 100; i++) {
+      run(ofSeconds(3), ofSeconds(2));
+      run(ofSeconds(10), FAST);
+    }
+
+    assertThat(handoverSeconds).startsWith(17L).hasSize(7);
   }
 
   @Test

@@ -175,7 +175,7 @@ public final class ClusterCheckup {
               "member",
               member.id(),
               "is running, but " + silence.get() + " at " + member.peerAddress(),
-              "open its peer port to the other nodes; docs/runbook.md#a-node-is-not-ready"));
+              "check its disk, and open its peer port to the other nodes; docs/runbook.md#a-node-is-not-ready"));
       return;
     }
     long newest = best.cluster().members().stream().mapToLong(Member::appliedIndex).max().orElse(0);
