@@ -2,6 +2,7 @@ package io.varve.node.cluster;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Range;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -38,6 +39,12 @@ final class HandoverPolicy {
 
   private static final int STALLED_CHECKS = 12;
 
+  /** Rare appends take too long to fill a window. So many slow ones in a row suffice. */
+  private static final int SLOW_RARE_APPENDS = 3;
+
+  /** The idle checks before such an append. */
+  private static final Range<Integer> RARE_APPEND_GAP = Range.closed(2, 20);
+
   /**
    * A delay is judged this many checks late, when the followers' reports cover the same entries.
    */
@@ -71,6 +78,7 @@ final class HandoverPolicy {
   private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
   private final Queue<Optional<Duration>> unjudged = new ArrayDeque<>();
   private int idleChecks;
+  private int slowRareAppends;
   private int stalledChecks;
   private int handovers;
   private long backoffStartNanos;
@@ -112,7 +120,6 @@ final class HandoverPolicy {
       }
       return Optional.empty();
     }
-    idleChecks = 0;
     boolean hung = delay.get().compareTo(HUNG) >= 0;
     Duration limit = delay.get().dividedBy(RATIO);
     List<Follower> faster =
@@ -123,26 +130,39 @@ final class HandoverPolicy {
         hung
             ? !faster.isEmpty()
             : !sendsSnapshot && delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= majority;
-    slowChecks.add(slow);
-    int slowCount = Collections.frequency(slowChecks, true);
-    if (slowCount == 0) {
-      stalledChecks = 0;
-    } else if (slow && delay.get().compareTo(STALL) >= 0) {
-      stalledChecks++;
-    }
-    if (slowCount == 0 && slowChecks.size() == WINDOW) {
-      handovers = 0;
-    }
-    if (!slow
-        || (slowCount < SLOW_CHECKS && stalledChecks < STALLED_CHECKS)
-        || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
+    count(slow, delay.get());
+    if (!slow || !isPersistentlySlow() || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
       return Optional.empty();
     }
     handovers++;
     slowChecks.clear();
+    slowRareAppends = 0;
     stalledChecks = 0;
     backoffStartNanos = nanoTime.getAsLong();
     return Optional.of(handoverToOneOf(faster, delay.get()));
+  }
+
+  private void count(boolean slow, Duration delay) {
+    slowChecks.add(slow);
+    if (slow && delay.compareTo(STALL) >= 0) {
+      stalledChecks++;
+    }
+    if (!slow || idleChecks > RARE_APPEND_GAP.upperEndpoint()) {
+      slowRareAppends = 0;
+    } else if (RARE_APPEND_GAP.contains(idleChecks)) {
+      slowRareAppends++;
+    }
+    idleChecks = 0;
+    if (!slowChecks.contains(true) && slowChecks.size() == WINDOW) {
+      stalledChecks = 0;
+      handovers = 0;
+    }
+  }
+
+  private boolean isPersistentlySlow() {
+    return Collections.frequency(slowChecks, true) >= SLOW_CHECKS
+        || stalledChecks >= STALLED_CHECKS
+        || slowRareAppends >= SLOW_RARE_APPENDS;
   }
 
   private boolean isCurrent(Follower follower) {

@@ -206,6 +206,17 @@ class HandoverPolicyTest {
   }
 
   @Test
+  void quietLeaderHandsOverAfterThreeSlowAppendsInARow() {
+    for (int millis : new int[] {400, 400, 5, 400, 400, 400}) {
+      assertThat(handovers).isEmpty();
+      run(CHECK, ofMillis(millis));
+      run(ofMillis(4_500), Optional::empty);
+    }
+
+    assertThat(handoverSeconds).containsExactly(26L);
+  }
+
+  @Test
   void idleTimeNeitherTriggersNorPreventsAHandover() {
     for (int append = 0; append < 8; append++) {
       run(ofMinutes(1), Optional::empty);
