@@ -263,6 +263,7 @@ public final class VarveNode implements AutoCloseable {
                     config.api().gateways(),
                     cluster.reader(),
                     cluster::readBarrier,
+                    cluster::exchangeTokensVersion,
                     scheduler.clock(),
                     config.pipeline().clock()))
             : Optional.empty();

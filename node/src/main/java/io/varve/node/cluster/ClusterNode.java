@@ -122,6 +122,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final ReplicationLag lag = new ReplicationLag(System::nanoTime);
   private final TrailingDetector trailing = new TrailingDetector();
   private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
+  private volatile long tokensVersion;
+  private volatile long peersTokensVersion;
   private boolean closed;
 
   private ClusterNode(
@@ -236,6 +238,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         leaderIndex.isPresent() || leads() ? OptionalLong.of(newest) : OptionalLong.empty(),
         applied);
     trailing.observe(indexes, applied);
+    peersTokensVersion =
+        sameCluster.stream().mapToLong(ProbeResponse::getTokensVersion).max().orElse(0);
   }
 
   private void observeStall(RaftMember member, OptionalLong leaderIndex) {
@@ -389,6 +393,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             ProbeResponse.newBuilder()
                 .setPurge(purge)
                 .setSpeed(watchdog.speed())
+                .setTokensVersion(tokensVersion)
                 .setSnapshotSpaceBytes(watch.snapshotSpaceBytes())
                 .setClockMillis(peerClocks.ownMillis())
                 .build(),
@@ -422,6 +427,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
    */
   public void watchPipeline(BooleanSupplier blocked) {
     watchdog.watchPipeline(blocked);
+  }
+
+  /**
+   * Reports the version of its access tokens to the peers, and returns their newest. Never blocks.
+   */
+  public long exchangeTokensVersion(long own) {
+    tokensVersion = own;
+    return peersTokensVersion;
   }
 
   /** Sets the purge progress that this node reports to its peers. */

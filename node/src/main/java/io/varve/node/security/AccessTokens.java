@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -24,11 +25,14 @@ public final class AccessTokens {
   private final GatewayTokens gateways;
   private final Supplier<Map<String, AccessToken>> stored;
   private final Supplier<CompletableFuture<Void>> readBarrier;
+  private final LogReader reader;
+  private final LongUnaryOperator exchangeVersion;
   private final Scheduler.Clock clock;
   private final InstantSource wall;
   private final AtomicBoolean confirming = new AtomicBoolean();
 
   private volatile Map<String, AccessToken> byHash = Map.of();
+  private volatile boolean lacksAChange;
   private volatile long validUntilNanos;
 
   /**
@@ -41,14 +45,18 @@ public final class AccessTokens {
    * Creates a validator that accepts no stored token until it is {@linkplain #refresh refreshed}.
    *
    * @param readBarrier completes when the reader has all previously acknowledged writes
+   * @param exchangeVersion takes the version of this node's tokens, and returns the peers' newest
    */
   public AccessTokens(
       Security security,
       GatewayTokens gateways,
       LogReader reader,
       Supplier<CompletableFuture<Void>> readBarrier,
+      LongUnaryOperator exchangeVersion,
       Scheduler.Clock clock,
       InstantSource wall) {
+    this.reader = reader;
+    this.exchangeVersion = exchangeVersion;
     this.clock = clock;
     this.wall = wall;
     this.validUntilNanos = clock.nanoTime();
@@ -92,6 +100,12 @@ public final class AccessTokens {
           .withDescription(
               "this node cannot check tokens: it has not heard from a leader within"
                   + " security.tokenGrace, and may have missed a revocation")
+          .asRuntimeException();
+    }
+    if (lacksAChange) {
+      throw Status.UNAVAILABLE
+          .withDescription(
+              "this node cannot check tokens: it has not yet applied a change that another node has")
           .asRuntimeException();
     }
     AccessToken token = byHash.get(hash);
@@ -140,7 +154,9 @@ public final class AccessTokens {
   private synchronized void read() {
     try {
       long confirmed = confirmedUntilNanos;
+      long version = AccessToken.ALL.version(reader);
       byHash = stored.get();
+      lacksAChange = exchangeVersion.applyAsLong(version) > version;
       validUntilNanos = confirmed;
     } catch (LogClosedException | StoreException e) {
       // The known tokens stay valid until their grace period ends.

@@ -33,6 +33,7 @@ class AccessTokensTest {
   private final LocalReplicator raft;
   private final Supplier<Grant> grant;
   private volatile boolean hasLeader = true;
+  private volatile long peersVersion;
 
   AccessTokensTest(@TempDir Path directory) {
     raft = new LocalReplicator(directory, 1_000);
@@ -46,6 +47,7 @@ class AccessTokensTest {
                 hasLeader
                     ? CompletableFuture.completedFuture(null)
                     : CompletableFuture.failedFuture(new TimeoutException()),
+            own -> peersVersion,
             clock,
             clock);
     grant = tokens.grantOf("secret");
@@ -97,6 +99,18 @@ class AccessTokensTest {
 
     write(token().revoke());
     hasLeader = true;
+    assertThatThrownBy(() -> after(1)).hasMessageContaining("'t' was revoked");
+  }
+
+  @Test
+  void nodeThatLacksAPeersChangeChecksNoTokenUntilItHasIt() {
+    peersVersion = 1;
+    assertThat(after(1)).isEqualTo(GRANT);
+
+    peersVersion = 2;
+    assertThatThrownBy(() -> after(1)).hasMessageStartingWith("UNAVAILABLE");
+
+    write(token().revoke());
     assertThatThrownBy(() -> after(1)).hasMessageContaining("'t' was revoked");
   }
 }
