@@ -86,35 +86,25 @@ public final class ShareCache {
    */
   public <T> CompletableFuture<T> authorize(
       Caller caller, Cluster log, Function<Caller, CompletableFuture<T>> action) {
-    return withShares(caller, log, false)
-        .handle(
-            (cached, failure) ->
-                failure == null
-                    ? attempt(
-                        cached,
-                        action,
-                        denial ->
-                            withShares(caller, log, true)
-                                .thenCompose(
-                                    current ->
-                                        current.equals(cached)
-                                            ? CompletableFuture.failedFuture(denial)
-                                            : action.apply(current)))
-                    : attempt(caller, action, denial -> CompletableFuture.failedFuture(failure)))
-        .thenCompose(result -> result);
-  }
-
-  private static <T> CompletableFuture<T> attempt(
-      Caller caller,
-      Function<Caller, CompletableFuture<T>> action,
-      Function<Throwable, CompletableFuture<T>> ifDenied) {
-    return CompletableFuture.completedFuture(caller)
+    CompletableFuture<Caller> recent = withShares(caller, log, false);
+    return recent
+        .exceptionally(failure -> caller)
         .thenCompose(action)
         .exceptionallyCompose(
             failure ->
                 isDenial(failure)
-                    ? ifDenied.apply(failure)
+                    ? recent.thenCompose(denied -> retryIfChanged(denied, log, action, failure))
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  private <T> CompletableFuture<T> retryIfChanged(
+      Caller denied, Cluster log, Function<Caller, CompletableFuture<T>> action, Throwable denial) {
+    return withShares(denied, log, true)
+        .thenCompose(
+            current ->
+                current.equals(denied)
+                    ? CompletableFuture.failedFuture(denial)
+                    : action.apply(current));
   }
 
   public static boolean isDenial(Throwable failure) {
