@@ -38,6 +38,11 @@ final class DeniedSources {
     bySource.keySet().retainAll(open);
   }
 
+  boolean isRetryDue() {
+    long now = System.nanoTime();
+    return bySource.values().stream().anyMatch(refusal -> refusal.untilNanos() - now <= 0);
+  }
+
   Set<String> sources() {
     return Set.copyOf(bySource.keySet());
   }

@@ -1,5 +1,6 @@
 package io.varve.client.localfirst;
 
+import io.varve.sources.Intents;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
@@ -89,6 +90,12 @@ final class PulledStream {
   void follow(ByteQueue body, ExpiryChecks expiry) throws GatewayException, InterruptedException {
     while (!over) {
       read(body);
+      // A denied source may have been shared since, above all by a verdict.
+      if (refusals.size() > 0
+          && (refusals.isRetryDue() || items.stream().anyMatch(PulledStream::isAcceptance))) {
+        refusals.removeAll();
+        over = true;
+      }
       if (!items.isEmpty()) {
         UUID from =
             identity.orElseThrow(
@@ -104,6 +111,12 @@ final class PulledStream {
         checks = expiry.checkNext() && !body.ready();
       }
     }
+  }
+
+  private static boolean isAcceptance(Pulled item) {
+    return item instanceof Pulled.Recorded recorded
+        && Intents.verdictsAreIn(recorded.event().source())
+        && recorded.event().type().equals(Intents.ACCEPTED);
   }
 
   private void read(ByteQueue body) throws GatewayException, InterruptedException {

@@ -166,9 +166,11 @@ class IntentsGatewayTest extends WholeGatewayTest {
             .build();
     try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
         LocalBuffer buffer = open("tenant")) {
+      LocalSource<?> denied = buffer.source(box);
+      Eventually.holds(() -> denied.problem().isPresent());
       assertThat(verdict(buffer, buffer.intend(request("hall/1", "1A"))).positions())
           .containsExactly(log.source(box).lastPosition());
-      buffer.source(box).caughtUp().join();
+      denied.caughtUp().join();
       assertThat(verdict(buffer, buffer.intend(request("hall/1", "1A"))).state())
           .isEqualTo(LocalIntent.State.REFUSED);
     }
