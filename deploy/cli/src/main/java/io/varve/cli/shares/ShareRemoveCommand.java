@@ -15,7 +15,6 @@ import io.varve.client.VarveClient;
 import io.varve.client.json.ResultJson;
 import io.varve.client.text.Printable;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,8 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     sortOptions = false,
     description = {
-      "Withdraw a share, if it exists. The holder keeps its other grants.",
-      "Then fails if another of its shares still covers some of those sources."
+      "Withdraw a share. The holder keeps its other grants.",
+      "Fails if there is none, or if another of its shares still covers some of those sources."
     },
     footer = {"", "Examples:", "  varve share remove projects/7/ --user alice"})
 public final class ShareRemoveCommand extends EventsCommand {
@@ -47,24 +46,26 @@ public final class ShareRemoveCommand extends EventsCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     Share.Holder from = holder.required();
+    String who = HolderOptions.describe(from);
+    List<String> under;
+    try (Paged<Share> shares = client.listShares(ListSharesOptions.of(from).under(prefix))) {
+      under = shares.stream().limit(2).map(Share::prefix).toList();
+    }
+    // A mistyped holder, prefix or log must not pass for a withdrawal.
+    if (!under.contains(prefix)) {
+      throw refused(who + " has no share of exactly " + prefix + " in this log");
+    }
     AppendResult result =
         client.append(AppendRequest.builder().share(from.withdraw(prefix)).build());
-    String done = HolderOptions.describe(from) + " has no share of " + prefix + " now";
-    try (Paged<Share> narrower = client.listShares(ListSharesOptions.of(from).under(prefix))) {
-      Optional<String> other =
-          client.checkShare(List.of(from), prefix).access().mayRead()
-              ? Optional.of("a shorter prefix")
-              : narrower.stream().findFirst().map(Share::prefix);
-      if (other.isPresent()) {
-        throw CommandException.refused(
-            Printable.line(
-                done
-                    + ", but keeps access through the share of "
-                    + other.get()
-                    + ": see 'varve share list'"));
-      }
+    String done = who + " has no share of " + prefix + " now";
+    if (under.size() > 1 || client.checkShare(List.of(from), prefix).access().mayRead()) {
+      throw refused(done + ", but keeps access through another share");
     }
     output.line(output.json() ? ResultJson.write(result) : Printable.line(done));
     return ExitCode.DONE;
+  }
+
+  private static CommandException refused(String why) {
+    return CommandException.refused(Printable.line(why + ": see 'varve share list'"));
   }
 }

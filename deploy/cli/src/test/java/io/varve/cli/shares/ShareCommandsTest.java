@@ -27,6 +27,9 @@ class ShareCommandsTest {
           .containsExactly("{\"user\":\"ada\",\"prefix\":\"p/7/\",\"access\":\"read\"}");
 
       for (String ineffective : List.of("p/7", "p/7/notes/")) {
+        assertThat(run("share remove " + ineffective + " --user ada").err())
+            .contains("no share of exactly");
+        run("share add " + ineffective + " --user ada --json").done();
         Cli.Result result = run("share remove " + ineffective + " --user ada");
         assertThat(result.exit()).isNotZero();
         assertThat(result.err()).contains("keeps access");
