@@ -41,6 +41,9 @@ public final class ShareCache {
   /** A client that has made no call for this long may not know that its node lags. */
   private static final long MAX_POLL_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** After such a gap, a poll waits this long for a majority before it settles for one node. */
+  private static final long MAJORITY_TIMEOUT_SECONDS = 3;
+
   /** After more changes, a poll discards all entries of its log. */
   private static final int MAX_CHANGES = 2_000;
 
@@ -169,10 +172,11 @@ public final class ShareCache {
           || now - lastPollNanos >= MAX_STALENESS_NANOS) {
         lastPollNanos = now;
         lastPoll =
-            poll(
-                now - lastAnswerNanos < MAX_POLL_GAP_NANOS
-                    ? monotonic()
-                    : ReadConsistency.linearizable());
+            now - lastAnswerNanos < MAX_POLL_GAP_NANOS
+                ? poll(monotonic())
+                : poll(ReadConsistency.linearizable())
+                    .orTimeout(MAJORITY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .exceptionallyCompose(noMajority -> poll(monotonic()));
       }
       return lastPoll;
     }

@@ -1,0 +1,77 @@
+package io.varve.gateway.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.ReadOptions;
+import io.varve.client.Share;
+import io.varve.client.UnavailableException;
+import io.varve.client.VarveClient;
+import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ShareCache;
+import io.varve.gateway.identity.Grants;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Caller;
+import io.varve.testkit.VarveTest;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** The cache's bounds under a simulated clock. */
+@VarveTest(freshLogPerTest = true)
+class ShareCacheTest {
+  private static final Share.Holder TILL = Share.withClient("t".repeat(43));
+  private static final Caller CALLER =
+      new Caller(Optional.of(TILL.id()), new Grants(List.of(), List.of()), Optional.empty());
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final ShareCache cache = new ShareCache(List.of("p/"), nanos::get);
+
+  private boolean mayRead(Cluster log) {
+    return cache.withShares(CALLER, log, false).join().grants().mayRead("p/1");
+  }
+
+  @Test
+  void withdrawalIsSeenAfterHalfASecond(VarveClient client) {
+    Cluster log = new Cluster(() -> client);
+    client.append(AppendRequest.builder().share(TILL.read("p/")).build());
+    assertThat(mayRead(log)).isTrue();
+    client.append(AppendRequest.builder().share(TILL.withdraw("p/")).build());
+    assertThat(mayRead(log)).as("cached").isTrue();
+
+    nanos.addAndGet(Duration.ofMillis(500).toNanos());
+    assertThat(mayRead(log)).isFalse();
+  }
+
+  @Test
+  void minorityServesSharesButDeniesNothing(VarveClient client) {
+    client.append(AppendRequest.builder().share(TILL.read("p/")).build());
+    VarveClient minority =
+        (VarveClient)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {VarveClient.class},
+                (proxy, method, arguments) ->
+                    arguments != null
+                            && arguments[0] instanceof ReadOptions read
+                            && !read.consistency().answersLocally()
+                        ? CompletableFuture.failedFuture(
+                            new UnavailableException("no majority", null))
+                        : method.invoke(client, arguments));
+    Cluster log = new Cluster(() -> minority);
+
+    assertThat(mayRead(log)).isTrue();
+    assertThatThrownBy(
+            () ->
+                cache
+                    .authorize(
+                        CALLER, log, any -> CompletableFuture.failedFuture(Access.denied("", "")))
+                    .join())
+        .hasCauseInstanceOf(UnavailableException.class);
+  }
+}
