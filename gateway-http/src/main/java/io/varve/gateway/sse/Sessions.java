@@ -137,6 +137,8 @@ final class Sessions {
       case 403 -> last = List.of(Frame.problem(problem));
       default -> {
         LOG.info("could not recheck a token; its streams stay open: {}", problem.detail());
+        // Its shares may be in another cluster, which still answers.
+        confirmed(session, session.caller().withShares(List.of()));
         return;
       }
     }
