@@ -124,6 +124,8 @@ class PushLoop {
     const refused = this.#refusal?.seq;
     const batch = refused === undefined ? run : run.filter((entry) => entry.seq < refused);
     if (batch.length > 0) {
+      // The gateway defers a denial until earlier intents are decided, but only for the first event of a run.
+      if (this.#refusal?.problem.code === 'PERMISSION_DENIED' && this.#host.intents().length > 0) this.#refusal = null;
       await this.#push(bufferId, batch);
       return true;
     }

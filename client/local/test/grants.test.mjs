@@ -79,3 +79,17 @@ for (const [limit, answer] of Object.entries({ gateway: problem(400, 'INVALID_AR
     await assertLive(gateway, views[0]);
   });
 }
+
+scenario('an event that is denied behind an intent is sent again once that has committed', async (gateway, open) => {
+  const varve = await open('a');
+  const project = varve.source('projects/7/tasks');
+  varve.simulateOffline(true);
+  await varve.intend({ type: 'Create' });
+  await project.append({ type: 'Task', key: 'k' });
+  const answers = [{ status: 403, code: 'PERMISSION_DENIED' }, { status: 503, code: 'UNAVAILABLE' }];
+  gateway.refuse = ({ type }) => type === 'Task' && answers.shift();
+  varve.simulateOffline(false);
+  await varve.drained();
+  await eventually('the event commits', () => project.state.get('k')?.position === 2);
+  assert.deepEqual(answers, []);
+});

@@ -94,7 +94,7 @@ final class IntentEndpoint implements Endpoint {
     };
   }
 
-  private static boolean isDecided(VarveClient log, Event intent) {
+  static boolean isDecided(VarveClient log, Event intent) {
     Reaction mark = new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version());
     return log.append(AppendRequest.builder().build().reactingTo(mark)).orThrow().doneBefore();
   }

@@ -38,9 +38,11 @@ final class PushEndpoint implements Endpoint {
 
   private final Workers parsing;
   private final AppendMetrics metrics;
+  private final PendingShares pending;
   private final PushBatcher waves = new PushBatcher();
 
-  PushEndpoint(Workers parsing, AppendMetrics metrics) {
+  PushEndpoint(Workers parsing, AppendMetrics metrics, PendingShares pending) {
+    this.pending = pending;
     this.parsing = parsing;
     this.metrics = metrics;
   }
@@ -52,13 +54,14 @@ final class PushEndpoint implements Endpoint {
         .thenCompose(
             json ->
                 json.length() <= SMALL_BODY
-                    ? CompletableFuture.completedFuture(read(exchange, json))
-                    : parsing.run(() -> read(exchange, json)))
+                    ? CompletableFuture.completedFuture(PushBody.read(json))
+                    : parsing.run(() -> PushBody.read(json)))
+        .thenCompose(
+            body -> pending.check(exchange, body).thenApply(checked -> authorize(exchange, body)))
         .thenCompose(run -> push(exchange, run));
   }
 
-  private static Run read(Exchange exchange, String json) {
-    PushBody body = PushBody.read(json);
+  private static Run authorize(Exchange exchange, PushBody body) {
     String client = exchange.caller().origin(body.clientId());
     for (int i = 0; i < body.elements().size(); i++) {
       if (body.elements().get(i).event().isPresent()) {

@@ -140,7 +140,11 @@ public final class Routes implements AutoCloseable {
   /** Adds the read and append routes. */
   private void log(ServerBuilder server) {
     PageResponses responses = new PageResponses(encoding, pages);
-    post(server, "/v1/push", Operation.of("push", new PushEndpoint(parsing, appends)));
+    post(
+        server,
+        "/v1/push",
+        Operation.of(
+            "push", new PushEndpoint(parsing, appends, new PendingShares(logs.shares(), reading))));
     read(
         server,
         "/v1/origin",

@@ -153,18 +153,14 @@ class IntentsGatewayTest extends WholeGatewayTest {
     Object handle(Decision decision) {
       return decision.sharedAccess(caller, box).mayRead()
           ? List.of(caller.get(0).withdraw(box), new AlreadyTaken(box))
-          : List.of(new SeatTaken("owner"), caller.get(0).read(box));
+          : List.of(new SeatTaken("owner"), caller.get(0).readAndAppend(box));
     }
   }
 
   @Test
   void verdictGivesAShareThatItsDeviceUsesAtOnce() {
     String box = fresh("box/");
-    IntentHandlers handlers =
-        IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
-            .on(SeatWanted.class, (wanted, intent) -> new RentBox(box, intent.caller()))
-            .build();
-    try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
+    try (GroupConsumer unused = rent(box);
         LocalBuffer buffer = open("tenant")) {
       LocalSource<?> denied = buffer.source(box);
       Eventually.holds(() -> denied.problem().isPresent());
@@ -177,6 +173,33 @@ class IntentsGatewayTest extends WholeGatewayTest {
     assertThat(log.listShares(ListSharesOptions.all().under(box)).stream())
         .as("a rejection changes no share")
         .hasSize(1);
+  }
+
+  @Test
+  void eventsBehindAnIntentWaitForItsVerdict() {
+    String box = fresh("box/");
+    try (LocalBuffer buffer = open("founder")) {
+      buffer.simulateOffline(true);
+      buffer.intend(request("hall/1", "1A"));
+      buffer.append(NewEvent.builder(box, "Decorated").build());
+      buffer.append(NewEvent.builder("box/other", "Decorated").build());
+      buffer.simulateOffline(false);
+      Eventually.holds(() -> buffer.status().toString().contains("waits for its verdict"));
+
+      try (GroupConsumer unused = rent(box)) {
+        Eventually.holds(() -> !buffer.rejected().isEmpty());
+      }
+      assertThat(buffer.rejected()).map(one -> one.event().source()).containsExactly("box/other");
+      assertThat(log.version(box)).isEqualTo(2);
+    }
+  }
+
+  private GroupConsumer rent(String box) {
+    return IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
+        .on(SeatWanted.class, (any, intent) -> new RentBox(box, intent.caller()))
+        .build()
+        .consumer(log, "box-office")
+        .start();
   }
 
   @EventType("AnySeatWanted")
