@@ -119,7 +119,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     }
     refused("403 PERMISSION_DENIED", "log", () -> ask(tenant, operation, ""));
     refused("404 LOG_NOT_FOUND", "log", () -> ask(serving.as(aliceToken), operation, mine));
-    if (operation.matches(".*/(erasures.*|resume|skip|schemas/.*)|post /v1/schemas")) {
+    if (operation.matches(".*/(erasures.*|resume|skip|schemas/.*)|post /v1/(schemas|shares)")) {
       // For administrators alone.
       refused("403 PERMISSION_DENIED", "", () -> ask(tenant, operation, mine));
       return;
