@@ -95,6 +95,11 @@ public final class ErasureReplay {
     return withdrawn;
   }
 
+  /** The logs that lack a later withdrawal, so that repeated work may give its share again. */
+  public List<String> sharesToReview() {
+    return withdrawals.toReview();
+  }
+
   /** The logs that were dropped. */
   public List<String> dropped() {
     return List.copyOf(dropped);

@@ -1,6 +1,7 @@
 package io.varve.node.removal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Verify;
 import com.google.common.collect.Iterables;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.RecordJson;
@@ -9,6 +10,7 @@ import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Share;
+import io.varve.proto.v1.ShareAccess;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.CatalogEntry;
@@ -23,6 +25,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Reduces each share of a restored store to the least access that it had afterwards. Not
@@ -58,6 +62,7 @@ final class WithdrawalReplay {
 
   private final StoreCore core;
   private final OfflineCommands commands;
+  private final Set<String> toReview = new TreeSet<>();
 
   WithdrawalReplay(StoreCore core) {
     this.core = core;
@@ -89,10 +94,12 @@ final class WithdrawalReplay {
     return reduced;
   }
 
+  List<String> toReview() {
+    return List.copyOf(toReview);
+  }
+
   private int reduce(String name, LogReader log) {
-    if (log.sharesFrom().isEmpty()) {
-      return 0;
-    }
+
     // For each record that the log lacks, the restored share that it succeeds.
     Map<RecordId, Restored> successors = new HashMap<>();
     Map<Share, Integer> reduced = new LinkedHashMap<>();
@@ -103,6 +110,9 @@ final class WithdrawalReplay {
         .filter(link -> find(log, link.by).isEmpty())
         .forEachOrdered(
             link -> {
+              if (link.access < ShareAccess.SHARE_ACCESS_READ_AND_APPEND_VALUE) {
+                toReview.add(name);
+              }
               Restored restored =
                   find(log, link.replaced)
                       .flatMap(record -> follow(log, record))
@@ -122,7 +132,9 @@ final class WithdrawalReplay {
               append
                   .addEventsBuilder()
                   .setShare(one.getKey().toBuilder().setAccessValue(one.getValue())));
+      long head = log.head();
       commands.apply(CommandFactory.append(name, append, Instant.now()), Capability.SHARES);
+      Verify.verify(log.head() > head, "cannot repeat the withdrawals of shares in %s", name);
     }
     return reduced.size();
   }

@@ -132,7 +132,8 @@ public final class Restoration {
       List<ErasureReplay.ToRepeat> toRepeat,
       List<String> moved,
       RestoredTimers timers,
-      long withdrawnAgain) {
+      long withdrawnAgain,
+      List<String> sharesToReview) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -276,7 +277,8 @@ public final class Restoration {
         replay.toRepeat(),
         moved,
         timers,
-        replay.withdrawn());
+        replay.withdrawn(),
+        replay.sharesToReview());
   }
 
   /** Read before the logs are cut and get new identities. */

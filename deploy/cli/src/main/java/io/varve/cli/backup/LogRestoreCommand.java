@@ -189,6 +189,9 @@ public final class LogRestoreCommand extends ClientCommand {
       ErasureReplay replay = new ErasureReplay(store);
       Restoration.noteInLog(store, from, cut, lineage, replay);
       toRepeat = replayErasures(store, replay, backup, target, client);
+      if (replay.sharesToReview().contains(from)) {
+        output.remark(RestoreReport.reviewShares(List.of(as)));
+      }
     }
     // Closing has written the index tails.
     try (StoreCore store = open(directory)) {

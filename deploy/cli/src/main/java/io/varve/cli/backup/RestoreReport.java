@@ -55,6 +55,7 @@ final class RestoreReport {
           writeUnconfirmed(out, backup, LogNames.DEFAULT, taken.position());
           out.writeNumberField("revokedAgain", result.revokedAgain());
           out.writeNumberField("withdrawnAgain", result.withdrawnAgain());
+          Json.writeTexts(out, "sharesToReview", result.sharesToReview());
           out.writeNumberField("erasedAgain", result.erasedAgain());
           Json.writeTexts(out, "droppedAgain", result.droppedAgain());
           Json.writeTexts(out, "droppedInFork", result.droppedInFork());
@@ -172,6 +173,12 @@ final class RestoreReport {
                 .collect(Collectors.joining());
   }
 
+  static String reviewShares(List<String> logs) {
+    return "Warning: once your services have caught up, review the shares of "
+        + String.join(", ", logs)
+        + ". Intents and events that are handled again may give a withdrawn share back.";
+  }
+
   static Instant instant(long micros) {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
   }
@@ -188,6 +195,9 @@ final class RestoreReport {
       text.append("\nShares that were withdrawn or reduced later, and are again: ")
           .append(result.withdrawnAgain())
           .append('.');
+    }
+    if (!result.sharesToReview().isEmpty()) {
+      text.append('\n').append(reviewShares(result.sharesToReview()));
     }
     if (result.erasedAgain() > 0) {
       text.append("\nEvents that were erased later, and are erased again: ")

@@ -3,6 +3,7 @@ package io.varve.faults.whole;
 import static io.varve.faults.whole.ShareOperations.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
@@ -65,6 +66,17 @@ class ShareRestoreTest {
 
     assertThat(world.restore(List.of(target, before)).get("withdrawnAgain").asInt()).isOne();
     assertShares(LOG, KEPT);
+  }
+
+  @Test
+  void restoreWarnsOfAShareThatRepeatedWorkMayGiveAgain() throws IOException {
+    String before = backUp();
+    append(tenant(), USER.readAndAppend("later/"));
+    append(tenant(), USER.withdraw("later/"));
+    assertThat(world.restore(List.of(target, backUp())).get("sharesToReview")).isEmpty();
+    assertThat(world.restore(List.of(target, before)).get("sharesToReview"))
+        .extracting(JsonNode::asText)
+        .containsExactly(LOG);
   }
 
   @ParameterizedTest
