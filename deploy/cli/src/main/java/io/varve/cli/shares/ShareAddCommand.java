@@ -1,5 +1,6 @@
 package io.varve.cli.shares;
 
+import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
@@ -11,6 +12,7 @@ import io.varve.client.Share;
 import io.varve.client.VarveClient;
 import io.varve.client.json.ResultJson;
 import io.varve.client.text.Printable;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,6 +50,10 @@ public final class ShareAddCommand extends EventsCommand {
     Share share =
         readOnly ? holder.required().read(prefix) : holder.required().readAndAppend(prefix);
     AppendResult result = client.append(AppendRequest.builder().share(share).build());
+    if (readOnly && client.checkShare(List.of(share.holder()), prefix).access().mayAppend()) {
+      throw CommandException.refused(
+          "the share is read-only now, but its holder can append through a wider one: see 'varve share list'");
+    }
     output.line(
         output.json()
             ? ResultJson.write(result)

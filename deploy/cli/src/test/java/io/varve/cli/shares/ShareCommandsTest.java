@@ -34,6 +34,10 @@ class ShareCommandsTest {
         assertThat(result.exit()).isNotZero();
         assertThat(result.err()).contains("keeps access");
       }
+      run("share add p/ --user ada --json").done();
+      assertThat(run("share add p/7/ --user ada --read-only").err())
+          .contains("can append through a wider one");
+      assertThat(run("share remove p/ --user ada").err()).contains("keeps access");
       run("share remove p/7/ --user ada --json").done();
       assertThat(run("share list").lines())
           .singleElement()
