@@ -44,10 +44,19 @@ final class PendingShares {
     Cluster log = ServedLogs.of(exchange);
     String intents = Intents.SOURCES + caller.origin(run.clientId());
     return log.call(client -> reading.run(() -> hasUndecided(client, intents)))
-        .thenCombine(
-            shares.withShares(caller, log, true),
-            (undecided, current) -> {
-              if (undecided && !current.grants().mayAppend(source)) {
+        .thenCompose(
+            undecided ->
+                undecided
+                    ? requireShare(caller, log, source)
+                    : CompletableFuture.completedFuture(null));
+  }
+
+  private CompletableFuture<Void> requireShare(Caller caller, Cluster log, String source) {
+    return shares
+        .withShares(caller, log, true)
+        .thenAccept(
+            current -> {
+              if (!current.grants().mayAppend(source)) {
                 throw new ProblemException(
                     Problem.of(
                             ProblemCode.UNAVAILABLE,
@@ -56,7 +65,6 @@ final class PendingShares {
                                 + "' yet, and an earlier intent still waits for its verdict")
                         .retryAfter(Duration.ofSeconds(1)));
               }
-              return null;
             });
   }
 
