@@ -72,7 +72,10 @@ class PrefixReadsTest {
     while (true) {
       List<StoredEvent> page = new ArrayList<>();
       long end = readPage(reader.under(prefixes, filter, from, direction), limit, page);
-      assertThat(page.stream().filter(event -> filter.getAnyOfCount() == 0 || !event.isMissing()))
+      assertThat(
+              page.stream()
+                  .filter(event -> filter.getAnyOfCount() == 0 || !event.isMissing())
+                  .map(PrefixReadsTest::comparable))
           .as("%s %s from %d", prefixes, direction, from)
           .isEqualTo(expected(reader, prefixes, filter, direction, from, end));
       if (end < 0) {
@@ -101,7 +104,12 @@ class PrefixReadsTest {
     }
   }
 
-  private static List<StoredEvent> expected(
+  /** A prefix's marker stands at the log's first, and covers all later holes too. */
+  private static Object comparable(StoredEvent event) {
+    return event.isMissing() ? event.position() : event;
+  }
+
+  private static List<Object> expected(
       LogReader reader,
       List<String> prefixes,
       Filter filter,
@@ -112,7 +120,8 @@ class PrefixReadsTest {
     Predicate<StoredEvent> matches =
         unfiltered ? event -> true : new FilterMatcher(filter)::matches;
     long newestExpired = prefixes.stream().mapToLong(reader::newestExpired).max().orElseThrow();
-    List<StoredEvent> events = new ArrayList<>();
+    List<Object> events = new ArrayList<>();
+    boolean needsMarker = unfiltered;
     try (EventCursor all = reader.log(from, direction)) {
       for (Optional<StoredEvent> next = all.next(); next.isPresent(); next = all.next()) {
         StoredEvent event = next.get();
@@ -120,9 +129,10 @@ class PrefixReadsTest {
           break;
         }
         if (event.isMissing()
-            ? unfiltered && GapMarkers.firstPosition(event) <= newestExpired
+            ? needsMarker && GapMarkers.firstPosition(event) <= newestExpired
             : prefixes.stream().anyMatch(event.source()::startsWith) && matches.test(event)) {
-          events.add(event);
+          events.add(comparable(event));
+          needsMarker &= !event.isMissing();
         }
       }
     }

@@ -34,7 +34,7 @@ final class FilterCursor extends StoreCursor {
   /** The newest expired position that may have matched; 0 = none. */
   private final long newestExpired;
 
-  /** Whether the filter has items. It then gets one marker for all holes, else one for each. */
+  /** Whether there are items or prefixes. They get one marker for all holes, not one for each. */
   private final boolean selective;
 
   /** Null if nothing has expired that could concern this cursor. */
@@ -66,9 +66,9 @@ final class FilterCursor extends StoreCursor {
     this.direction = direction;
     this.index = new CommittedIndex(log, view(), head, direction);
     this.position = start(fromPosition, head, direction);
-    this.selective = filter.getAnyOfCount() > 0;
+    this.selective = filter.getAnyOfCount() > 0 || !prefixes.isEmpty();
     long ofFilter =
-        selective
+        filter.getAnyOfCount() > 0
             ? log.gone().mark(filter, view().reads())
             : log.gone().totals(view().reads()).newestExpired();
     boolean meetsHoles = ofFilter >= (direction == Direction.FORWARD ? position : 1);
@@ -90,7 +90,7 @@ final class FilterCursor extends StoreCursor {
     for (FilterItem item : filter.getAnyOfList()) {
       items.add(FilterItems.walks(item, index, direction));
     }
-    if (!selective) {
+    if (items.isEmpty()) {
       items.add(holes == null ? List.of() : List.of(new RetainedWalk(holes, direction, position)));
     }
     return items.stream()
