@@ -144,7 +144,14 @@ final class PullEndpoint implements Endpoint {
         waited ->
             waited.matched()
                 ? readIfStillAllowed(
-                    exchange, client, query.continuedAfter(empty.next(), waited.position()))
+                        exchange, client, query.continuedAfter(empty.next(), waited.position()))
+                    // A denial would be retried with the caller's former grants. Its next request
+                    // gets it.
+                    .exceptionallyCompose(
+                        failure ->
+                            ShareCache.isDenial(failure)
+                                ? CompletableFuture.completedFuture(empty)
+                                : CompletableFuture.failedFuture(failure))
                 : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
   }
 

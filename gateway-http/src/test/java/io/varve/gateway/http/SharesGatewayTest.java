@@ -49,6 +49,7 @@ class SharesGatewayTest {
   private VarveClient log;
   private TestGateway gateway;
   private volatile boolean listingFails;
+  private volatile List<String> granted = List.of();
   private Share.Holder user;
   private Http http;
   private String project;
@@ -70,7 +71,7 @@ class SharesGatewayTest {
                         .target(node.target())
                         .deadline(Eventually.TIMEOUT)
                         .build()),
-            SharesGatewayTest::authenticate,
+            this::authenticate,
             StreamOptions.defaults()
                 .withRecheck(Duration.ofMillis(100), Duration.ofSeconds(1))
                 .withBufferBytes(64 << 10, 4 << 10),
@@ -86,18 +87,19 @@ class SharesGatewayTest {
 
   @BeforeEach
   void newUser() {
+    granted = List.of("public");
     listingFails = false;
     user = Share.with("someone" + UUID.randomUUID());
     http = new Http(gateway.uri()).as(user.id());
     project = "projects/" + UUID.randomUUID() + "/";
   }
 
-  private static CompletableFuture<Caller> authenticate(RequestHeaders headers) {
+  private CompletableFuture<Caller> authenticate(RequestHeaders headers) {
     String id = headers.get("authorization", "").substring("Bearer ".length());
     Grants grants =
         id.equals(OPERATOR)
             ? Grants.everything()
-            : new Grants(List.of("public"), List.of(), List.of("Set"), List.of("default", "mine"));
+            : new Grants(granted, List.of(), List.of("Set"), List.of("default", "mine"));
     return CompletableFuture.completedFuture(
         new Caller(Optional.of(id), grants, Optional.empty(), Optional.of(id), "", false));
   }
@@ -211,7 +213,21 @@ class SharesGatewayTest {
     append(log, user.withdraw(project));
     Eventually.holds(() -> read(project) == 403);
     log.append(NewEvent.builder(project, "Set").build()).orThrow();
-    assertThat(poll.join().status()).isEqualTo(403);
+    assertThat(poll.join().json().required("events")).isEmpty();
+  }
+
+  @Test
+  void longPollDoesNotOutliveAGrantWhenAShareChangesToo() {
+    CompletableFuture<Http.Answer> poll =
+        CompletableFuture.supplyAsync(
+            () -> http.get("/v1/events?wait=30&source=public/" + project));
+    Eventually.holds(() -> gateway.gauge("waiting_requests") == 1);
+
+    granted = List.of();
+    append(log, user.read(project));
+    log.append(NewEvent.builder("public/" + project, "Set").build()).orThrow();
+
+    assertThat(poll.join().json().required("events")).isEmpty();
   }
 
   @Test
