@@ -325,6 +325,12 @@ class ConsolePageTest {
       there.click(".shares tr:has(.badge) button", "Withdraw");
       there.awaitCount(".shares tbody tr", 1);
       assertThat(there.text(".shares tbody")).contains("projects/7/");
+
+      client
+          .append(AppendRequest.builder().share(Share.with("alice").read("projects/")).build())
+          .orThrow();
+      there.click(".shares button", "Withdraw");
+      there.awaitText(".shares .notice", "keeps more access");
     }
   }
 

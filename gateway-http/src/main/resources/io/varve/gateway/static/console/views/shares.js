@@ -59,6 +59,11 @@ export function show({ api, query, signal, fail }) {
         await api.exchange('POST', 'shares', { query: share, signal });
         toast(share.access === 'none' ? 'The share is withdrawn.' : 'The share is saved.');
         await view.load();
+        /** @type {{shares: Share[]}} */
+        const { shares } = await api.get('shares', { user: share.user, client: share.client, limit: 1000 }, { signal });
+        const levels = Object.keys(ACCESS);
+        const other = shares.find(({ prefix, access }) => levels.indexOf(access) > levels.indexOf(share.access) && (prefix.startsWith(share.prefix) || share.prefix.startsWith(prefix)));
+        if (other) throw new Error(`The holder keeps more access through its share of ${other.prefix}`);
       } catch (error) {
         if (signal.aborted) return;
         replace(problem, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message))).scrollIntoView({ block: 'center' });
