@@ -39,8 +39,10 @@ final class SharesEndpoint {
   }
 
   CompletableFuture<HttpResponse> grants(Exchange exchange) {
-    return cache
-        .withShares(exchange.caller(), ServedLogs.of(exchange), true)
+    // Devices delete what this answer does not cover.
+    return exchange
+        .reauthenticateLinearizably()
+        .thenCompose(caller -> cache.withShares(caller, ServedLogs.of(exchange), true))
         .thenCompose(
             caller ->
                 LogCalls.answer(

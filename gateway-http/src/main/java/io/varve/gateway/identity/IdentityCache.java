@@ -104,6 +104,13 @@ final class IdentityCache implements AutoCloseable {
     return mine;
   }
 
+  /** Reads a key again, since the subscription may lag. */
+  CompletableFuture<IdentityState> refresh(String key) {
+    return cluster
+        .call(client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
+        .thenApply(page -> keep(key, page));
+  }
+
   /** Caches a record immediately, so that the gateway sees its own writes. */
   void learn(String key, IdentityState fact, long position) {
     put(key, fact, position);

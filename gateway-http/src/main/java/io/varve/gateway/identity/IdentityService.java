@@ -107,6 +107,11 @@ public final class IdentityService implements Authenticator, AutoCloseable {
     return authenticator.authenticate(headers);
   }
 
+  @Override
+  public CompletableFuture<Caller> authenticateLinearizably(RequestHeaders headers) {
+    return authenticator.authenticateLinearizably(headers);
+  }
+
   /** Adds the identity routes to a server. */
   public void addTo(ServerBuilder server, Router router) {
     routes.addTo(server, router);

@@ -67,6 +67,15 @@ final class TokenAuthenticator implements Authenticator {
     return identify(headers).thenApply(Identified::caller);
   }
 
+  @Override
+  public CompletableFuture<Caller> authenticateLinearizably(RequestHeaders headers) {
+    return authenticate(headers)
+        .thenCompose(
+            cached ->
+                identities.refresh(IdentityRecords.clientKey(cached.clientId().orElseThrow())))
+        .thenCompose(refreshed -> authenticate(headers));
+  }
+
   /** Identifies the client from the request's token. */
   CompletableFuture<Identified> identify(RequestHeaders headers) {
     try {

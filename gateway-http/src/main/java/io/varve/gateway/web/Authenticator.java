@@ -15,4 +15,11 @@ public interface Authenticator {
    * 403 if the client is revoked.
    */
   CompletableFuture<Caller> authenticate(RequestHeaders headers);
+
+  /**
+   * Like {@link #authenticate}, but reads the caller's grants from a majority, not from a cache.
+   */
+  default CompletableFuture<Caller> authenticateLinearizably(RequestHeaders headers) {
+    return authenticate(headers);
+  }
 }

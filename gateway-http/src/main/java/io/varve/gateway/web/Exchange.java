@@ -72,6 +72,11 @@ public final class Exchange {
     return authenticator.authenticate(headers());
   }
 
+  /** Checks the request's credentials again, against the newest grants. */
+  public CompletableFuture<Caller> reauthenticateLinearizably() {
+    return authenticator.authenticateLinearizably(headers());
+  }
+
   /** Replaces the caller, before an endpoint's first or repeated attempt. */
   public Exchange as(Caller withShares) {
     caller = Optional.of(withShares);

@@ -18,10 +18,12 @@ import io.varve.client.Condition;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
 import io.varve.client.ReadOptions;
+import io.varve.client.SubscribeOptions;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
 import io.varve.testkit.EmbeddedVarve;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -707,6 +709,40 @@ class IdentityServiceTest {
 
     Eventually.holds(() -> append(one, token).equals(List.of("canvas/")));
     Eventually.holds(() -> append(other, token).equals(List.of("canvas/")));
+  }
+
+  @Test
+  void listedGrantsAreCurrentWhileTheSubscriptionLags() {
+    IdentityFixture lagging =
+        gateway(
+            () -> withSilentSubscriptions(varve.clientBuilder().build()),
+            IdentityOptions.keys(keys).withSelfRegistration(true));
+    String token = lagging.token(device);
+    change(
+        IdentityRecords.GRANTS_CHANGED,
+        record().withGrants(new Grants(List.of(), List.of("canvas/"))));
+    assertThat(append(lagging, token)).doesNotContain("canvas/");
+
+    assertThat(
+            lagging
+                .get("/v1/grants", "authorization", "Bearer " + token)
+                .ok()
+                .at("/append/0")
+                .asText())
+        .isEqualTo("canvas/");
+  }
+
+  private static VarveClient withSilentSubscriptions(VarveClient client) {
+    return (VarveClient)
+        Proxy.newProxyInstance(
+            VarveClient.class.getClassLoader(),
+            new Class<?>[] {VarveClient.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("subscribe")) {
+                arguments[0] = SubscribeOptions.builder().source("silent").build();
+              }
+              return method.invoke(client, arguments);
+            });
   }
 
   @Test
