@@ -34,6 +34,8 @@ class SharingDocTest {
 
   record NotAMember() implements Rejection {}
 
+  record InvalidUser() implements Rejection {}
+
   // snippet: members
   @Command
   record AddMember(@Key String id, String user) {
@@ -55,6 +57,9 @@ class SharingDocTest {
   @Command
   record Invite(@Key String id, String user, List<Share.Holder> caller) {
     Object handle(Decision decision) {
+      if (user == null || !user.matches("[\\w.@|-]{1,100}")) {
+        return new InvalidUser(); // an invalid share would fail, and park the device
+      }
       return decision.sharedAccess(caller, "projects/" + id + "/").mayAppend()
           ? new AddMember(id, user).handle()
           : new NotAMember();
@@ -74,6 +79,14 @@ class SharingDocTest {
   }
 
   // end
+
+  @Test
+  void invalidInviteeIsRejected(Specification specification) {
+    specification
+        .given(new AddMember("7", "alice"))
+        .when(new Invite("7", "", List.of(Share.with("alice"))))
+        .thenRejected();
+  }
 
   @Test
   void readerCannotInvite(Specification specification) {
