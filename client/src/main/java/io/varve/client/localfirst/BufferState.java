@@ -8,9 +8,14 @@ package io.varve.client.localfirst;
  * @param sources the open sources and their pulled events
  * @param outbox the local events that have not landed
  * @param moving renumbers those events when the log and the buffer diverge
+ * @param grants the client's grants and shares, which any thread may read
  */
 record BufferState(
-    BufferIdentity identity, OpenSources sources, Outbox outbox, BufferMover moving) {
+    BufferIdentity identity,
+    OpenSources sources,
+    Outbox outbox,
+    BufferMover moving,
+    GrantsCache grants) {
 
   /**
    * Loads the state from the file.
@@ -25,6 +30,10 @@ record BufferState(
     }
     Outbox outbox = new Outbox(store, identity, sources, maxPending);
     return new BufferState(
-        identity, sources, outbox, new BufferMover(store, identity, sources, outbox));
+        identity,
+        sources,
+        outbox,
+        new BufferMover(store, identity, sources, outbox),
+        new GrantsCache(store));
   }
 }

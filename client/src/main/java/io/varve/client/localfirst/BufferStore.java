@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>{@code sources}<td>source → local source number, fold kind, pulled position
  *   <tr><td>{@code states}<td>source number and key or position → event JSON
  *   <tr><td>{@code intents}<td>creation order → intent and its verdict
+ *   <tr><td>{@code grants}<td>the last response of {@code /v1/grants}, which can be too large to rewrite with {@code meta} on every append. Versions before 0.6 ignore or drop it
  * </table>
  */
 final class BufferStore implements AutoCloseable {
@@ -84,6 +85,7 @@ final class BufferStore implements AutoCloseable {
   private final MVMap<String, String> sources;
   private final MVMap<String, String> states;
   private final MVMap<Long, String> intents;
+  private final MVMap<String, String> grants;
   private long commits;
 
   private BufferStore(Path file, MVStore store) {
@@ -100,6 +102,7 @@ final class BufferStore implements AutoCloseable {
     sources = store.openMap("sources", types(text, text));
     states = store.openMap("states", types(text, text));
     intents = store.openMap("intents", types(number, text));
+    grants = store.openMap("grants", types(text, text));
   }
 
   private static <K, V> MVMap.Builder<K, V> types(DataType<K> key, DataType<V> value) {
@@ -242,7 +245,7 @@ final class BufferStore implements AutoCloseable {
       Files.deleteIfExists(copy);
       OwnerOnlyFiles.make(copy);
       try (MVStore into = openStore(copy)) {
-        Stream.of(meta, queue, seen, problems, invalid, landed, sources, states, intents)
+        Stream.of(meta, queue, seen, problems, invalid, landed, sources, states, intents, grants)
             .forEach(map -> copy(map, into));
         into.openMap("meta", types(meta.getKeyType(), meta.getValueType())).remove(SCRUB);
         into.commit();
@@ -500,6 +503,16 @@ final class BufferStore implements AutoCloseable {
 
   private static String prefix(int source) {
     return String.format(Locale.ROOT, "%08x:", source);
+  }
+
+  // --- grants ---
+
+  Optional<String> grants() {
+    return Optional.ofNullable(grants.get("response"));
+  }
+
+  void grants(String json) {
+    grants.put("response", json);
   }
 
   // --- intents ---

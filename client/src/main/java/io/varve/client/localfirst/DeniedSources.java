@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The open sources that this client may not read, each with a retry time. Thread-safe, because the
@@ -25,6 +26,11 @@ final class DeniedSources {
 
   void remove(String source) {
     bySource.remove(source);
+  }
+
+  /** Returns whether a denial was removed. */
+  boolean removeIf(Predicate<String> isReadable) {
+    return bySource.keySet().removeIf(isReadable);
   }
 
   void removeAll() {

@@ -66,6 +66,7 @@ public final class LocalBuffer implements AutoCloseable {
   private final BufferStatus status;
   private final Listeners<BufferMove> moveListeners;
   private final Listeners<List<LocalIntent>> intentListeners;
+  private final Listeners<LocalGrants> grantsListeners;
   private final Map<String, CompletableFuture<LocalIntent>> verdictWaiters =
       new ConcurrentHashMap<>();
   private final Map<String, LocalSource<?>> sources = new ConcurrentHashMap<>();
@@ -98,6 +99,7 @@ public final class LocalBuffer implements AutoCloseable {
     this.listenerThread = new ListenerThread(builder.executor, daemons);
     this.moveListeners = new Listeners<>(listenerThread);
     this.intentListeners = new Listeners<>(listenerThread);
+    this.grantsListeners = new Listeners<>(listenerThread);
     this.status = new BufferStatus(BufferSnapshot.of(ledger), new Listeners<>(listenerThread));
     this.storeThread =
         new StoreThread(threads + "-store", store, this::afterCommit, this::storeFailed);
@@ -105,7 +107,8 @@ public final class LocalBuffer implements AutoCloseable {
         new Gateways(builder.gateways, builder.log, key, builder.requestTimeout, daemons);
     SyncContext sync = new SyncContext(gateways, storeThread, ledger, key.clientId(), this::moved);
     PushRound pushing = new PushRound(sync, status.push(), builder.requestTimeout);
-    this.pulling = new PullRound(sync, status.pull(), builder.silence, builder.expiryInterval);
+    this.pulling =
+        new PullRound(sync, status.pull(), builder.silence, builder.expiryInterval, builder.retry);
     this.push =
         new SyncLoop(threads + "-push", status.push(), pushing, builder.retry, status::isOffline);
     this.pull =
@@ -392,6 +395,32 @@ public final class LocalBuffer implements AutoCloseable {
     }
   }
 
+  // --- grants ---
+
+  /**
+   * Returns the client's grants and shares as a gateway last reported them, also offline and after
+   * a restart. Never blocks or throws. While online, they are updated within seconds of a change;
+   * from the first call on, the buffer keeps a stream open for this even if no source is open. A
+   * failed update is retried, and does not affect the {@link #status}.
+   *
+   * @return empty until a gateway of version 0.6 or later has answered
+   */
+  public Optional<LocalGrants> grants() {
+    pulling.watchGrants();
+    return ledger.grants().get();
+  }
+
+  /**
+   * Calls a listener with the newest grants and shares when they are first fetched and after they
+   * change, on the buffer's listener executor. Changes may be coalesced. For those already known,
+   * call {@link #grants} after registering. Keeps a stream open, as that method does.
+   */
+  public Registration onGrants(Consumer<? super LocalGrants> listener) {
+    Registration registration = grantsListeners.add(listener);
+    pulling.watchGrants();
+    return registration;
+  }
+
   // --- status ---
 
   /** Returns the current synchronization status. */
@@ -461,6 +490,9 @@ public final class LocalBuffer implements AutoCloseable {
       }
     }
     notifyIntentListeners();
+    if (ledger.grants().takeChanged()) {
+      grantsListeners.changed(() -> ledger.grants().get().orElseThrow());
+    }
     status.mayHaveChanged();
   }
 

@@ -1,6 +1,8 @@
 package io.varve.client.localfirst;
 
+import io.varve.client.RetryPolicy;
 import io.varve.client.localfirst.Gateways.Query;
+import io.varve.sources.Intents;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -24,16 +26,24 @@ final class PullRound implements SyncLoop.Round {
   private final LoopState loop;
   private final Duration silence;
   private final Duration expiryInterval;
+  private final RetryPolicy retry;
   private final PulledPages pages;
   private final DeniedSources refusals = new DeniedSources();
   private final PulledStream.Streak streak = new PulledStream.Streak();
+  private volatile boolean watchesGrants;
 
   /** Uses {@code silence} as the streams' idle timeout. */
-  PullRound(SyncContext sync, LoopState loop, Duration silence, Duration expiryInterval) {
+  PullRound(
+      SyncContext sync,
+      LoopState loop,
+      Duration silence,
+      Duration expiryInterval,
+      RetryPolicy retry) {
     this.sync = sync;
     this.loop = loop;
     this.silence = silence;
     this.expiryInterval = expiryInterval;
+    this.retry = retry;
     this.pages = new PulledPages(sync);
   }
 
@@ -52,20 +62,29 @@ final class PullRound implements SyncLoop.Round {
     refusals.removeAll();
   }
 
+  /** Keeps a stream open from now on, even without a source. Callable from any thread. */
+  void watchGrants() {
+    if (!watchesGrants) {
+      watchesGrants = true;
+      loop.signal().raise();
+    }
+  }
+
   @Override
   public void perform(long seen) throws GatewayException, InterruptedException {
     Map<String, PullCursor> open = sync.read(PullRound::open);
     refusals.expire(open.keySet());
     open.keySet().removeAll(refusals.sources());
-    if (open.isEmpty()) {
-      loop.link(refusals.linkOr(GatewayConnectivity.UNKNOWN));
-      long wait = refusals.size() == 0 ? TimeUnit.HOURS.toNanos(1) : DeniedSources.NANOS;
-      loop.signal().await(seen, wait);
-      return;
+    if (open.isEmpty() && refusals.size() == 0 && !watchesGrants) {
+      idle(seen, TimeUnit.HOURS.toNanos(1));
+    } else if (catchUp(open)) {
+      stream(sync.read(PullRound::open), open.keySet(), seen);
     }
-    if (catchUp(open)) {
-      stream(sync.read(PullRound::open), open.keySet());
-    }
+  }
+
+  private void idle(long seen, long nanos) throws InterruptedException {
+    loop.link(refusals.linkOr(GatewayConnectivity.UNKNOWN));
+    loop.signal().await(seen, nanos);
   }
 
   private static Map<String, PullCursor> open(BufferState ledger) {
@@ -137,26 +156,52 @@ final class PullRound implements SyncLoop.Round {
 
   // --- the stream ---
 
-  private void stream(Map<String, PullCursor> open, Set<String> names)
+  private void stream(Map<String, PullCursor> open, Set<String> names, long seen)
       throws GatewayException, InterruptedException {
     open.keySet().retainAll(names);
-    if (open.isEmpty()) {
-      return;
-    }
-    long after = open.values().stream().mapToLong(PullCursor::position).min().orElse(0);
-    Query query = new Query();
-    open.keySet().forEach(source -> query.add("source", source));
-    query.add("after", after).add("logIdentity", sync.logIdentity());
+    GrantsChecks grants = new GrantsChecks(sync, refusals, retry);
     long began = System.nanoTime();
     PulledStream stream = new PulledStream(sync, loop, pages, refusals, streak, silence, open);
-    try (ByteQueue body = sync.gateways().stream("/v1/stream" + query)) {
-      stream.follow(body, new ExpiryChecks(sync, open.keySet(), expiryInterval));
+    try (ByteQueue body = connect(open, grants.streamTag())) {
+      stream.follow(body, new ExpiryChecks(sync, open.keySet(), expiryInterval), grants);
     } catch (GatewayException e) {
-      ended(open, e, System.nanoTime() - began, stream.retryMillis());
+      if (predatesGrants(e)) {
+        idle(seen, DeniedSources.NANOS);
+      } else {
+        ended(open, e, System.nanoTime() - began, stream.retryMillis());
+      }
     } finally {
       // Do not wait: the thread may have been interrupted.
       sync.changeLater(ledger -> ledger.sources().notCaughtUp());
     }
+  }
+
+  private ByteQueue connect(Map<String, PullCursor> open, String grantsTag)
+      throws GatewayException, InterruptedException {
+    try {
+      return sync.gateways().stream("/v1/stream" + query(open).add("grants", grantsTag));
+    } catch (GatewayException e) {
+      if (!predatesGrants(e) || open.isEmpty()) {
+        throw e;
+      }
+      return sync.gateways().stream("/v1/stream" + query(open));
+    }
+  }
+
+  /** Gateways before 0.6 reject the parameter. */
+  private static boolean predatesGrants(GatewayException e) {
+    return e.status() == 400 && e.field().equals("grants");
+  }
+
+  private Query query(Map<String, PullCursor> open) throws InterruptedException {
+    Query query = new Query().add("logIdentity", sync.logIdentity());
+    if (open.isEmpty()) {
+      // A stream for grants alone still needs a source, and every client may read its verdicts.
+      return query.add("source", Intents.VERDICT_SOURCES + sync.clientId()).add("after", "head");
+    }
+    open.keySet().forEach(source -> query.add("source", source));
+    return query.add(
+        "after", open.values().stream().mapToLong(PullCursor::position).min().orElseThrow());
   }
 
   private void ended(Map<String, PullCursor> open, GatewayException e, long nanos, long retryMillis)

@@ -87,9 +87,10 @@ final class PulledStream {
    *
    * @throws GatewayException if it fails
    */
-  void follow(ByteQueue body, ExpiryChecks expiry) throws GatewayException, InterruptedException {
+  void follow(ByteQueue body, ExpiryChecks expiry, GrantsChecks grants)
+      throws GatewayException, InterruptedException {
     while (!over) {
-      read(body);
+      read(body, grants);
       // A denied source may have been shared since, above all by a verdict.
       if (refusals.size() > 0
           && (refusals.isRetryDue() || items.stream().anyMatch(PulledStream::isAcceptance))) {
@@ -105,7 +106,9 @@ final class PulledStream {
         // Blocks until the batch is applied, which puts backpressure on the gateway.
         sync.take(from, open.keySet(), batch);
       }
-      // An idle stream gets here on each heartbeat. Events are delayed by at most one check.
+      // An idle stream gets here on each heartbeat. Events are delayed by at most one check of each
+      // kind.
+      over = over || grants.check();
       boolean checks = !over;
       while (checks) {
         checks = expiry.checkNext() && !body.ready();
@@ -119,7 +122,8 @@ final class PulledStream {
         && recorded.event().type().equals(Intents.ACCEPTED);
   }
 
-  private void read(ByteQueue body) throws GatewayException, InterruptedException {
+  private void read(ByteQueue body, GrantsChecks grants)
+      throws GatewayException, InterruptedException {
     try {
       do {
         ByteBuffer bytes = body.take(silence);
@@ -127,7 +131,7 @@ final class PulledStream {
           throw GatewayException.unreachable("the stream ended");
         }
         for (SseMessage message : parser.feed(bytes)) {
-          message(message);
+          message(message, grants);
           if (over) {
             return;
           }
@@ -140,7 +144,8 @@ final class PulledStream {
     }
   }
 
-  private void message(SseMessage message) throws GatewayException, InterruptedException {
+  private void message(SseMessage message, GrantsChecks grants)
+      throws GatewayException, InterruptedException {
     switch (message.event()) {
       case "message" -> items.add(ResponseParser.event(message.data()));
       case "hello" -> hello(ResponseParser.fields(message.data()));
@@ -150,6 +155,7 @@ final class PulledStream {
       case "checkpoint" ->
           items.add(
               new Pulled.UpTo(ResponseParser.fields(message.data()).number("position"), false));
+      case "grants" -> grants.changed(ResponseParser.fields(message.data()).text("tag"));
       case "reset" -> reset();
       case "reauthenticate" -> {
         sync.gateways().forgetToken();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.Share;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.JsonSyntaxException;
 import java.io.IOException;
@@ -53,6 +54,20 @@ final class ResponseParser {
         throw GatewayException.invalidAnswer("the response has no boolean field '" + name + "'");
       }
       return value.booleanValue();
+    }
+
+    JsonNode array(String name) throws GatewayException {
+      JsonNode value = byName.get(name);
+      if (value == null || !value.isArray()) {
+        throw GatewayException.invalidAnswer("the response has no array field '" + name + "'");
+      }
+      return value;
+    }
+
+    List<String> texts(String name) throws GatewayException {
+      List<String> texts = new ArrayList<>();
+      array(name).forEach(element -> texts.add(element.asText()));
+      return texts;
     }
 
     UUID logIdentity() throws GatewayException {
@@ -118,14 +133,26 @@ final class ResponseParser {
   /** Maps the sequence numbers in a push response to log positions. */
   static Map<Long, Long> positions(Fields fields) throws GatewayException {
     Map<Long, Long> positions = new HashMap<>();
-    JsonNode all = fields.byName().get("positions");
-    if (all == null || !all.isArray()) {
-      throw GatewayException.invalidAnswer("the response has no 'positions'");
-    }
-    for (JsonNode one : all) {
+    for (JsonNode one : fields.array("positions")) {
       positions.put(one.path("clientSeq").asLong(), one.path("position").asLong());
     }
     return positions;
+  }
+
+  /** A response of {@code /v1/grants}, with its raw JSON. */
+  record TaggedGrants(String tag, LocalGrants grants, String json) {}
+
+  static TaggedGrants grants(String json) throws GatewayException {
+    Fields fields = fields(json);
+    Map<String, Share.Access> shares = new HashMap<>();
+    for (JsonNode share : fields.array("shares")) {
+      boolean mayAppend = share.path("access").asText().equals("readAndAppend");
+      shares.put(
+          share.path("prefix").asText(),
+          mayAppend ? Share.Access.READ_AND_APPEND : Share.Access.READ);
+    }
+    LocalGrants grants = new LocalGrants(fields.texts("read"), fields.texts("append"), shares);
+    return new TaggedGrants(fields.text("tag"), grants, json);
   }
 
   /** Converts a non-2xx response to an exception. */

@@ -40,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Test code: a gateway that answers as the real one is to, over one {@link FakeLog}, and can be
@@ -64,6 +65,15 @@ final class FakeGateway implements AutoCloseable {
   final Set<String> unreadableSources = ConcurrentHashMap.newKeySet();
   final AtomicInteger refusals = new AtomicInteger();
   volatile boolean keys;
+
+  /** The prefixes that are listed as shared; null acts as a gateway before 0.6. */
+  private volatile @Nullable List<String> shares;
+
+  /** The HTTP status of {@code /v1/grants}. */
+  volatile int grantsStatus = 200;
+
+  final AtomicInteger refusedGrantsStreams = new AtomicInteger();
+  final AtomicInteger grantsReads = new AtomicInteger();
 
   /** Nobody is let in. */
   volatile boolean revoked;
@@ -118,6 +128,12 @@ final class FakeGateway implements AutoCloseable {
 
   int port() {
     return server.getAddress().getPort();
+  }
+
+  /** Replaces the listed shares. Only {@link #unreadableSources} denies reads. */
+  void share(String... prefixes) {
+    shares = List.of(prefixes);
+    log.wake();
   }
 
   /** Tokens issued so far are no longer good. */
@@ -229,6 +245,7 @@ final class FakeGateway implements AutoCloseable {
       case "/v1/events" -> page(exchange, query);
       case "/v1/source" ->
           answer(exchange, identified().put("expiredUpToVersion", expiredUpToVersion));
+      case "/v1/grants" -> grants(exchange);
       case "/v1/latest" -> latest(exchange, query);
       case "/v1/stream" -> stream(exchange, query);
       default -> throw new Refusal(404, "NOT_FOUND", path);
@@ -298,6 +315,21 @@ final class FakeGateway implements AutoCloseable {
       throw new Refusal(400, "INVALID_ARGUMENT", name + " must have 32 bytes");
     }
     return new BigInteger(1, bytes);
+  }
+
+  private void grants(HttpExchange exchange) throws IOException {
+    List<String> prefixes = shares;
+    int status = prefixes == null ? 404 : grantsStatus;
+    grantsReads.incrementAndGet();
+    if (prefixes == null || status != 200) {
+      throw new Refusal(status, "HTTP_" + status, "no grants");
+    }
+    ObjectNode answer = identified().put("tag", prefixes.toString());
+    answer.putArray("read").add("canvas");
+    answer.putArray("append").add("canvas").add("inbox");
+    var listed = answer.putArray("shares");
+    prefixes.forEach(prefix -> listed.addObject().put("prefix", prefix).put("access", "read"));
+    answer(exchange, answer);
   }
 
   // --- pushing ---
@@ -479,13 +511,21 @@ final class FakeGateway implements AutoCloseable {
 
   private void stream(HttpExchange exchange, Map<String, List<String>> query)
       throws IOException, InterruptedException {
+    String tag = query.getOrDefault("grants", List.of("")).get(0);
+    if (!tag.isEmpty() && shares == null) {
+      Refusal refusal = new Refusal(400, "INVALID_ARGUMENT", "unknown query parameter 'grants'");
+      refusal.problem.put("field", "grants");
+      refusedGrantsStreams.incrementAndGet();
+      throw refusal;
+    }
     Set<String> sources = Set.copyOf(query.get("source"));
     sources.forEach(this::requireReadable);
     streams.incrementAndGet();
     int generation = streamGeneration.get();
     exchange.getResponseHeaders().set("Content-Type", "text/event-stream; charset=utf-8");
     exchange.sendResponseHeaders(200, 0);
-    long position = Long.parseLong(query.get("after").get(0));
+    String after = query.get("after").get(0);
+    long position = after.equals("head") ? log.head() : Long.parseLong(after);
     UUID identity = log.identity();
     try (OutputStream out = exchange.getResponseBody()) {
       write(out, "retry: 20\n\nevent: hello\ndata: " + identified().put("head", log.head()));
@@ -507,6 +547,10 @@ final class FakeGateway implements AutoCloseable {
               out,
               "event: reset\ndata: {\"logIdentity\":\"" + log.identity() + "\",\"reason\":\"r\"}");
           return;
+        }
+        if (!tag.isEmpty() && !tag.equals(String.valueOf(shares))) {
+          tag = String.valueOf(shares);
+          write(out, "event: grants\ndata: " + JSON.createObjectNode().put("tag", tag));
         }
         List<Event> events = log.events();
         for (Event event : events.subList((int) position, events.size())) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,20 @@ class LocalFirstDocTest {
       LocalBufferTest.get(buffer.landed());
     }
     assertThat(log.head()).isEqualTo(1);
+  }
+
+  @Test
+  void listsShares() {
+    gateway.share("projects/7/");
+    try (LocalBuffer buffer = open()) {
+      // snippet: grants
+      Consumer<LocalGrants> show =
+          grants -> grants.shares().forEach((prefix, access) -> print(prefix + ": " + access));
+      buffer.onGrants(show);
+      buffer.grants().ifPresent(show);
+      // end
+      Eventually.holds("listed", () -> printed.contains("projects/7/: READ"));
+    }
   }
 
   @Test

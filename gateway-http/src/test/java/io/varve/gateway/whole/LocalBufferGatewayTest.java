@@ -8,8 +8,10 @@ import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Share;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
+import io.varve.client.localfirst.LocalGrants;
 import io.varve.client.localfirst.LocalSource;
 import io.varve.client.localfirst.LocalStatus;
 import io.varve.client.localfirst.LocalStatus.State;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -330,6 +333,38 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
 
     assertThat(numbers(buffer)).containsExactly(1L, 2L);
     converged(buffer, source);
+  }
+
+  private URI startSharing() {
+    return start(config -> config.withIdentity(identity().withShareable(List.of("projects/"))))
+        .uri();
+  }
+
+  private void share(Share share) {
+    log.append(AppendRequest.builder().share(share).build()).orThrow();
+  }
+
+  @Test
+  void grantsAreReportedWithoutAnOpenSourceAndListedOffline() {
+    LocalBuffer buffer = open(startSharing());
+    List<LocalGrants> reported = new CopyOnWriteArrayList<>();
+    buffer.onGrants(reported::add);
+    List<String> own = List.of("canvas/", "clients/" + buffer.clientId() + "/");
+    Eventually.holds(
+        reported::toString, () -> reported.contains(new LocalGrants(own, own, Map.of())));
+
+    share(Share.withClient(buffer.clientId()).read("projects/1/"));
+    share(Share.withClient(buffer.clientId()).readAndAppend("projects/2/"));
+    LocalGrants shared =
+        new LocalGrants(
+            own,
+            own,
+            Map.of("projects/1/", Share.Access.READ, "projects/2/", Share.Access.READ_AND_APPEND));
+    Eventually.holds(reported::toString, () -> reported.contains(shared));
+    assertThat(buffer.status().lastError()).isEmpty();
+    buffer.close();
+
+    assertThat(open(URI.create("http://127.0.0.1:" + Ports.reserve())).grants()).contains(shared);
   }
 
   /** Changes what the log says about a buffer's client. */

@@ -1,0 +1,68 @@
+package io.varve.client.localfirst;
+
+import io.varve.client.RetryPolicy;
+import io.varve.client.localfirst.Gateways.Query;
+import io.varve.client.localfirst.ResponseParser.TaggedGrants;
+import io.varve.client.retry.Backoff;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the cached grants current for the duration of one stream. Pull thread only. */
+final class GrantsChecks {
+  private static final Logger LOG = LoggerFactory.getLogger(GrantsChecks.class);
+
+  private final SyncContext sync;
+  private final DeniedSources denied;
+  private final RetryPolicy retry;
+  private String streamTag;
+  private Backoff backoff;
+  private long nextNanos = System.nanoTime();
+  private boolean due;
+
+  GrantsChecks(SyncContext sync, DeniedSources denied, RetryPolicy retry)
+      throws InterruptedException {
+    this.sync = sync;
+    this.denied = denied;
+    this.retry = retry;
+    this.backoff = new Backoff(retry);
+    this.streamTag = sync.read(ledger -> ledger.grants().tag());
+  }
+
+  /** The tag with which the gateway compares the client's grants. */
+  String streamTag() {
+    return streamTag;
+  }
+
+  /** Handles the stream's report of a change. */
+  void changed(String tag) {
+    streamTag = tag;
+    due = true;
+    backoff = new Backoff(retry);
+    nextNanos = System.nanoTime();
+  }
+
+  /** Fetches the grants if that is due; returns whether the stream must be reopened. */
+  boolean check() throws InterruptedException {
+    if (!due || System.nanoTime() - nextNanos < 0) {
+      return false;
+    }
+    boolean reopen = false;
+    long minDelayNanos = 0;
+    try {
+      Query query = new Query().add("logIdentity", sync.logIdentity());
+      TaggedGrants fetched = ResponseParser.grants(sync.gateways().get("/v1/grants" + query));
+      // One task, so that an interrupt cannot store the new tag and keep the denials.
+      reopen =
+          sync.change(
+              ledger -> ledger.grants().put(fetched) && denied.removeIf(fetched.grants()::mayRead));
+      // Poll while the tags differ: the stream would not report a change back to its own.
+      due = !fetched.tag().equals(streamTag);
+    } catch (GatewayException e) {
+      // Keep the stream: unlike this request, it needs neither a quorum nor a gateway of 0.6.
+      LOG.debug("the grants check failed, and will be retried", e);
+      minDelayNanos = e.retryAfter().toNanos();
+    }
+    nextNanos = System.nanoTime() + backoff.nextNanos(minDelayNanos);
+    return reopen;
+  }
+}
