@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *       event); contiguous
  *   <tr><td>{@code seen}<td>sequence number → position of a queued event that was already pulled
  *   <tr><td>{@code problems}<td>sequence number → reason for a permanent rejection
- *   <tr><td>{@code invalid}<td>sequence number → event and its schema violation; the number is
+ *   <tr><td>{@code invalid}<td>sequence number → event and its schema violation, and whether it is superseded; the number is
  *       voided
  *   <tr><td>{@code landed}<td>position → local event that has landed but was not pulled yet
  *   <tr><td>{@code sources}<td>source → local source number, fold kind, pulled position
@@ -380,8 +380,11 @@ final class BufferStore implements AutoCloseable {
 
   // --- schema violations ---
 
+  /** An invalid event, and whether a later local event has its source and key. */
+  record Invalid(RejectedEvent rejected, boolean superseded) {}
+
   /** Stores an invalid event outside the queue. */
-  void putInvalid(RejectedEvent event) {
+  void putInvalid(RejectedEvent event, boolean superseded) {
     LocalProblem problem = event.problem();
     invalid.put(
         event.clientSequence(),
@@ -392,7 +395,14 @@ final class BufferStore implements AutoCloseable {
               out.writeStringField("detail", problem.detail());
               out.writeStringField("pointer", problem.pointer().orElse(""));
               out.writeStringField("rule", problem.rule().orElse(""));
+              if (superseded) {
+                out.writeBooleanField("superseded", true);
+              }
             }));
+  }
+
+  void supersedeInvalid(long number) {
+    putInvalid(readInvalid(number, invalid.get(number)).rejected(), true);
   }
 
   /** Returns whether an event was removed. */
@@ -405,23 +415,25 @@ final class BufferStore implements AutoCloseable {
   }
 
   /** Returns the invalid events in sequence order. */
-  List<RejectedEvent> invalid() {
+  List<Invalid> invalid() {
     return invalid.entrySet().stream()
         .map(entry -> readInvalid(entry.getKey(), entry.getValue()))
         .toList();
   }
 
-  private RejectedEvent readInvalid(long number, String json) {
+  private Invalid readInvalid(long number, String json) {
     try {
       ResponseParser.Fields fields = ResponseParser.fields(json);
-      return new RejectedEvent(
-          number,
-          EventJson.read(fields.text("event")),
-          new LocalProblem(
-              fields.text("code"),
-              fields.text("detail"),
-              Optional.of(fields.text("pointer")),
-              Optional.of(fields.text("rule"))));
+      RejectedEvent rejected =
+          new RejectedEvent(
+              number,
+              EventJson.read(fields.text("event")),
+              new LocalProblem(
+                  fields.text("code"),
+                  fields.text("detail"),
+                  Optional.of(fields.text("pointer")),
+                  Optional.of(fields.text("rule"))));
+      return new Invalid(rejected, fields.byName().containsKey("superseded"));
     } catch (GatewayException e) {
       throw new LocalBufferException(file + " is damaged at the rejected event " + number, e);
     }

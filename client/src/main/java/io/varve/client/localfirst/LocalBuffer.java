@@ -268,7 +268,9 @@ public final class LocalBuffer implements AutoCloseable {
 
   /**
    * Resends rejected events and retries sources that could not be read, for example after a
-   * permission was granted or a limit raised. Also ends any current backoff.
+   * permission was granted or a limit raised. Also ends any current backoff. An event that violated
+   * its schema is discarded instead if a later event of this buffer, committed or queued, has the
+   * same source and non-empty key.
    */
   public void retry() {
     storeThread.call(

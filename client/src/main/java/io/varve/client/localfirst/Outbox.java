@@ -3,12 +3,14 @@ package io.varve.client.localfirst;
 import io.varve.client.NewEvent;
 import io.varve.client.OverloadedException;
 import io.varve.client.json.EventJson;
+import io.varve.client.localfirst.BufferStore.Invalid;
 import io.varve.client.localfirst.StoreThread.RefusedException;
 import io.varve.sources.Intents;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +29,22 @@ final class Outbox {
   private final long maxPending;
   private final TreeMap<Long, LocalProblem> rejected;
 
+  /** The invalid events that have a key and are not superseded, by sequence number. */
+  private final Map<Long, SourceKey> supersedable = new HashMap<>();
+
+  private record SourceKey(String source, String key) {
+    SourceKey(NewEvent event) {
+      this(event.source(), event.key());
+    }
+  }
+
   Outbox(BufferStore store, BufferIdentity identity, OpenSources sources, long maxPending) {
     this.store = store;
     this.identity = identity;
     this.sources = sources;
     this.maxPending = maxPending;
     this.rejected = new TreeMap<>(store.problems());
+    store.invalid().forEach(invalid -> index(invalid.rejected(), invalid.superseded()));
   }
 
   /** The number of queue entries, plus the invalid events stored outside the queue. */
@@ -111,6 +123,7 @@ final class Outbox {
 
   /** Marks a run as landed, except for a range of numbers used by another copy of the buffer. */
   void landedBut(PushRun run, long first, long last) {
+    supersedeThrough(run.last());
     for (long number = run.first();
         run.bufferId().equals(identity.bufferId()) && number <= run.last();
         number++) {
@@ -132,6 +145,7 @@ final class Outbox {
     if (!run.bufferId().equals(identity.bufferId())) {
       return false;
     }
+    supersedeThrough(run.last());
     sources.together(
         () -> {
           for (long number = run.first(); number <= Math.min(through, run.last()); number++) {
@@ -168,10 +182,43 @@ final class Outbox {
     } else if (problem.rule().isPresent()) {
       // Schema violation: push a void instead, so that later events are not blocked.
       makeVoid(number)
-          .ifPresent(event -> store.putInvalid(new RejectedEvent(number, event, problem)));
+          .ifPresent(event -> putInvalid(new RejectedEvent(number, event, problem), false));
     } else {
       rejected.put(number, problem);
       store.problem(number, problem);
+    }
+  }
+
+  private void putInvalid(RejectedEvent invalid, boolean superseded) {
+    store.putInvalid(invalid, superseded);
+    index(invalid, superseded);
+  }
+
+  private void index(RejectedEvent invalid, boolean superseded) {
+    if (!superseded && !invalid.event().key().isEmpty()) {
+      supersedable.put(invalid.clientSequence(), new SourceKey(invalid.event()));
+    }
+  }
+
+  /**
+   * Marks the invalid events that the queued events up to {@code last} supersede. Not done on
+   * append, because a correction may itself be rejected and discarded.
+   */
+  private void supersedeThrough(long last) {
+    if (supersedable.isEmpty()) {
+      return;
+    }
+    Map<SourceKey, Long> newest = new HashMap<>();
+    Cursor<Long, String> queue = store.queuedFrom(1);
+    while (queue.hasNext() && queue.next() <= last) {
+      long number = queue.getKey();
+      queuedEvent(number).ifPresent(event -> newest.put(new SourceKey(event), number));
+    }
+    for (long number : List.copyOf(supersedable.keySet())) {
+      if (newest.getOrDefault(supersedable.get(number), 0L) > number) {
+        store.supersedeInvalid(number);
+        supersedable.remove(number);
+      }
     }
   }
 
@@ -185,7 +232,8 @@ final class Outbox {
   }
 
   List<RejectedEvent> rejected() {
-    List<RejectedEvent> all = new ArrayList<>(store.invalid());
+    List<RejectedEvent> all = new ArrayList<>();
+    store.invalid().forEach(invalid -> all.add(invalid.rejected()));
     rejected.forEach(
         (number, problem) ->
             store
@@ -199,6 +247,7 @@ final class Outbox {
   /** Replaces a rejected event with a void, which consumes its sequence number. */
   void discard(long number) {
     if (store.removeInvalid(number)) {
+      supersedable.remove(number);
       return;
     }
     if (!rejected.containsKey(number)) {
@@ -219,18 +268,23 @@ final class Outbox {
     return event;
   }
 
-  /** Unblocks rejected events, and requeues schema violations at the end with new numbers. */
+  /** Unblocks rejected events, and requeues schema violations at the end, unless superseded. */
   void retryRejected() {
     rejected.clear();
     store.clearProblems();
-    for (RejectedEvent invalid : takeInvalid()) {
-      enqueue(invalid.event(), EventJson.writeExactly(invalid.event()));
+    for (Invalid invalid : takeInvalid()) {
+      if (!invalid.superseded()) {
+        NewEvent event = invalid.rejected().event();
+        enqueue(event, EventJson.writeExactly(event));
+      }
     }
   }
 
-  private List<RejectedEvent> takeInvalid() {
-    List<RejectedEvent> all = store.invalid();
-    all.forEach(invalid -> store.removeInvalid(invalid.clientSequence()));
+  private List<Invalid> takeInvalid() {
+    supersedeThrough(Long.MAX_VALUE);
+    supersedable.clear();
+    List<Invalid> all = store.invalid();
+    all.forEach(invalid -> store.removeInvalid(invalid.rejected().clientSequence()));
     return all;
   }
 
@@ -238,6 +292,7 @@ final class Outbox {
 
   /** Switches to a new buffer id and replaces the queue with the given events. */
   void restart(List<String> events) {
+    List<Invalid> invalidEvents = takeInvalid();
     store.clearQueue();
     rejected.clear();
     identity.renew();
@@ -245,10 +300,11 @@ final class Outbox {
       store.enqueue(identity.nextNumber(), json);
     }
     // Renumber the invalid events, because their old numbers will be reused.
-    for (RejectedEvent invalid : takeInvalid()) {
+    for (Invalid invalid : invalidEvents) {
       long number = identity.nextNumber();
       store.enqueue(number, "");
-      store.putInvalid(new RejectedEvent(number, invalid.event(), invalid.problem()));
+      RejectedEvent old = invalid.rejected();
+      putInvalid(new RejectedEvent(number, old.event(), old.problem()), invalid.superseded());
     }
   }
 }

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class LocalBufferTest {
@@ -383,6 +385,58 @@ class LocalBufferTest {
     Eventually.holds("rejected", () -> !buffer.rejected().isEmpty());
     assertThat(buffer.rejected().get(0).clientSequence()).isEqualTo(2);
     assertThat(numbers(buffer.clientId(), buffer.bufferId())).containsExactly(1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retryDoesNotOverwriteACorrection(boolean correctionCommitsFirst) {
+    gateway.invalidType = "Smudged";
+    try (LocalBuffer buffer = buffer("a")) {
+      buffer.append(NewEvent.builder("canvas", "Smudged").key("1").build());
+      buffer.append(NewEvent.builder("canvas", "Smudged").key("2").build());
+      buffer.append(NewEvent.builder("canvas", "Smudged").build());
+      buffer.append(NewEvent.builder("other", "Smudged").key("1").build());
+      Eventually.value(buffer::status, status -> status.rejected() == 4 && status.pending() == 4);
+      gateway.maxPushes = correctionCommitsFirst ? Integer.MAX_VALUE : 0;
+      buffer.append(paint("1", "red"));
+      buffer.append(paint("", "red"));
+      if (correctionCommitsFirst) {
+        Eventually.holds(() -> log.head() == 2 && buffer.status().pending() == 4);
+      }
+    }
+    gateway.invalidType = "";
+    LocalBuffer again = buffer("a");
+    assertThat(again.rejected()).hasSize(4);
+
+    again.retry();
+    gateway.maxPushes = Integer.MAX_VALUE;
+    get(again.landed());
+
+    assertThat(log.events())
+        .map(event -> event.type() + " " + event.source() + ":" + event.key())
+        .containsExactly(
+            "Painted canvas:1",
+            "Painted canvas:",
+            "Smudged canvas:2",
+            "Smudged canvas:",
+            "Smudged other:1");
+  }
+
+  @Test
+  void correctionStillSupersedesAfterABufferMove() {
+    gateway.invalidType = "Smudged";
+    LocalBuffer buffer = buffer("a");
+    buffer.append(NewEvent.builder("canvas", "Smudged").key("1").build());
+    Eventually.value(buffer::status, status -> status.rejected() == 1 && status.pending() == 1);
+    log.restore(0);
+    buffer.append(paint("1", "red"));
+    Eventually.holds(() -> log.head() == 1);
+
+    gateway.invalidType = "";
+    buffer.retry();
+    get(buffer.landed());
+
+    assertThat(log.events()).map(Event::type).containsExactly("Painted");
   }
 
   @Test
