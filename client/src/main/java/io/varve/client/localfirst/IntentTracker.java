@@ -287,15 +287,16 @@ final class IntentTracker implements Fold<Boolean> {
         continue;
       }
       NewEvent wish = EventJson.read(intent.wish);
-      LocalSourceState<?> source = open.get(wish.source());
       boolean awaitsItsEvents =
           intent.state == LocalIntent.State.ACCEPTED
-              && source != null
-              && source.position() < intent.verdictPosition;
+              && store
+                  .source(wish.source())
+                  .filter(source -> source.position() < intent.verdictPosition)
+                  .isPresent();
       if (!intent.replaced
           && !takenBack.contains(intent.id)
           && (intent.isPending() || awaitsItsEvents)) {
-        waitsForASource |= awaitsItsEvents;
+        waitsForASource |= awaitsItsEvents && open.containsKey(wish.source());
         wishes
             .computeIfAbsent(wish.source(), any -> new ArrayList<>())
             .add(

@@ -10,6 +10,8 @@ import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.localfirst.LocalStatus.State;
 import io.varve.testing.Eventually;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -452,6 +455,37 @@ class LocalBufferTest {
     again.retry();
     get(again.landed());
     assertThat(numbers(again.clientId(), again.bufferId())).containsExactly(1L);
+  }
+
+  @Test
+  void eventsSentWhileTheirSourcesWereClosedAreShownOffline() {
+    try (LocalBuffer buffer = buffer("a")) {
+      buffer.source("canvas").close();
+      buffer.source("hours", 0, (sum, event) -> sum + 1).close();
+      buffer.append(paint("1", "red"));
+      buffer.append(NewEvent.builder("hours", "Worked").build());
+      get(buffer.landed());
+    }
+    LocalBuffer again = buffer("a");
+    again.simulateOffline(true);
+
+    assertThat(again.source("canvas").state()).containsOnlyKeys("1");
+    assertThat(again.source("hours", 0, (sum, event) -> sum + 1).state()).isOne();
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void newSourceIsUsableWhileRequestsHang() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      URI address = URI.create("http://127.0.0.1:" + silent.getLocalPort());
+      LocalBuffer buffer = open(builder("a").gateway(address).requestTimeout(Duration.ofHours(1)));
+      toClose.add(silent.accept());
+
+      LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
+      canvas.append(paint("1", "red"));
+
+      assertThat(canvas.state()).containsOnlyKeys("1");
+    }
   }
 
   @Test

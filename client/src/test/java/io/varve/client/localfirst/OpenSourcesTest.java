@@ -75,6 +75,28 @@ class OpenSourcesTest {
   }
 
   @Test
+  void acceptedIntentOfAClosedSourceIsShownUntilTheSourceIsPulled(@TempDir Path directory) {
+    StoredIntent intent = IntentTracker.draft(NewEvent.builder("s", "Wished").key("a").build(), "");
+    String verdicts = Intents.VERDICT_SOURCES + "client";
+    log.append(NewEvent.builder("s", "Decided").key("a").build());
+    log.append(NewEvent.builder(verdicts, Intents.ACCEPTED).key(intent.id).data("{}").build());
+    try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
+      OpenSources sources = BufferState.open(store, "client", 1).sources();
+      sources.intents().add(intent);
+      sources.close(open(sources));
+      sources.openVerdicts();
+      sources.pulled(log.identity(), Set.of(verdicts), List.of(at(2)));
+
+      OpenSources restarted = BufferState.open(store, "client", 1).sources();
+      LocalSourceState<Map<String, LocalEvent>> source = open(restarted);
+      assertThat(source.view().state().values()).map(LocalEvent::type).containsExactly("Wished");
+
+      restarted.pulled(log.identity(), Set.of("s"), List.of(at(1), new Pulled.UpTo(2, true)));
+      assertThat(source.view().state().values()).map(LocalEvent::type).containsExactly("Decided");
+    }
+  }
+
+  @Test
   void aWishStaysUntilItsEventsComeInOrderAlthoughALaterPageHasOne(@TempDir Path directory) {
     StoredIntent intent = IntentTracker.draft(NewEvent.builder("s", "Wished").key("a").build(), "");
     log.append(NewEvent.builder("s", "Old").key("a").build());
