@@ -21,6 +21,9 @@ final class PushRound implements SyncLoop.Round {
   private final PushPacer pace;
   private int limit = MAX_EVENTS;
 
+  /** Whether the token was discarded because the first queued event was denied. */
+  private boolean renewedToken;
+
   PushRound(SyncContext sync, LoopState loop, Duration timeout) {
     this.pace = new PushPacer(timeout);
     this.sync = sync;
@@ -60,6 +63,7 @@ final class PushRound implements SyncLoop.Round {
       return;
     }
     loop.link(GatewayConnectivity.UP);
+    renewedToken = false;
     limit = Math.min(MAX_EVENTS, limit * 2);
     long uncompared =
         answer.byName().containsKey("uncomparedThrough") ? answer.number("uncomparedThrough") : 0;
@@ -155,8 +159,15 @@ final class PushRound implements SyncLoop.Round {
     }
   }
 
-  /** Marks the first event of a run as rejected. */
+  /** Marks the first event of a run as rejected, unless a fresh token may get it accepted. */
   private void reject(PushRun run, GatewayException e) throws InterruptedException {
+    if (e.code().equals("PERMISSION_DENIED") && !renewedToken) {
+      // The gateway's cached grants may be stale; it reads them from the log to issue a token.
+      sync.gateways().forgetToken();
+      renewedToken = true;
+      return;
+    }
+    renewedToken = false;
     sync.change(
         ledger -> {
           ledger.outbox().reject(run, e.problem());

@@ -75,6 +75,9 @@ final class FakeGateway implements AutoCloseable {
   final AtomicInteger refusedGrantsStreams = new AtomicInteger();
   final AtomicInteger grantsReads = new AtomicInteger();
 
+  /** Runs before a token is issued. */
+  volatile Runnable onToken = () -> {};
+
   /** Nobody is let in. */
   volatile boolean revoked;
 
@@ -304,6 +307,7 @@ final class FakeGateway implements AutoCloseable {
             .encodeToString(
                 MessageDigest.getInstance("SHA-256")
                     .digest(canonical.getBytes(StandardCharsets.UTF_8)));
+    onToken.run();
     String token = "token-" + tokens.incrementAndGet();
     issued.put(token, clientId);
     answer(exchange, JSON.createObjectNode().put("clientId", clientId).put("token", token));

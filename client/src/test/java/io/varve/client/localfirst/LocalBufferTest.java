@@ -489,6 +489,27 @@ class LocalBufferTest {
   }
 
   @Test
+  void deniedEventIsTriedOnceWithAFreshToken() {
+    gateway.keys = true;
+    gateway.refusedSources.addAll(List.of("canvas", "forbidden"));
+    LocalBuffer buffer = buffer("a");
+    Eventually.holds(() -> buffer.status().state() == State.ONLINE);
+    gateway.onToken = () -> gateway.refusedSources.remove("canvas");
+
+    buffer.append(paint("1", "red"));
+    buffer.append(NewEvent.builder("forbidden", "Tried").build());
+
+    assertThat(Eventually.value(buffer::rejected, all -> !all.isEmpty()))
+        .map(RejectedEvent::clientSequence)
+        .containsExactly(2L);
+    assertThat(gateway.tokens).hasValue(3);
+
+    gateway.onToken = gateway.refusedSources::clear;
+    buffer.retry();
+    get(buffer.landed());
+  }
+
+  @Test
   void halvesARunThatIsTooLargeAndRejectsOnlyTheEventThatIs() {
     LocalBuffer buffer = buffer("a");
     buffer.simulateOffline(true);
