@@ -4,10 +4,14 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.localfirst.Gateways.Query;
 import io.varve.client.localfirst.ResponseParser.TaggedGrants;
 import io.varve.client.retry.Backoff;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the cached grants current for the duration of one stream. Pull thread only. */
+/**
+ * Keeps the cached grants current for the duration of one stream, and deletes the copies of sources
+ * that the client may no longer read. Pull thread only.
+ */
 final class GrantsChecks {
   private static final Logger LOG = LoggerFactory.getLogger(GrantsChecks.class);
 
@@ -26,6 +30,8 @@ final class GrantsChecks {
     this.retry = retry;
     this.backoff = new Backoff(retry);
     this.streamTag = sync.read(ledger -> ledger.grants().tag());
+    // An earlier stream may have ended between storing the grants and deleting.
+    this.due = !uncovered().isEmpty();
   }
 
   /** The tag with which the gateway compares the client's grants. */
@@ -55,8 +61,19 @@ final class GrantsChecks {
       reopen =
           sync.change(
               ledger -> ledger.grants().put(fetched) && denied.removeIf(fetched.grants()::mayRead));
+      for (String source : uncovered()) {
+        if (isDenied(source)) {
+          // The source's position is reset, so this stream must not advance it.
+          reopen = true;
+          sync.changeDurably(
+              ledger -> {
+                ledger.sources().delete(source);
+                return true;
+              });
+        }
+      }
       // Poll while the tags differ: the stream would not report a change back to its own.
-      due = !fetched.tag().equals(streamTag);
+      due = !fetched.tag().equals(streamTag) || !uncovered().isEmpty();
     } catch (GatewayException e) {
       // Keep the stream: unlike this request, it needs neither a quorum nor a gateway of 0.6.
       LOG.debug("the grants check failed, and will be retried", e);
@@ -64,5 +81,22 @@ final class GrantsChecks {
     }
     nextNanos = System.nanoTime() + backoff.nextNanos(minDelayNanos);
     return reopen;
+  }
+
+  private Set<String> uncovered() throws InterruptedException {
+    return sync.read(
+        ledger -> ledger.grants().get().map(ledger.sources()::uncovered).orElse(Set.of()));
+  }
+
+  private boolean isDenied(String source) throws GatewayException, InterruptedException {
+    try {
+      String unused = sync.gateways().get("/v1/source" + new Query().add("source", source));
+      return false;
+    } catch (GatewayException e) {
+      if (!e.code().equals("PERMISSION_DENIED")) {
+        throw e;
+      }
+      return true;
+    }
   }
 }

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Tracks the buffer's intents and verdicts. Acts as the fold of the client's verdict source, and
@@ -271,6 +272,18 @@ final class IntentTracker implements Fold<Boolean> {
 
   // --- overlay ---
 
+  /** The accepted intents whose events have not been pulled yet, by source. */
+  Map<String, List<StoredIntent>> acceptedWishes() {
+    return kept.values().stream()
+        .filter(intent -> intent.state == LocalIntent.State.ACCEPTED && !intent.wish.isEmpty())
+        .collect(Collectors.groupingBy(intent -> EventJson.read(intent.wish).source()));
+  }
+
+  void dropWish(StoredIntent intent) {
+    intent.wish = "";
+    save(intent);
+  }
+
   /** Overlays the wishes on the open sources, and drops those no longer needed. */
   void show(Map<String, LocalSourceState<?>> open, boolean anyway) {
     if (!anyway && !overlayStale) {
@@ -303,8 +316,7 @@ final class IntentTracker implements Fold<Boolean> {
                 new LocalEvent(
                     wish.toBuilder().id(intent.id).build(), Optional.empty(), clientId, "", 0));
       } else if (!intent.isPending()) {
-        intent.wish = "";
-        save(intent);
+        dropWish(intent);
       }
     }
     open.forEach((name, source) -> source.wishes(wishes.getOrDefault(name, List.of())));

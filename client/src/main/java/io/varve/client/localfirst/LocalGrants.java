@@ -22,8 +22,14 @@ public record LocalGrants(
   }
 
   boolean mayRead(String source) {
-    return read.contains("*")
-        || read.stream().anyMatch(source::startsWith)
-        || shares.keySet().stream().anyMatch(source::startsWith);
+    return covers(read, source) || shares.keySet().stream().anyMatch(source::startsWith);
+  }
+
+  boolean isWriteOnly(String source) {
+    return covers(append, source) && !mayRead(source);
+  }
+
+  private static boolean covers(List<String> prefixes, String source) {
+    return prefixes.contains("*") || prefixes.stream().anyMatch(source::startsWith);
   }
 }

@@ -24,7 +24,11 @@ public final class LocalSource<S> implements AutoCloseable {
     this.listeners = new Listeners<>(listenerThread);
   }
 
-  /** Returns the gateway's reason for denying reads, if any. Other sources are unaffected. */
+  /**
+   * Returns the gateway's reason for denying reads, if any. Other sources are unaffected. Once a
+   * gateway also confirms that no grant or share covers the source, the buffer deletes its copy,
+   * and only unsent events and pending intents remain in the state.
+   */
   public Optional<LocalProblem> problem() {
     return buffer.refusal(name());
   }

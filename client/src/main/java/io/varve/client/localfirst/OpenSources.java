@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.h2.mvstore.Cursor;
@@ -339,6 +340,50 @@ final class OpenSources {
     }
     source.position(position).forEach(store::clearLanded);
     store.source(source.name(), new Kept(source.number(), source.fold().kind(), position));
+  }
+
+  /** The sources, open or not, of which the file has a copy that the grants do not cover. */
+  Set<String> uncovered(LocalGrants grants) {
+    Set<String> names = new TreeSet<>(intents.acceptedWishes().keySet());
+    store.landed().values().forEach(landed -> names.add(EventJson.read(landed.json()).source()));
+    // A client that may only write still sees its own work.
+    names.removeIf(grants::isWriteOnly);
+    store
+        .sources()
+        .forEach(
+            (name, kept) -> {
+              if (kept.position() > 0) {
+                names.add(name);
+              }
+            });
+    names.remove(intents.verdictSource());
+    names.removeIf(grants::mayRead);
+    return names;
+  }
+
+  /** Deletes the copy of a source. Queued events and pending intents stay. */
+  void delete(String name) {
+    Kept kept = store.source(name).orElseThrow();
+    store.clearStates(kept.number());
+    store.source(name, new Kept(kept.number(), kept.kind(), 0));
+    store
+        .landed()
+        .forEach(
+            (position, landed) -> {
+              if (EventJson.read(landed.json()).source().equals(name)) {
+                store.clearLanded(position);
+              }
+            });
+    store.scrubAtClose();
+    together(
+        () -> {
+          intents.acceptedWishes().getOrDefault(name, List.of()).forEach(intents::dropWish);
+          LocalSourceState<?> source = open.get(name);
+          if (source != null) {
+            source.reset();
+            overlay(source);
+          }
+        });
   }
 
   void notCaughtUp() {

@@ -246,8 +246,10 @@ final class FakeGateway implements AutoCloseable {
       case "/v1/origin" -> origin(exchange, caller, query);
       case "/v1/head" -> answer(exchange, identified().put("head", log.head()));
       case "/v1/events" -> page(exchange, query);
-      case "/v1/source" ->
-          answer(exchange, identified().put("expiredUpToVersion", expiredUpToVersion));
+      case "/v1/source" -> {
+        requireReadable(query.get("source").get(0));
+        answer(exchange, identified().put("expiredUpToVersion", expiredUpToVersion));
+      }
       case "/v1/grants" -> grants(exchange);
       case "/v1/latest" -> latest(exchange, query);
       case "/v1/stream" -> stream(exchange, query);

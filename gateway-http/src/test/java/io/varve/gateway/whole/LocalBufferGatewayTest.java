@@ -367,6 +367,24 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     assertThat(open(URI.create("http://127.0.0.1:" + Ports.reserve())).grants()).contains(shared);
   }
 
+  @Test
+  void withdrawalDeletesTheCopyAndANewShareRestoresIt() {
+    name = fresh("projects/");
+    LocalBuffer buffer = open(startSharing());
+    Share.Holder device = Share.withClient(buffer.clientId());
+    share(device.read(name));
+    log.append(paint(1, "red")).orThrow();
+    LocalSource<Integer> count = buffer.source(name, 0, (sum, event) -> sum + 1);
+    Eventually.holds(() -> count.state() == 1);
+
+    share(device.withdraw(name));
+    Eventually.holds(() -> count.state() == 0 && count.problem().isPresent());
+
+    log.append(paint(2, "blue")).orThrow();
+    share(device.read(name));
+    Eventually.holds(() -> count.state() == 2 && count.problem().isEmpty());
+  }
+
   /** Changes what the log says about a buffer's client. */
   private void change(LocalBuffer buffer, String type, UnaryOperator<ClientRecord> change) {
     String key = IdentityRecords.clientKey(buffer.clientId());
