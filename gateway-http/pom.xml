@@ -125,19 +125,17 @@
             <configuration>
               <target>
                 <property name="local" location="../client/local"/>
+                <!-- The header, and the classes that others extend. -->
+                <property name="first" value="index.js, outbox/stored-outbox.js, store/memory-store.js"/>
                 <concat destfile="${local}/target/varve-local.js" force="false" fixlastline="true"
                         encoding="UTF-8" outputencoding="UTF-8" eol="unix">
-                  <filelist dir="${local}/src" files="
-                      index.js, limits.js, errors.js, waiting.js, encoding.js,
-                      numbers.js, json.js, event-body.js, sse-parser.js, identity.js,
-                      gateway.js, intent-record.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
-                      places.js, users.js, pace.js,
-                      folds.js, list-fold.js, own-types.js, scope.js, expiry-checks.js, source-view.js, sent-events.js, push-loop.js, stream-loop.js,
-                      tabs.js, grants.js, facade.js, held-entries.js, append-queue.js, sleep-watch.js,
-                      intent-body.js, intents.js, verdicts.js, varve.js, open.js"/>
+                  <filelist dir="${local}/src" files="${first}"/>
+                  <sort>
+                    <fileset dir="${local}/src" includes="**/*.js" excludes="${first}, react.js"/>
+                  </sort>
                   <filterchain>
                     <linecontainsregexp negate="true">
-                      <regexp pattern="^import .* from '\./|^export \{ "/>
+                      <regexp pattern="^import .* from '\.|^/\*\* @import |^export \{ "/>
                     </linecontainsregexp>
                   </filterchain>
                 </concat>

@@ -7,10 +7,12 @@
  */
 
 export { VarveError } from './errors.js';
-export { dataJson } from './json.js';
-export { SseParser } from './sse-parser.js';
-export { ClientKeys } from './identity.js';
-export { memoryStore } from './memory-store.js';
-export { fileStore } from './file-store.js';
-export { indexedDbStore } from './indexed-db-store.js';
+export { dataJson } from './events/json.js';
+export { SseParser } from './sync/sse-parser.js';
+export { ClientKeys } from './login/identity.js';
+export { readablePrefixes } from './login/grants.js';
+export { customStore } from './store/store.js';
+export { memoryStore } from './store/memory-store.js';
+export { fileStore } from './store/file-store.js';
+export { indexedDbStore } from './store/indexed-db-store.js';
 export { openVarve } from './open.js';

@@ -10,7 +10,6 @@ const LIMITS = Object.freeze({
   sseBytes: 16 * 1024 * 1024, // one message of a stream
   sources: 1024, // sources that one stream follows
   releasedSources: 64, // the same at a gateway before 0.6
-  keptLanded: 1000, // landed events kept for the cached state of a source that nobody has open
   keptIntents: 1000, // decided intents; older ones are forgotten
   listReplay: 10_000, // missed events that a list replays before it loads a snapshot instead
   sentCharacters: 8 * 1024 * 1024, // of pushed events, kept until the stream has brought them without their payloads

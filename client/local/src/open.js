@@ -1,16 +1,17 @@
+import { Client } from './client.js';
 import { invalid } from './errors.js';
-import { facade } from './facade.js';
-import { Gateway } from './gateway.js';
-import { ClientKeys, uuid, webCrypto } from './identity.js';
-import { indexedDbStore } from './indexed-db-store.js';
+import { name } from './events/event-body.js';
 import { DEFAULT_TIMING, LIMITS, LOG_LIMITS } from './limits.js';
-import { MemoryStore } from './memory-store.js';
-import { Places } from './places.js';
-import { Users } from './users.js';
-import { Varve } from './varve.js';
+import { ClientKeys, webCrypto } from './login/identity.js';
+import { Users } from './login/users.js';
+import { indexedDbStore } from './store/indexed-db-store.js';
+import { memoryStore } from './store/memory-store.js';
+import { Places } from './store/places.js';
+import { Gateway } from './sync/gateway.js';
+import { publicVarve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user']);
+const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep']);
 
 const isName = (text) => typeof text === 'string' && text.length >= 1 && text.length <= 512;
 
@@ -28,12 +29,18 @@ function basesOf(gateway) {
   });
 }
 
+function checkKeep(keep, limits) {
+  if (keep === undefined || keep === 'all') return;
+  if (!Array.isArray(keep)) throw invalid('keep', "keep must be 'all', or an array of source prefixes");
+  keep.forEach((prefix, i) => name(prefix, `keep[${i}]`, limits));
+}
+
 /** Opens a buffer and starts to sync it. */
 export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token } = options;
+  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, keep } = options;
   if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
   if (!isName(given)) throw invalid('name', 'name must be a text of 1 to 512 characters');
   if (user !== undefined && !isName(user)) throw invalid('user', "user must be the user's id, a text of 1 to 512 characters");
@@ -56,12 +63,13 @@ export async function openVarve(options = {}) {
     if (!(key in limits) || !(Number.isSafeInteger(value) && value > 0)) throw invalid(`limits.${key}`, `limits has ${Object.keys(limits).join(', ')}, each from 1, as they are configured for the log`);
     limits[key] = value;
   }
+  checkKeep(keep, limits);
   try {
     await webCrypto();
   } catch (insecure) {
-    const varve = new Varve({ store: new MemoryStore(), timing, limits, onError, overlay, insecure });
-    varve.tell(insecure);
-    return facade(varve);
+    const store = memoryStore();
+    await store.open();
+    return publicVarve(await new Client({ store, timing, limits, onError, overlay, insecure }).start());
   }
   if (options.store === undefined && globalThis.indexedDB === undefined) {
     throw invalid('store', 'there is no IndexedDB here: give a store, fileStore(dir) or memoryStore()');
@@ -81,8 +89,8 @@ export async function openVarve(options = {}) {
     const place = await places.open(async () => (await askOrigin(gatewayOf(), identity.clientId)).logIdentity ?? null);
     const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places };
     const left = new Map(); // other places of the same log → what sends the events that they still hold
-    const varve = new Varve({
-      ...common, users, store: place, name: name + places.suffix, id: await uuid(), gateway: gatewayOf(),
+    const client = new Client({
+      ...common, users, keep, store: place, name: name + places.suffix, gateway: gatewayOf(),
       onLog: async (known, logIdentity) => {
         for (const number of await places.confirm(place, known, logIdentity)) {
           if (!left.has(number)) left.set(number, await drainPlace(await places.other(number), { ...common, name, gateway: gatewayOf() }));
@@ -94,8 +102,7 @@ export async function openVarve(options = {}) {
       },
       onSignOut: (discardUnsent) => users.signOut(() => places.erase(discardUnsent)),
     });
-    await varve.start();
-    return facade(varve);
+    return publicVarve(await client.start());
   } catch (error) {
     await store.close();
     throw error;
@@ -118,7 +125,5 @@ async function askOrigin(gateway, clientId) {
 
 /** Sends what another buffer still holds for the same log, under its own numbers, while this one is in use. */
 async function drainPlace({ store, suffix }, { name, ...common }) {
-  const varve = new Varve({ ...common, store, name: name + suffix, id: await uuid(), onLog: async () => {} });
-  await varve.start();
-  return varve;
+  return new Client({ ...common, store, name: name + suffix, onLog: async () => {} }).start();
 }

@@ -3,7 +3,7 @@
  * is none. Without one, on a server and during hydration, nothing is `ready`, there are no intents and the status is
  * `syncing`. Without one, `append` rejects with CLOSED.
  */
-import type { Intent, KeyOptions, List, ListState, ReduceOptions, SeenEvent, Source, Varve, VarveStatus } from 'varve-local';
+import type { GrantsChange, Intent, KeyOptions, List, ListState, ReduceOptions, RejectedEvent, SeenEvent, Share, Source, Varve, VarveStatus } from 'varve-local';
 
 /** What a source or list is in one render. */
 export interface Shown<S> extends Pick<Source<S>, 'pending' | 'position' | 'caughtUp' | 'loaded'> {
@@ -38,3 +38,12 @@ export function useIntent(varve: Varve | null | undefined, id: string | null | u
 
 /** `varve.intents()`: all pending intents and the newest decided ones, oldest first. The same array until one changes. */
 export function useIntents(varve: Varve | null | undefined): readonly Intent[];
+
+/** `varve.rejected()`, updated with the status. */
+export function useRejected(varve: Varve | null | undefined): readonly RejectedEvent[];
+
+/** `varve.grants()`. */
+export function useGrants(varve: Varve | null | undefined): GrantsChange & { readonly ready: boolean };
+
+/** The `readablePrefixes` of the current grants, such as a user's projects. Empty until those are known. */
+export function usePrefixes(varve: Varve | null | undefined, under?: string): readonly Share[];

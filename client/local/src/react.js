@@ -2,18 +2,19 @@
 // The entry `varve-local/react`. It is no part of varve-local.js; its types are in react.d.ts.
 // @ts-ignore React is an optional peer, which this repository does not install
 import { useMemo, useSyncExternalStore } from 'react';
-import { VarveError } from 'varve-local';
+import { readablePrefixes, VarveError } from 'varve-local';
 
 const INITIAL_STATUS = Object.freeze({ state: 'syncing', pending: 0, rejected: 0, simulatedOffline: false, leader: false });
 /** @type {readonly unknown[]} */
-const NO_INTENTS = Object.freeze([]);
+const NONE = Object.freeze([]);
+const NO_GRANTS = Object.freeze({ state: undefined, error: undefined, ready: false });
 const subscribeToNothing = () => () => {};
 
 /** @typedef {(now: any, before: any, changed?: Set<string>) => any} Copy makes a state that stays as it is */
 
 /** @type {Copy} */
 const copySources = (now, before, changed) =>
-  new Map([...now].map(([source, keys]) => [source, changed?.has(source) === false ? before.get(source) : new Map(keys)]));
+  new Map([...now].map(([source, keys]) => [source, (changed?.has(source) === false && before.get(source)) || new Map(keys)]));
 
 /**
  * A source or list as React's external store. It is open only while React is subscribed, so a render that is thrown
@@ -34,22 +35,34 @@ function storeOf(open, initial, copy) {
     if (used !== view) used.close();
     return appended;
   };
-  let snapshot = { state: initial, ready: false, pending: 0, position: 0, caughtUp: false, loaded: 0, error: undefined, append };
+  const first = { state: initial, ready: false, pending: 0, position: 0, caughtUp: false, loaded: 0, error: undefined, append };
+  // React's snapshot is a function that copies the state when it is rendered, so that many appends in a row cost one copy.
+  let snapshot = () => first;
   return {
     initial: snapshot,
     snapshot: () => snapshot,
     /** @param {() => void} tell */
     subscribe(tell) {
       const opened = (view = open());
-      let isReady = false;
-      /** @param {Set<string> | undefined} changed undefined: anything may have */
-      const update = (changed) => {
+      let [state, isReady] = [initial, false];
+      /** @type {Set<string> | undefined} since the last copy; undefined: anything may have */
+      let changed;
+      const render = () => {
         const { pending, position, caughtUp, loaded, error } = opened;
-        const state = changed?.size === 0 ? snapshot.state : copy(opened.state, snapshot.state, changed);
-        snapshot = { state, ready: isReady, pending, position, caughtUp, loaded, error, append };
+        if (changed?.size !== 0) state = copy(opened.state, state, changed);
+        changed = new Set();
+        return { state, ready: isReady, pending, position, caughtUp, loaded, error, append };
+      };
+      /** @param {Set<string> | undefined} keys */
+      const update = (keys) => {
+        if (keys === undefined) changed = undefined;
+        keys?.forEach((key) => changed?.add(key));
+        /** @type {typeof first | undefined} */
+        let rendered;
+        snapshot = () => (rendered ??= render());
         tell();
       };
-      opened.onChange((/** @type {any} */ { changed }) => update(changed));
+      opened.onChange((/** @type {any} */ change) => update(change.changed), { immediate: true });
       opened.ready.then(() => {
         isReady = true;
         if (view === opened) update(undefined);
@@ -81,7 +94,7 @@ export function useSource(varve, source, options = {}) {
   const isReduced = options.reduce !== undefined;
   const store = () => storeOf(() => varve?.source(source, options), isReduced ? options.initial : new Map(), (now) => (isReduced ? now : new Map(now)));
   // Not by `reduce` and `initial`, which are usually new objects in each render.
-  return useStore(varve, useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]));
+  return useStore(varve, useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]))();
 }
 
 /**
@@ -90,7 +103,7 @@ export function useSource(varve, source, options = {}) {
  * @param {any} options
  */
 export function useList(varve, prefix, options = {}) {
-  return useStore(varve, useMemo(() => storeOf(() => varve?.list(prefix, options), new Map(), copySources), [varve, prefix, options.keyPrefix]));
+  return useStore(varve, useMemo(() => storeOf(() => varve?.list(prefix, options), new Map(), copySources), [varve, prefix, options.keyPrefix]))();
 }
 
 /** @param {any} varve */
@@ -108,5 +121,47 @@ export function useIntent(varve, id) {
 
 /** @param {any} varve */
 export function useIntents(varve) {
-  return useStore(varve, { subscribe: varve?.onIntents, snapshot: () => varve.intents(), initial: NO_INTENTS });
+  return useStore(varve, { subscribe: varve?.onIntents, snapshot: () => varve.intents(), initial: NONE });
+}
+
+/** @param {any} varve */
+export function useRejected(varve) {
+  return useStore(varve, useMemo(() => {
+    /** @type {readonly any[]} */
+    let last = NONE;
+    const snapshot = () => {
+      const now = varve.rejected();
+      if (now.length !== last.length || last.some(({ event, superseded }, i) => event !== now[i].event || superseded !== now[i].superseded)) last = now;
+      return last;
+    };
+    return { subscribe: varve?.onStatus, snapshot, initial: NONE };
+  }, [varve]));
+}
+
+/** @param {any} varve */
+export function useGrants(varve) {
+  return useStore(varve, useMemo(() => {
+    /** @type {object} */
+    let last = NO_GRANTS;
+    /** @param {() => void} tell */
+    const subscribe = (tell) => {
+      const grants = varve.grants();
+      const update = () => {
+        last = { state: grants.state, error: grants.error, ready: true };
+        tell();
+      };
+      grants.ready.then(update);
+      return grants.onChange(update);
+    };
+    return { subscribe, snapshot: () => last, initial: NO_GRANTS };
+  }, [varve]));
+}
+
+/**
+ * @param {any} varve
+ * @param {string} [under]
+ */
+export function usePrefixes(varve, under) {
+  const { state } = useGrants(varve);
+  return useMemo(() => readablePrefixes(state, under), [state, under]);
 }

@@ -31,6 +31,7 @@ class Wakeup {
 
 /** Runs it in a task of its own, without the delay that timers have in hidden pages. */
 function inOwnTask(run) {
+  if (typeof MessageChannel === 'undefined') return void setTimeout(run, 0);
   const { port1, port2 } = new MessageChannel();
   port1.onmessage = () => {
     port1.close();
@@ -63,6 +64,25 @@ class Backoff {
   }
 }
 
+const ABORT_CALLBACKS = new WeakMap();
+
+/** Returns a function that unsubscribes. All callbacks of a signal share one listener, because Node.js warns of more than ten. */
+function onAbort(signal, callback) {
+  if (!ABORT_CALLBACKS.has(signal)) {
+    ABORT_CALLBACKS.set(signal, new Set());
+    signal.addEventListener('abort', () => ABORT_CALLBACKS.get(signal).forEach((each) => each()));
+  }
+  if (signal.aborted) callback();
+  else ABORT_CALLBACKS.get(signal).add(callback);
+  return () => ABORT_CALLBACKS.get(signal).delete(callback);
+}
+
+/** Resolves with undefined if the promise has not settled in time. */
+function withTimeout(promise, ms) {
+  let timer;
+  return Promise.race([promise, new Promise((resolve) => (timer = setTimeout(resolve, ms)))]).finally(() => clearTimeout(timer));
+}
+
 /** Aborts with any of the signals, and after `ms` unless `onlySignals()` is called or `extend(ms)` sets a new time. `done()` lets go of them. */
 function deadline(ms, ...signals) {
   const controller = new AbortController();
@@ -73,10 +93,7 @@ function deadline(ms, ...signals) {
     abort();
   };
   let timer = ms === Infinity ? undefined : setTimeout(expire, ms);
-  for (const signal of signals) {
-    if (signal.aborted) abort();
-    else signal.addEventListener('abort', abort, { once: true });
-  }
+  const subscriptions = signals.map((signal) => onAbort(signal, abort));
   return {
     signal: controller.signal,
     timedOut: () => timedOut,
@@ -87,9 +104,9 @@ function deadline(ms, ...signals) {
     },
     done() {
       clearTimeout(timer);
-      for (const signal of signals) signal.removeEventListener('abort', abort);
+      for (const unsubscribe of subscriptions) unsubscribe();
     },
   };
 }
 
-export { Wakeup, inOwnTask, Backoff, deadline };
+export { Wakeup, inOwnTask, Backoff, onAbort, withTimeout, deadline };

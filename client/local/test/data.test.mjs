@@ -201,7 +201,10 @@ test('numbers are known exactly after a restart too', async () => {
   const { key } = await inTheLog(NUMBERS);
   await eventually('it is there', () => opened.state.has(key));
   await first.close();
-  store.model.latest = new Map([...store.model.latest].map(([name, cached]) => [name, structuredClone(cached)]));
+  await store.open();
+  await store.transaction('write', async (tx) => {
+    for (const [key, row] of await tx.scan('rows', '', undefined, 1000)) tx.put('rows', key, structuredClone(row));
+  });
   const second = await openVarve({ gateway: 'http://127.0.0.1:1', store, timing: FAST });
   const again = second.source('s');
   await again.ready;

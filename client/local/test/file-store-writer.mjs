@@ -29,6 +29,6 @@ if (round === undefined) {
       }),
     );
     // Now and then, so that kills also meet a compaction.
-    if (n % 30 === 0) await store.saveFold('s', 'pad', { logIdentity: null, position: n, state: 'p'.repeat(700_000) });
+    if (n % 30 === 0) await store.transaction('cache', async (tx) => tx.put('meta', 'pad', 'p'.repeat(700_000)));
   }
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LatestFold } from '../src/folds.js';
+import { KeyedFold } from '../src/views/keyed-fold.js';
 
 test('what follows a snapshot does not replace the newer events of its later pages', () => {
-  const fold = new LatestFold();
+  const fold = new KeyedFold(false);
   fold.apply({ key: 'k', position: 4 });
 
   for (const older of [{ key: 'k', position: 2 }, { key: 'k', position: 3, tombstone: true }]) {

@@ -60,7 +60,8 @@ async function firstState(varve, name, options) {
 
 async function cacheList(open, prefix, options) {
   const varve = await open('a');
-  await varve.list(prefix, options).ready;
+  const list = varve.list(prefix, options);
+  await eventually('it has caught up', () => list.caughtUp);
   await varve.close();
 }
 
@@ -84,13 +85,13 @@ scenario('a source of an open list opens offline, and catches up later', async (
   assert.equal(await firstState(await open('a', OFFLINE), 'job/a'), 'own=3 x=1 z=5');
 });
 
-scenario('after a reload a source opens from the newest list that has all its keys', async (gateway, open) => {
+scenario('after a reload a source has the newest event that any list has synced', async (gateway, open) => {
   for (const [data, prefix, keyPrefix] of [[1, 'j', ''], [2, 'job/', ''], [3, 'job/', 'x'], [4, 'other/', '']]) {
     for (const key of ['x', 'y']) gateway.append(set('job/a', key, data));
     await cacheList(open, prefix, { keyPrefix });
   }
   const varve = await open('a', OFFLINE);
-  assert.equal(await firstState(varve, 'job/a'), 'x=2 y=2');
+  assert.equal(await firstState(varve, 'job/a'), 'x=3 y=2');
   assert.equal(await firstState(varve, 'job/a', { keyPrefix: 'x' }), 'x=3');
   assert.equal(await firstState(varve, 'job/a', { keyPrefix: 'y' }), 'y=2');
 });
@@ -102,14 +103,14 @@ scenario('a source that a cached list lacks waits for the log', async (gateway, 
   assert.equal(await firstState(await open('a'), 'job/b'), 'x=2');
 });
 
-scenario("an erasure that only a list has seen leaves the source's cache when it opens", async (gateway, open, root) => {
+scenario("an erasure that only a list has seen also leaves a source that was synced by name", async (gateway, open, root) => {
   const [erased] = [gateway.append(set('job/a', 'x', 'secret')), gateway.append(set('job/b', 'x', 'stays'))];
   const first = await open('a');
   await first.source('job/a').ready;
   await first.close();
   gateway.erase(erased);
   await cacheList(open, 'job/');
-  assert.match(journalIn(join(root, 'a')), /secret/);
+  assert.doesNotMatch(journalIn(join(root, 'a')), /secret/);
   assert.equal(await firstState(await open('a', OFFLINE), 'job/a'), '');
   await eventually('it has left the journal', () => /^(?!.*secret).*stays/s.test(journalIn(join(root, 'a'))));
 });

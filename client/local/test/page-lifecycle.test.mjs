@@ -14,11 +14,13 @@ class FakeIndexedDb {
     return this.#request(this);
   }
 
+  close() {}
+
   transaction() {
     const keys = [];
     const tx = {
       keys,
-      objectStore: () => ({ get: () => this.#request(undefined), put: (_, key) => keys.push(key) }),
+      objectStore: () => ({ get: (key) => this.#request(key === 'instance' ? 'one' : undefined), put: (_, key) => keys.push(key) }),
       abort: () => this.active.delete(tx) && tx.onabort(),
     };
     this.active.add(tx);

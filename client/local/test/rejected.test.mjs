@@ -90,7 +90,8 @@ scenario('a rejected event stays visible when a later one is echoed before its p
 
 scenario('tried again, it lands behind what went on', async (gateway, open) => {
   const varve = await open();
-  await append(varve, 's', 'bad', 2);
+  await append(varve, 's', 'bad');
+  await append(varve, 'other', 2);
   varve.simulateOffline(false);
   await assert.rejects(varve.drained(), { code: 'REJECTED' });
   gateway.refuse = () => null;

@@ -1,5 +1,7 @@
+import { Scope } from '../src/replica/scope.js';
+
 /**
- * What every store of varve-local.js must do, whatever it keeps its events in. Imports nothing, so that it runs in
+ * What every store of varve-local.js must do, whatever it keeps its events in. It runs in
  * Node.js and in a browser's page alike.
  *
  * @param {(name: string, run: () => Promise<void>) => void} test registers a test
@@ -13,6 +15,16 @@ export function storeContract(test, place) {
   const numbersOf = (entries) => entries.map((entry) => entry.seq);
   const event = (key, position, more = {}) => ({ source: 's', type: 'T', key, position, ...more });
   const L = 'log-1';
+  const S = new Scope('s');
+  const snapshot = async (store, scope, asOf, events) => {
+    const writer = store.replica.snapshot(L, scope);
+    await writer.add(events);
+    await writer.finish(asOf);
+  };
+  const stateOf = async (store, scope = S) => {
+    const { position, rows } = await store.replica.read(scope);
+    return [Math.max(position, -1), rows];
+  };
 
   const withStore = (name, run, identity = L) =>
     test(name, async () => {
@@ -40,12 +52,10 @@ export function storeContract(test, place) {
     equal(made.map(([entry]) => [entry.seq, entry.body]), made.map((_, n) => [n + 1, body(n)]));
   });
 
-  withStore('reads one source from the wanted lists', async (store) => {
-    const events = Array.from({ length: 300 }, (_, n) => event(`k${100 + n}`, n + 1));
-    const others = ['r', 's2'].map((source) => event('k', 301, { source }));
-    const set = [...events, ...others].map((one) => ({ key: `${one.source}\0${one.key}`, event: one }));
-    for (const id of ['\0s\0', '\0s\0k']) await store.saveLatest(id, { logIdentity: L, from: 0, to: 400, full: true, set, del: [] });
-    equal(await store.loadFromLists('s', (id) => id === '\0s\0'), [{ logIdentity: L, position: 400, events }]);
+  withStore('reads one source of a list', async (store) => {
+    const events = Array.from({ length: 600 }, (_, n) => event(`k${100 + n}`, n + 1));
+    await snapshot(store, new Scope('s', true), 700, [...events, event('k', 601, { source: 's2' })]);
+    equal([await stateOf(store), await stateOf(store, new Scope('r'))], [[700, events], [-1, []]]);
   });
 
   test('keeps everything for the next one to open it', async () => {
@@ -57,16 +67,16 @@ export function storeContract(test, place) {
     const before = await store.load();
     await store.landed(before.bufferId, 1, [[1, 7]], 9);
     await store.reject(before.bufferId, 2, { code: 'INVALID_ARGUMENT', detail: 'no' });
-    await store.saveLatest('s', { logIdentity: L, from: 0, to: 5, full: true, set: [event('a', 3)], del: [] });
-    await store.saveFold('s', 'sum', { logIdentity: L, position: 4, state: { sum: 1 } });
+    await snapshot(store, S, 5, [event('a', 3)]);
+    await store.reducers.save(L, S, 'sum', { position: 4, state: { sum: 1 } });
     await store.close();
     const again = await here.open();
     try {
       const after = await again.load();
       equal([after.bufferId, after.nextSeq, after.logIdentity], [before.bufferId, 5, L]);
       equal(after.entries.map((e) => [e.seq, e.state, e.position]), [[1, 'landed', 7], [2, 'rejected', undefined], [3, 'pending', undefined], [4, 'pending', undefined]]);
-      equal((await again.loadSource('s')).latest.events, [event('a', 3)]);
-      equal((await again.loadFold('s', 'sum')).state, { sum: 1 });
+      equal(await stateOf(again), [5, [event('a', 3)]]);
+      equal((await again.reducers.read(S, 'sum')).state, { sum: 1 });
       equal(numbersOf(await again.append(items(5))), [5]);
     } finally {
       await again.close();
@@ -173,7 +183,7 @@ export function storeContract(test, place) {
     equal(await store.unland(bufferId, 2), true);
     equal((await store.load()).entries.map((e) => e.state), ['landed', 'pending', 'pending']);
     await store.landed(bufferId, 2, [[2, 2]], 2);
-    await store.dropLanded('s', 2);
+    await retire(store, 2);
     equal(await store.unland(bufferId, 2), false);
     equal((await store.load()).entries.map((e) => [e.seq, e.state]), [[3, 'pending']]);
   });
@@ -182,11 +192,11 @@ export function storeContract(test, place) {
     await store.append(items(1, 2, 3, 4, 5, 6));
     const { bufferId } = await store.load();
     await store.landed(bufferId, 3, [[1, 1], [2, 2], [3, 3]], 3);
-    await store.dropLanded('s', 2);
+    await retire(store, 2);
     await store.reject(bufferId, 4, { code: 'X', detail: '' });
     await store.discard(4);
     await store.reject(bufferId, 5, { code: 'Y', detail: '' });
-    await store.saveLatest('s', { logIdentity: L, from: 0, to: 2, full: true, set: [event('a', 2)], del: [] });
+    await snapshot(store, S, 2, [event('a', 2)]);
     const rotated = await store.rotate({ bufferId, landedThrough: 1, logIdentity: 'log-2', forgetStates: true });
     equal([rotated.moved, rotated.lost], [3, [2, 2]]);
     const after = await store.load();
@@ -196,42 +206,42 @@ export function storeContract(test, place) {
     equal(after.entries.map((e) => [e.seq, e.bufferId, e.body, e.state]), [
       [1, after.bufferId, body(3), 'pending'], [2, after.bufferId, body(5), 'rejected'], [3, after.bufferId, body(6), 'pending'],
     ]);
-    equal((await store.loadSource('s')).latest, null);
+    equal(await stateOf(store), [-1, []]);
     equal(await store.rotate({ bufferId, landedThrough: 0, logIdentity: 'log-3', forgetStates: true }), null);
   });
 
-  withStore('caches a state by its changes', async (store) => {
-    equal(await store.saveLatest('s', { logIdentity: L, from: 0, to: 5, full: true, set: [event('a', 1), event('b', 5)], del: [] }), 'apply');
-    equal(await store.saveLatest('s', { logIdentity: L, from: 5, to: 8, full: false, set: [event('a', 7)], del: ['b'] }), 'apply');
-    const { latest } = await store.loadSource('s');
-    equal([latest.position, latest.logIdentity, latest.events], [8, L, [event('a', 7)]]);
-    equal((await store.loadSource('other')).latest, null);
-    await store.forgetSource('s');
-    equal((await store.loadSource('s')).latest, null);
+  withStore('applies changes to the replica, and deletes what is withdrawn', async (store) => {
+    const [list, other] = [new Scope('s', true), event('a', 2, { source: 's2' })];
+    await snapshot(store, list, 5, [event('a', 1), other, event('b', 5)]);
+    equal(await store.replica.apply(L, [{ scope: S, from: 5, to: 8, events: [event('a', 7), event('b', 8, { tombstone: true })] }]), []);
+    equal([await stateOf(store), await stateOf(store, list)], [[8, [event('a', 7)]], [5, [event('a', 7), other]]]);
+    const interrupted = store.replica.snapshot(L, S);
+    await interrupted.add([event('a', 9)]);
+    await store.replica.withdraw(L, [list], ['s2']);
+    equal(await interrupted.finish(9), false);
+    equal([await stateOf(store), await stateOf(store, new Scope('s2'))], [[-1, []], [5, [other]]]);
   });
 
-  withStore('takes no change of a state that does not fit what is cached', async (store) => {
-    const change = (from, to, full = false, logIdentity = L) => ({ logIdentity, from, to, full, set: [event('a', to)], del: [] });
-    equal(await store.saveLatest('s', change(3, 5)), 'stale');
-    equal(await store.saveLatest('s', change(0, 5, true)), 'apply');
-    equal(await store.saveLatest('s', change(6, 9)), 'stale');
-    equal(await store.saveLatest('s', change(2, 4)), 'skip');
-    equal(await store.saveLatest('s', change(0, 4, true)), 'skip');
-    equal(await store.saveLatest('s', change(4, 6)), 'apply');
-    equal(await store.saveLatest('s', change(6, 7, true, 'log-0')), 'skip');
-    equal((await store.loadSource('s')).latest.position, 6);
+  withStore('ignores changes that leave a gap, are older, or belong to another log', async (store) => {
+    const gaps = async (from, to, log = L) => (await store.replica.apply(log, [{ scope: S, from, to, events: [event(`k${to}`, to)] }])).length;
+    equal(await gaps(3, 5), 1);
+    await snapshot(store, S, 5, [event('a', 5)]);
+    equal([await gaps(6, 9), await gaps(2, 4), await gaps(4, 6), await gaps(6, 7, 'log-0')], [1, 0, 0, 0]);
+    await snapshot(store, S, 4, [event('deleted', 3)]);
+    equal(await stateOf(store), [6, [event('a', 5), event('k6', 6)]]);
   });
 
-  withStore('drops landed events only once the cached state has them', async (store) => {
-    await store.append(items(1, 2));
-    const { bufferId } = await store.load();
+  withStore('keeps committed events until the replica and each reducer have them', async (store) => {
+    const [{ bufferId }] = await store.append(items(1, 2));
+    const kept = async () => [numbersOf((await store.replica.read(S)).sent), numbersOf((await store.reducers.read(S, 'sum')).sent)];
+    equal(await kept(), [[], []]);
     await store.landed(bufferId, 2, [[1, 3], [2, 6]], 6);
-    await store.saveLatest('s', { logIdentity: L, from: 0, to: 2, full: true, set: [], del: [] });
-    await store.dropLanded('s', 100);
-    equal(numbersOf((await store.loadSource('s')).entries), [1, 2]);
-    await store.saveLatest('s', { logIdentity: L, from: 2, to: 4, full: false, set: [], del: [] });
-    equal(numbersOf((await store.loadSource('s')).entries), [2]);
-    equal(numbersOf((await store.loadSource('other')).entries), []);
+    await snapshot(store, S, 2, []);
+    await retire(store, 6);
+    equal([(await store.load()).entries, await kept()], [[], [[1, 2], [1, 2]]]);
+    await store.replica.apply(L, [{ scope: S, from: 2, to: 4, events: [] }]);
+    await store.reducers.save(L, S, 'sum', { position: 6, state: 3 });
+    equal(await kept(), [[2], []]);
   });
 
   withStore('is closed once it is closed', async (store) => {
@@ -244,6 +254,12 @@ export function storeContract(test, place) {
     }
     equal(failed, true);
   });
+}
+
+/** Moves the entries that have committed up to a position out of the outbox. */
+export async function retire(store, position) {
+  const committed = (await store.load()).entries.filter((entry) => entry.position <= position);
+  await store.replica.retire(committed.map((entry) => ({ entry, at: entry.position, event: JSON.parse(entry.body) })), () => true);
 }
 
 function equal(actual, expected) {

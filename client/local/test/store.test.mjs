@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fileStore, memoryStore } from '../target/varve-local.js';
-import { storeContract } from './store-contract.mjs';
+import { retire, storeContract } from './store-contract.mjs';
 
 const directories = [];
 const directory = () => {
@@ -97,7 +97,7 @@ describe('fileStore', () => {
       await appended;
       if (n % 10 === 0) {
         await store.landed(bufferId, 2 * n - 4, [], n);
-        await store.dropLanded('s', n);
+        await retire(store, n);
       }
     }
     const before = await store.load();
@@ -173,8 +173,8 @@ test('a kill at any instant loses nothing that was saved', { timeout: 300_000 },
 
 test('a commit that directly follows the end of a write is written', { timeout: 60_000 }, async () => {
   const store = await opened(fileStore(directory()));
-  await store.commit([['identity', 'first']]);
-  await store.commit([['identity', 'second']]);
+  await store.setLogIdentity('first');
+  await store.setLogIdentity('second');
   await store.close();
   const reopened = await opened(store.anew());
   assert.equal((await reopened.load()).logIdentity, 'second');

@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileStore, openVarve, memoryStore } from '../target/varve-local.js';
+import { Scope } from '../src/replica/scope.js';
+import { TABLES } from '../src/store/tables.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 const TIMEOUT = { timeout: 120_000 };
@@ -442,12 +444,12 @@ scenario('a checkpoint does not put off caching what comes behind it', async (ga
   const varve = await open({ store });
   const source = varve.source('s');
   await is(varve, 'online');
-  await eventually('it is cached', () => store.model.latest.get('s')?.position === 0);
+  await eventually('it is cached', async () => (await store.replica.read(new Scope('s'))).position === 0);
   gateway.append({ source: 'other', type: 'T' });
   await eventually('a checkpoint', () => source.position === 1);
   const begin = Date.now();
   gateway.append({ source: 's', type: 'T', key: 'k', data: 1 });
-  await eventually('it is cached', () => store.model.latest.get('s')?.position === 2);
+  await eventually('it is cached', async () => (await store.replica.read(new Scope('s'))).position === 2);
   assert.ok(Date.now() - begin < 20_000, 'not only once a cache without changes would be due');
 });
 
@@ -463,10 +465,10 @@ scenario('what is pulled and cached before its push is answered is dropped all t
   const varve = await open({ store, fetch: slow });
   const source = varve.source('s');
   await source.append(cell('k', 1));
-  await eventually('it is cached', () => store.model.latest.get('s')?.position === 1);
+  await eventually('it is cached', async () => (await store.replica.read(new Scope('s'))).position === 1);
   answer();
   await varve.drained();
-  await eventually('it is dropped', () => store.model.entries.size === 0);
+  await eventually('it is dropped', async () => (await store.load()).entries.length === 0);
 });
 
 scenario('what is sent again is shown where it lands then', async (gateway, open) => {
@@ -492,9 +494,7 @@ scenario('a copied store moves to a new buffer when it meets the other one', asy
   await original.drained();
   original.simulateOffline(true);
   await original.source('s').append(cell('same', 2));
-  const copy = memoryStore();
-  copy.keys = store.keys;
-  copy.model = structuredCloneOfModel(store.model);
+  const copy = await copyOf(store);
   original.simulateOffline(false);
   await original.source('s').append(cell('b', 3));
   await original.drained();
@@ -514,9 +514,13 @@ scenario('a copied store moves to a new buffer when it meets the other one', asy
   assert.ok(errors.includes('BUFFER_REPLACED'));
 });
 
-function structuredCloneOfModel(model) {
-  const copy = Object.create(Object.getPrototypeOf(model));
-  return Object.assign(copy, structuredClone({ ...model }));
+async function copyOf(store) {
+  const copy = memoryStore();
+  await copy.open();
+  await store.transaction('read', (from) => copy.transaction('write', async (to) => {
+    for (const table of TABLES) for (const record of await from.scan(table, '', undefined, 1000)) to.put(table, ...record);
+  }));
+  return copy;
 }
 
 scenario('a log that expects a number that is gone gets the rest in a new buffer, and that is reported', async (gateway, open) => {
@@ -527,7 +531,7 @@ scenario('a log that expects a number that is gone gets the rest in a new buffer
   for (let n = 1; n <= 3; n++) await source.append(cell('k', n));
   await varve.drained();
   await is(varve, 'online');
-  await eventually('the state is cached, and what landed is dropped', () => store.model.entries.size === 0);
+  await eventually('the state is cached, and what landed is dropped', async () => (await store.load()).entries.length === 0);
   const buffer = varve.bufferId;
   gateway.origins.clear();
   await source.append(cell('k', 4));

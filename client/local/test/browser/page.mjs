@@ -52,8 +52,8 @@ async function anAppendSurvivesAFreezeOnce() {
   const freeze = () => document.dispatchEvent(new Event('freeze'));
   const moments = [
     ['get', () => queueMicrotask(freeze)],
-    ['add', () => queueMicrotask(freeze)],
-    ['add', (request) => request.addEventListener('success', () => setTimeout(freeze))],
+    ['put', () => queueMicrotask(freeze)],
+    ['put', (request) => request.addEventListener('success', () => setTimeout(freeze))],
   ];
   for (const [method, schedule] of moments) {
     const original = IDBObjectStore.prototype[method];
@@ -171,7 +171,6 @@ async function aListTakesTheLeadFromAnEarlierRelease() {
   const channel = new BroadcastChannel('varve:mixed:1');
   channel.onmessage = () => channel.postMessage({ t: 'sync', sync: { offline: false, started: true, idle: true } });
   const varve = await openVarve({ name: 'mixed' });
-  await until('the other tab is heard', () => varve.status.state === 'online' && !varve.status.leader);
   const list = varve.list('job/');
   await until('this tab leads and shows the list', () => varve.status.leader && list.state.size === 1);
   await report('ok beside an earlier release');

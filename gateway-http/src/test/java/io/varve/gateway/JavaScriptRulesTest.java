@@ -54,11 +54,11 @@ class JavaScriptRulesTest {
   void aNewModuleOfTheLocalBufferIsHeldToThem() throws IOException, InterruptedException {
     Path modules = Files.createDirectories(directory.resolve("client/local/src"));
     Files.writeString(modules.resolve("new.js"), "export const a = b;\n");
-    Files.writeString(modules.resolve("varve.js"), "export const a = b;\n");
+    Files.writeString(modules.resolve("open.js"), "export const a = b;\n");
 
     assertThat(said(directory, "eslint", "--config", RULES, "client"))
         .contains("new.js", "no-undef")
-        .doesNotContain("varve.js");
+        .doesNotContain("open.js");
   }
 
   /** One run shows both: what the rules find in a wrong file, and that they find nothing else. */

@@ -77,8 +77,8 @@ class NpmPackageTest {
     Path checkout = Path.of("..").toAbsolutePath().normalize();
     Path repository = Files.createDirectory(directory.resolve("repository"));
     List<Path> sources = new ArrayList<>(List.of(checkout.resolve("package.json")));
-    try (Stream<Path> modules = Files.list(LOCAL.resolve("src"))) {
-      modules.forEach(sources::add);
+    try (Stream<Path> modules = Files.walk(LOCAL.resolve("src"))) {
+      modules.filter(Files::isRegularFile).forEach(sources::add);
     }
     for (Path source : sources) {
       Path copy = repository.resolve(checkout.relativize(source).toString());

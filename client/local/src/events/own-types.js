@@ -1,0 +1,23 @@
+// @ts-check
+
+/** The type of the event that follows an erasure in its source; its data has the erased `positions`, and may have `upToVersion`. */
+const NOTICE = '_varve/ErasureNotice';
+
+const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);
+
+/**
+ * Whether an event is Varve's word of others that are gone, and nothing for an application's state.
+ * @param {{type: string}} event
+ */
+const isOwnType = (event) => OWN_TYPES.has(event.type);
+
+/**
+ * Matches the events of one source that a notice or an expiry removes.
+ * @param {{positions?: number[], upToVersion?: number}} gone
+ */
+function isRemovedBy({ positions, upToVersion = 0 }) {
+  const listed = new Set(positions);
+  return (/** @type {{position: number, version: number}} */ event) => listed.has(event.position) || event.version <= upToVersion;
+}
+
+export { isOwnType, isRemovedBy, NOTICE };

@@ -1,0 +1,196 @@
+// @ts-check
+import { isOwnType, NOTICE } from '../events/own-types.js';
+import { Scope } from '../replica/scope.js';
+import { Wakeup } from '../waiting.js';
+/** @import { Client } from '../client.js' */
+/** @import { VarveError } from '../errors.js' */
+/** @import { IntentChange, IntentRecord } from './intent-record.js' */
+
+/**
+ * @typedef {import('./intent-record.js').IntentRecord} VerdictRecord
+ * @typedef {import('./intent-record.js').IntentChange} VerdictChange
+ */
+
+/** What an erasure takes from an intent's record. */
+const ERASED_FIELDS = Object.freeze({ body: null, key: null, details: null });
+
+/**
+ * The fields that a verdict sets in its intent's record.
+ * @param {any} verdict
+ * @param {string | null} log
+ */
+function verdictFields({ type, key, data, position }, log) {
+  const fields = { log, position: data.intentPosition, verdictAt: position, doubted: null, problem: null, ...(key.startsWith('@') && ERASED_FIELDS) };
+  if (type === 'IntentRefused') return { state: 'refused', reason: data.reason, details: data.details ?? null, ...fields };
+  return { state: 'accepted', events: data.events, coveredAt: data.events === 0 ? 0 : position - 1, reason: null, details: null, ...fields };
+}
+
+/** Learns what has become of this buffer's intents: from pushes, from the source of verdicts, and by asking where that has gaps. */
+class Verdicts {
+  #host;
+  #intents;
+  /** @type {any} the source of verdicts; opened with the first intent, or for grants */
+  #view = null;
+  #wake = new Wakeup();
+  #stop = new AbortController();
+  /** @type {VarveError | undefined} */
+  error;
+
+  /** @param {Client} host */
+  constructor(host) {
+    this.#host = host;
+    this.#intents = host.intents;
+    this.source = `_varve/verdicts/${host.clientId}`;
+  }
+
+  /** Intents have changed, or the network is back. */
+  wake() {
+    if (this.#intents.records.size > 0) this.follow();
+    this.#wake.raise();
+  }
+
+  follow() {
+    if (this.#view === null && !this.#stop.signal.aborted) {
+      // The view keeps only its position: the verdicts go into the intents' records.
+      this.#view = this.#host.views.open(new Scope(this.source), { reduce: () => null, initial: null, cacheAs: '_varve/position', holdsEvents: false });
+      this.#view.onChange(() => this.#wake.raise());
+      this.#askWhenInDoubt();
+    }
+  }
+
+  close() {
+    this.#stop.abort();
+  }
+
+  /**
+   * Stores where intents have landed, before their entries leave the buffer.
+   * @param {any[]} entries of a push
+   * @param {[number, number][]} positions by number
+   */
+  async landed(entries, positions) {
+    const known = new Map(positions);
+    const log = this.#host.connection.logIdentity;
+    const landed = entries.filter(({ seq, intent }) => {
+      const record = this.#intents.records.get(intent?.id);
+      // A copy of the store may land a decided intent again. The refusal of the repetition is not its verdict.
+      return intent !== undefined && Number(known.get(seq)) > 0 && !(record?.log === log && record?.verdictAt !== undefined);
+    });
+    if (landed.length === 0) return;
+    this.#intents.change(landed.map(({ seq, intent: { id } }) => {
+      const isOfOtherLog = (this.#intents.records.get(id)?.log ?? log) !== log;
+      return [id, { log, position: known.get(seq), ...(isOfOtherLog && { seenAt: null }) }];
+    }));
+    await this.#intents.saved();
+  }
+
+  /**
+   * Takes verdicts and erasures from events that a view has pulled.
+   * @param {any[]} events
+   */
+  pulled(events) {
+    if (this.#view === null) return;
+    this.#intents.change(events.flatMap((event) => {
+      const erased = event.type === NOTICE ? this.#erased(event) : [];
+      if (event.source !== this.source) return erased;
+      return isOwnType(event) ? [...erased, ...this.#doubt()] : this.#decided(event);
+    }));
+  }
+
+  /**
+   * @param {any} verdict
+   * @returns {VerdictChange[]}
+   */
+  #decided(verdict) {
+    if (verdict.type !== 'IntentAccepted' && verdict.type !== 'IntentRefused') return [];
+    const log = this.#host.connection.logIdentity;
+    const { records } = this.#intents;
+    const id = verdict.key.startsWith('@') ? [...records.values()].find((record) => record.log === log && record.position === verdict.data.intentPosition)?.id : verdict.key;
+    // The push of the erased intent may not be answered yet, so its position is not known here.
+    if (id === undefined) return this.#doubt();
+    const record = records.get(id);
+    if (record?.log === log && record?.verdictAt === verdict.position) return [];
+    // An id that this tab does not know goes to the store all the same: another tab may just have put it there.
+    return [[id, { ...verdictFields(verdict, log), ...(record !== undefined && record.log !== log && { seenAt: null }) }]];
+  }
+
+  /**
+   * An intent's data goes when the intent, its verdict or one of its decided events is erased.
+   * @param {any} notice
+   * @returns {VerdictChange[]}
+   */
+  #erased(notice) {
+    const positions = new Set(notice.data.positions);
+    /**
+     * Records have no versions, but only the erasure of a whole source has `upToVersion`.
+     * @type {(source: string | undefined, position: number) => boolean}
+     */
+    const covers = (source, position) => positions.has(position) || (notice.data.upToVersion > 0 && source === notice.source && position > 0 && position < notice.position);
+    return [...this.#intents.records.values()].flatMap(({ id, log, source, position = 0, verdictAt = 0, events = 0, body, reason }) => {
+      if (log !== this.#host.connection.logIdentity) return [];
+      if (covers(this.source, verdictAt) && reason !== undefined) return [[id, { ...ERASED_FIELDS, reason: null }]];
+      const isHit = covers(`_varve/intents/${this.#host.clientId}`, position) || covers(this.source, verdictAt) || (events > 0 && covers(source, verdictAt))
+        || [...positions].some((erased) => erased >= verdictAt - events && erased <= verdictAt);
+      return isHit && body !== undefined ? [[id, ERASED_FIELDS]] : [];
+    });
+  }
+
+  /** @returns {VerdictChange[]} */
+  #doubt() {
+    return [...this.#intents.records.values()].filter(({ state, doubted }) => state === 'pending' && !doubted).map(({ id }) => [id, { doubted: true }]);
+  }
+
+  /** The next landed intent whose verdict may have been missed, or whose log was replaced. */
+  #nextInDoubt() {
+    if (!this.#host.connection.mayPull || !this.#view.subscription.caughtUp) return undefined;
+    return [...this.#intents.records.values()].find(({ id, state, position, doubted, log }) => {
+      if (state !== 'pending' || position === undefined) return false;
+      return log === this.#host.connection.logIdentity ? doubted : !this.#host.outbox.all.some(({ entry }) => entry.intent?.id === id && entry.state === 'pending');
+    });
+  }
+
+  /** @param {VarveError | undefined} error */
+  #setError(error) {
+    if (error && error.code !== this.error?.code) this.#host.status.notify(error);
+    this.error = error;
+    this.#host.status.changed();
+  }
+
+  async #askWhenInDoubt() {
+    const { signal } = this.#stop;
+    const backoff = this.#host.connection.backoff();
+    while (!signal.aborted) {
+      const record = this.#nextInDoubt();
+      if (record === undefined) {
+        await this.#wake.wait(signal);
+        continue;
+      }
+      try {
+        const fields = await this.#ask(record);
+        // A verdict may have come through the stream meanwhile.
+        if (this.#intents.records.get(record.id)?.state === 'pending') this.#intents.change([[record.id, fields]]);
+        this.#setError(undefined);
+        backoff.reset();
+      } catch (/** @type {any} */ error) {
+        if (error.code !== 'ABORTED') this.#setError(error);
+        await new Wakeup().wait(signal, this.#host.connection.delayAfter(error, backoff));
+      }
+    }
+  }
+
+  /**
+   * The fields that the gateway's answer sets.
+   * @param {VerdictRecord} record
+   */
+  async #ask({ id, position, log: landedIn }) {
+    const { clientId, connection: { logIdentity: log } } = this.#host;
+    const fields = { log, doubted: null, ...(landedIn !== log && { seenAt: null }) };
+    const { decided, verdict, lost } = await this.#host.connection.pull(`/v1/intents/${position}`, { id, clientId }, this.#stop.signal);
+    if (lost) return { state: 'refused', problem: { code: 'EVENTS_LOST', detail: 'the log was restored to a time before this intent landed' } };
+    if (!decided) return fields;
+    if (verdict !== undefined) return { ...fields, ...verdictFields(verdict, log) };
+    // A verdict that is gone stood before the view's position, and so did its events.
+    return { ...fields, state: 'unknown', coveredAt: this.#view.shownAt };
+  }
+}
+
+export { Verdicts };

@@ -1,0 +1,226 @@
+// @ts-check
+import { bytesOf } from '../encoding.js';
+import { VarveError } from '../errors.js';
+import { LIMITS } from '../limits.js';
+import { uuid } from './identity.js';
+/** @import { Store } from '../store/store.js' */
+
+/**
+ * @typedef {object} User somebody who has a store of their own on this device
+ * @property {string} slot names that store; '' is the one that the application gave
+ * @property {string | undefined} [login] issuer and subject of their tokens
+ * @property {string | undefined} [label] what the application calls them
+ */
+
+/**
+ * A token's claims; none if it is not a JWT. Only the gateway verifies them.
+ *
+ * @param {unknown} token
+ */
+function claimsOf(token) {
+  try {
+    const base64 = (String(token).split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/');
+    return { ...JSON.parse(new TextDecoder().decode(bytesOf(base64))) };
+  } catch {
+    return {};
+  }
+}
+
+/**
+ * Whose token it is; undefined if that cannot be told.
+ *
+ * @param {unknown} token
+ */
+function loginOf(token) {
+  const { iss, sub } = claimsOf(token);
+  return sub === undefined ? undefined : JSON.stringify([iss, sub]);
+}
+
+/**
+ * Keeps the users of one device apart: each has a store, and so a key pair, a buffer and cached states. The first one gets
+ * the store that the application gave, with what was written there before anybody logged in. That store lists them all.
+ */
+class Users {
+  #root;
+  #token;
+  #label;
+  #slot = '';
+  /** @type {User | undefined} */
+  #user;
+  /** @type {Promise<string | undefined> | undefined} */
+  #asking;
+  #hangs = false;
+
+  /** Called when the store turns out to be somebody else's. @type {(error: VarveError) => void} */
+  onOtherUser = () => {};
+  /** Called when the store has got its user. @type {() => void} */
+  onClaimed = () => {};
+
+  /**
+   * @param {Store} root not opened yet
+   * @param {(() => unknown) | undefined} token gives the current user's token
+   * @param {string | undefined} label the application's own word for the current user
+   */
+  constructor(root, token, label) {
+    this.#root = root;
+    this.#token = token;
+    this.#label = label;
+  }
+
+  /** What tabs of the same user have in common. */
+  get suffix() {
+    return this.#slot === '' ? '' : `~${this.#slot}`;
+  }
+
+  get isClaimed() {
+    return this.#user !== undefined;
+  }
+
+  /** Whether only the token says who writes, so that it must be looked at before each append. */
+  get followsToken() {
+    return this.#token !== undefined && this.#label === undefined;
+  }
+
+  /**
+   * Opens the current user's store.
+   *
+   * @param {number} patienceMs how long the token may take if nothing can be shown without it
+   * @param {() => Promise<boolean>} isAnothers whether the gateway says that the given store's key pair is another user's
+   */
+  async open(patienceMs, isAnothers) {
+    await this.#root.open();
+    try {
+      const known = await this.#root.users();
+      this.#user = known.find(({ label }) => label !== undefined && label === this.#label) ?? (await this.#find(known, patienceMs, isAnothers));
+      this.#slot = this.#user?.slot ?? (known.some(({ slot }) => slot === '') ? 'anonymous' : '');
+    } catch (error) {
+      await this.#root.close();
+      throw error;
+    }
+    if (this.#slot === '') return this.#root;
+    await this.#root.close();
+    const store = this.#root.other(this.#slot);
+    await store.open();
+    return store;
+  }
+
+  /**
+   * @param {User[]} known
+   * @param {number} patienceMs
+   * @param {() => Promise<boolean>} isAnothers
+   */
+  async #find(known, patienceMs, isAnothers) {
+    const label = this.#label;
+    const needed = this.followsToken && known.some((user) => user.login ?? user.label);
+    const login = await this.#ask(needed ? patienceMs : LIMITS.askUserMs);
+    if (login === undefined && label === undefined) {
+      if (!needed) return undefined;
+      throw new VarveError('LOGIN_FAILED', "the function 'token' gave no token, so it is not known whose buffer to open: to open it without a login, as offline, give the option 'user'");
+    }
+    /** @param {User} user */
+    const isOurs = (user) => (login !== undefined && user.login === login) || (label !== undefined && user.label === label);
+    // An earlier release did not note whose the store is.
+    const unlisted = login !== undefined && !known.some((user) => isOurs(user) || user.slot === '');
+    const taken = unlisted && (await this.#root.buffer()).logIdentity !== null && (await isAnothers());
+    const own = `user-${uuid()}`;
+    const all = await this.#root.setUsers((users) => {
+      const found = users.find(isOurs);
+      const slot = found?.slot ?? (taken || users.some((user) => user.slot === '') ? own : '');
+      return [...users.filter((user) => user !== found), { slot, login: found?.login ?? login, label: label ?? found?.label }];
+    });
+    return all.at(-1);
+  }
+
+  /**
+   * Whose the current token is; undefined if there is none in time.
+   *
+   * @param {number} ms
+   */
+  async #ask(ms) {
+    if (this.#token === undefined || this.#hangs) return undefined;
+    this.#asking ??= Promise.resolve().then(this.#token).then(loginOf, () => undefined).finally(() => {
+      this.#asking = undefined;
+      this.#hangs = false;
+    });
+    let timer;
+    const late = new Promise((resolve) => (timer = setTimeout(() => resolve(void (this.#hangs = true)), ms)));
+    try {
+      return /** @type {string | undefined} */ (await Promise.race([this.#asking, late]));
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** The current token, for the gateway. Rejects with OTHER_USER if it is not that of the store's user. */
+  async token() {
+    const token = await this.#token?.();
+    await this.#confirm(loginOf(token));
+    return token;
+  }
+
+  /** Rejects with OTHER_USER if somebody else has logged in. Without a token, the user is the same as before. */
+  async confirm() {
+    await this.#confirm(await this.#ask(LIMITS.askUserMs));
+  }
+
+  /** Another tab has given the store its user: a tab that cannot show to be that user's must not go on. */
+  async claimedElsewhere() {
+    if (!this.isClaimed) await this.confirm();
+    if (!this.isClaimed) throw this.#otherUser();
+  }
+
+  /** @param {string | undefined} login */
+  async #confirm(login) {
+    if (login === undefined) return;
+    if (this.#user?.login === undefined) {
+      const slot = this.#slot;
+      const all = await this.#inRoot((root) => root.setUsers((users) => {
+        const found = users.find((user) => user.slot === slot);
+        return [...users.filter((user) => user !== found), { ...found, slot, login: found?.login ?? login }];
+      }));
+      this.#user = all.at(-1);
+      if (this.#user?.login === login) this.onClaimed();
+    }
+    if (this.#user?.login !== login) throw this.#otherUser();
+  }
+
+  #otherUser() {
+    const error = new VarveError('OTHER_USER', 'another user has logged in, and this varve is closed: open it again to get the buffer of that user');
+    this.onOtherUser(error);
+    return error;
+  }
+
+  /**
+   * Has the user's store deleted, once it is closed, and keeps the list of the others.
+   *
+   * @param {() => Promise<void>} erase
+   */
+  async signOut(erase) {
+    await erase();
+    if (this.#slot !== '') await this.#opened((root) => root.setUsers((users) => users.filter(({ slot }) => slot !== this.#slot)));
+  }
+
+  /**
+   * @template T
+   * @param {(root: Store) => Promise<T>} work
+   */
+  #inRoot(work) {
+    return this.#slot === '' ? work(this.#root) : this.#opened(work);
+  }
+
+  /**
+   * @template T
+   * @param {(root: Store) => Promise<T>} work
+   */
+  async #opened(work) {
+    const root = this.#root.anew();
+    await root.open();
+    try {
+      return await work(root);
+    } finally {
+      await root.close();
+    }
+  }
+}
+
+export { claimsOf, Users };

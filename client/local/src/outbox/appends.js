@@ -1,0 +1,147 @@
+// @ts-check
+import { asVarveError, invalid, VarveError } from '../errors.js';
+import { eventBody, name } from '../events/event-body.js';
+import { parseEvents, seenEvent } from '../events/numbers.js';
+import { intentBody } from '../intents/intent-body.js';
+import { LIMITS } from '../limits.js';
+import { asUnit, pushedBytes } from './entries.js';
+import { FIRST_DRAFT_ORDER } from './own-event.js';
+/** @import { Client } from '../client.js' */
+/** @import { NewEntry } from './entries.js' */
+/** @import { Own } from './own-event.js' */
+
+/**
+ * @typedef {{source: string, body: string | Promise<string>, intent?: object}} Item a Blob's body has to be read first
+ * @typedef {{clientSeq: number, saved: Promise<void>}} Appended
+ * @typedef {{entries: Promise<NewEntry[]>, size: number, drafts: Own[], resolve: (appended: Appended[]) => void, reject: (error: unknown) => void}} QueuedUnit
+ */
+
+/** @param {NewEntry[]} entries */
+function checkedUnit(entries) {
+  const bytes = entries.length === 1 ? 0 : entries.reduce((sum, { body }) => sum + pushedBytes(body), 0);
+  if (bytes > LIMITS.batchBytes) throw new VarveError('PAYLOAD_TOO_LARGE', `the unit has ${bytes} bytes of JSON; at most ${LIMITS.batchBytes}`, { field: 'events' });
+  return asUnit(entries);
+}
+
+/** Shows appended events at once, as drafts, and stores them in order, several in one transaction. */
+class Appends {
+  #client;
+  /** @type {QueuedUnit[]} */
+  #queue = [];
+  #unstored = 0;
+  #nextOrder = FIRST_DRAFT_ORDER;
+  /** @type {Set<Own>} */
+  drafts = new Set();
+  /** @type {Promise<void> | undefined} until the queue is empty */
+  storing;
+  /** @type {VarveError | undefined} why the last ones could not be stored */
+  error;
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+    client.tab.on('retry', () => (this.error = undefined));
+  }
+
+  /** @type {(source: unknown, event: unknown) => Promise<Appended>} */
+  async append(source, event) {
+    return (await this.#enqueue([this.#item(source, event)]))[0];
+  }
+
+  /** @param {any[]} events each with its `source` */
+  async appendUnit(events) {
+    if (!Array.isArray(events) || events.length === 0 || events.length > LIMITS.batchEvents) throw invalid('events', `a unit is an array of 1 to ${LIMITS.batchEvents} events, each with its source`);
+    return this.#enqueue(Array.from(events, (given, i) => {
+      const { source, ...event } = given ?? {};
+      try {
+        return this.#item(source, event);
+      } catch (/** @type {any} */ error) {
+        throw error instanceof VarveError ? new VarveError(error.code, `events[${i}]: ${error.detail}`, { field: `events[${i}].${/** @type {any} */ (error).field}` }) : error;
+      }
+    }));
+  }
+
+  /** @param {unknown} intent */
+  async intend(intent) {
+    const { clientId, options, intents } = this.#client;
+    const source = `_varve/intents/${clientId}`;
+    const { seed, body } = intentBody(source, intent, options.limits);
+    await this.#enqueue([{ source, body, intent: seed }]);
+    return intents.get(seed.id);
+  }
+
+  /** @type {(source: any, event: unknown) => Item} */
+  #item(source, event) {
+    const { limits } = this.#client.options;
+    return { source, body: eventBody(name(source, 'source', limits), event, limits) };
+  }
+
+  /** @type {(items: Item[]) => Promise<Appended[]>} */
+  #enqueue(items) {
+    const { outbox, views } = this.#client;
+    this.#client.requireWritable();
+    if (outbox.counts.pending + this.#unstored + items.length > LIMITS.unsentEvents) throw new VarveError('BUFFER_FULL', `${LIMITS.unsentEvents} events wait to be sent already: sync first`);
+    const ready = items.every(({ body }) => typeof body === 'string') ? checkedUnit(/** @type {NewEntry[]} */ (items)) : undefined;
+    const entries = ready ? Promise.resolve(ready) : Promise.all(items.map(async (item) => ({ ...item, body: await item.body }))).then(checkedUnit);
+    return new Promise((resolve, reject) => {
+      entries.catch(reject);
+      this.#unstored += items.length;
+      this.#queue.push({ entries, size: items.length, drafts: ready?.map(({ body }) => this.#showDraft(body)) ?? [], resolve, reject });
+      this.storing ??= this.#storeAll();
+      views.notifyImmediately();
+    });
+  }
+
+  /** @param {string} body */
+  #showDraft(body) {
+    const { clientId, outbox, views } = this.#client;
+    const order = this.#nextOrder++;
+    const draft = { id: order, order, at: Infinity, event: Object.freeze(seenEvent({ ...parseEvents(body), clientId, bufferId: outbox.bufferId, pending: true })) };
+    this.drafts.add(draft);
+    views.replaceOwn(undefined, draft);
+    return draft;
+  }
+
+  /** @param {QueuedUnit[]} units */
+  #removeDrafts(units) {
+    for (const { size, drafts } of units) {
+      this.#unstored -= size;
+      for (const draft of drafts) {
+        this.drafts.delete(draft);
+        this.#client.views.replaceOwn(draft, undefined);
+      }
+    }
+  }
+
+  async #storeAll() {
+    await null; // so that the appends of one turn share a transaction
+    while (this.#queue.length > 0) await this.#store(this.#queue.splice(0, LIMITS.appendTogether));
+    this.storing = undefined;
+    this.#client.status.changed();
+  }
+
+  /** @param {QueuedUnit[]} units */
+  async #store(units) {
+    const { store, tab, status, options: { places, users } } = this.#client;
+    const read = await Promise.all(units.map(({ entries }) => entries.catch(() => [])));
+    const gateways = places.mark;
+    let entries;
+    try {
+      if (users?.followsToken) await users.confirm();
+      entries = await store.append(read.flat().map((entry) => ({ ...entry, ...(gateways && { gateways }) })));
+    } catch (cause) {
+      this.#removeDrafts(units);
+      const error = (this.error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored'));
+      for (const { reject } of units) reject(error);
+      if (error.code !== 'OTHER_USER') status.notify(error);
+      return;
+    }
+    this.error = undefined;
+    this.#removeDrafts(units);
+    if (entries.length > 0) tab.publish({ t: 'appended', entries });
+    const appended = entries.map(({ seq }) => ({ clientSeq: seq, saved: Promise.resolve() }));
+    units.forEach(({ resolve }, i) => resolve(appended.splice(0, read[i].length)));
+  }
+}
+
+export { Appends };

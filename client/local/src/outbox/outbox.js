@@ -1,0 +1,258 @@
+// @ts-check
+import { rowKey } from '../replica/scope.js';
+import { afterPush, committedAt, supersedes } from './entries.js';
+import { ownEntry, sameEvent } from './own-event.js';
+/** @import { Client } from '../client.js' */
+/** @import { Entry } from './entries.js' */
+/** @import { OwnEntry } from './own-event.js' */
+/** @import { StoredOutbox } from './stored-outbox.js' */
+
+/**
+ * One tab's copy of the stored outbox, kept current by the tabs' messages. It passes every change on to the views. A
+ * committed entry stays until the replica has taken it over.
+ */
+class Outbox {
+  #client;
+  /** @type {Map<number, OwnEntry>} by sequence number */
+  #own = new Map();
+  /** @type {Map<number, OwnEntry>} */
+  #rejected = new Map();
+  #lastSeq = 0;
+  /** Messages about new entries up to here are older than what was read from the store. */
+  #loadedThrough = 0;
+  /** @type {{bufferId: string, through: number, head: number, positions: Map<number, number>} | undefined} it may overtake another tab's entries */
+  #lastPush;
+  /** @type {Map<number, Partial<Entry>>} */
+  #unsavedMarks = new Map();
+  /** @type {Promise<void> | undefined} */
+  reloading;
+  #isStale = false;
+  /** @type {string | null} */
+  bufferId = null;
+  /** A rejected entry also counts as a void until that is pushed. */
+  counts = { pending: 0, rejected: 0, void: 0, landed: 0 };
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+    const { tab } = client;
+    tab.on('appended', ({ entries }) => this.#appended(entries));
+    tab.on('landed', (push) => this.#landed(push));
+    tab.on('rejected', ({ entry: { bufferId, seq, problem }, seqs = [seq] }) => this.#update(bufferId, seqs, 'pending', { state: 'rejected', problem }));
+    tab.on('discarded', ({ clientSeq, seqs = [clientSeq] }) => this.#update(this.bufferId, seqs, 'rejected', { state: 'void' }));
+    tab.on('marked', ({ bufferId, marks }) => {
+      if (bufferId === this.bufferId) for (const [seq, fields] of marks) this.#applyMark(seq, fields);
+    });
+    tab.on('reset', () => this.reload());
+    tab.on('reload', ({ unlanded }) => {
+      if (unlanded) this.#lastPush = undefined;
+      this.reload();
+    });
+  }
+
+  /** In order. */
+  get all() {
+    return [...this.#own.values()];
+  }
+
+  get rejected() {
+    return [...this.#rejected.values()].sort((a, b) => a.order - b.order);
+  }
+
+  /** Reads the store again. Never rejects. */
+  reload() {
+    this.#isStale = true;
+    return (this.reloading ??= this.#reload());
+  }
+
+  async #reload() {
+    const { store, intents, status, sync } = this.#client;
+    try {
+      while (this.#isStale) {
+        this.#isStale = false;
+        intents.reloading();
+        this.#replace(await store.load());
+      }
+    } catch (error) {
+      status.storeFailed(error);
+    }
+    this.reloading = undefined;
+    sync.wakePush();
+  }
+
+  /** @param {Awaited<ReturnType<StoredOutbox['load']>>} stored */
+  #replace({ bufferId, nextSeq, logIdentity, entries, intents }) {
+    const client = this.#client;
+    const isSameBuffer = bufferId === this.bufferId;
+    const stored = new Set(entries.map(({ seq }) => seq));
+    // While this tab was suspended, another may have moved entries into the replica.
+    let hasMissed = isSameBuffer && entries.filter(({ seq }) => seq > this.#lastSeq).length < nextSeq - 1 - this.#lastSeq;
+    for (const { entry: { seq, state } } of this.all) {
+      if (isSameBuffer && (seq >= nextSeq || stored.has(seq) || state === 'landed')) continue;
+      hasMissed ||= isSameBuffer && state === 'pending';
+      client.views.replaceOwn(this.#remove(seq), undefined);
+    }
+    if (!isSameBuffer) {
+      this.#lastSeq = 0;
+      this.#unsavedMarks.clear();
+    }
+    this.bufferId = bufferId;
+    this.#add(entries.map((entry) => ({ ...entry, ...this.#unsavedMarks.get(entry.seq) })));
+    this.#loadedThrough = nextSeq - 1;
+    this.#lastSeq = Math.max(this.#lastSeq, this.#loadedThrough);
+    client.sent.use(bufferId, entries.find(({ state }) => state === 'pending')?.seq ?? nextSeq);
+    // A tab in the back/forward cache misses the message about a restore.
+    if (!isSameBuffer && ![null, logIdentity].includes(client.connection.logIdentity)) client.tab.emit({ t: 'reset', logIdentity });
+    client.connection.logIdentity ??= logIdentity;
+    client.intents.replace(intents);
+    if (hasMissed) client.views.reread();
+  }
+
+  /** @param {Entry[]} entries */
+  #appended(entries) {
+    if (entries[0].bufferId !== this.bufferId) this.reload();
+    else this.#add(entries.filter(({ seq }) => seq > this.#loadedThrough && !this.#own.has(seq)));
+    this.#client.intents.appended(entries);
+  }
+
+  /** @param {Entry[]} entries in order */
+  #add(entries) {
+    const isLate = entries.some(({ seq }) => seq < this.#lastSeq && !this.#own.has(seq));
+    const push = this.#lastPush;
+    for (const entry of entries) {
+      if (entry.bufferId !== push?.bufferId || entry.seq > push.through) this.#set(entry);
+      else if (entry.state !== 'void') this.#set(afterPush(entry, push.positions, push.head));
+      else this.#client.views.replaceOwn(this.#remove(entry.seq), undefined);
+    }
+    if (isLate) this.#own = new Map([...this.#own].sort(([a], [b]) => a - b));
+    this.#lastSeq = Math.max(this.#lastSeq, entries.at(-1)?.seq ?? 0);
+    this.#markSuperseded(entries.flatMap(({ seq }) => this.#own.get(seq) ?? []).filter(({ at }) => at < Infinity).map(({ event }) => event));
+    if (this.counts.landed > 0) this.#client.replica.flushSoon();
+  }
+
+  /** @param {{bufferId: string, through: number, head: number, positions: [number, number][]}} push */
+  #landed({ bufferId, through, head, positions }) {
+    if (bufferId !== this.bufferId) return void this.reload();
+    if (this.#lastPush?.bufferId === bufferId && through < this.#lastPush.through) return;
+    this.#lastPush = { bufferId, through, head, positions: new Map(positions) };
+    this.#add(this.#through(through).filter(({ exact, voidedAt }) => !exact && voidedAt === undefined));
+  }
+
+  /** @type {(bufferId: string | null, seqs: number[], state: Entry['state'], fields: Partial<Entry>) => void} */
+  #update(bufferId, seqs, state, fields) {
+    for (const seq of seqs) {
+      const entry = bufferId === this.bufferId ? this.#own.get(seq)?.entry : undefined;
+      if (entry === undefined || this.reloading) this.reload();
+      if (entry?.state !== state) continue;
+      this.#set({ ...entry, ...fields });
+      if (entry.voidedAt !== undefined) this.#remove(seq);
+    }
+  }
+
+  /**
+   * Forgets entries that the replica has taken over. Open views show them until they have the log's copies.
+   * @param {OwnEntry[]} retired
+   */
+  retired(retired) {
+    for (const own of retired) if (this.#own.get(own.entry.seq) === own) this.#remove(own.entry.seq);
+  }
+
+  /**
+   * Learns from events of the log which entries have committed before their push was answered, and which are superseded.
+   * @param {any[]} events
+   */
+  pulled(events) {
+    if (this.#own.size === 0) return;
+    this.#markSuperseded(events);
+    const echoes = new Map();
+    let last = 0;
+    for (const event of events) {
+      const own = event.bufferId === this.bufferId && event.clientId === this.#client.clientId && this.#own.get(event.clientSeq);
+      if (!own || own.at < event.position || !sameEvent(own.event, event)) continue;
+      echoes.set(event.clientSeq, event.position);
+      last = Math.max(last, event.clientSeq);
+    }
+    // A snapshot lacks overwritten events, but a source's earlier entries have committed too.
+    const bounds = new Map();
+    for (const entry of this.#through(last).reverse()) {
+      if (echoes.has(entry.seq)) bounds.set(entry.source, echoes.get(entry.seq));
+      const seenAt = bounds.get(entry.source);
+      if (['pending', 'landed'].includes(entry.state) && seenAt < committedAt(entry)) this.#mark(entry.seq, { seenAt });
+    }
+  }
+
+  /** @param {any[]} events committed ones */
+  #markSuperseded(events) {
+    if (this.#rejected.size === 0 || events.length === 0) return;
+    const newest = new Map(events.filter(({ key }) => key !== undefined).map((event) => [rowKey(event), event]));
+    for (const { event, entry } of this.rejected) {
+      if (!entry.superseded && supersedes(newest.get(rowKey(event)), entry)) this.#mark(entry.seq, { superseded: true });
+    }
+  }
+
+  /** @type {(seq: number, fields: Partial<Entry>) => void} */
+  #mark(seq, fields) {
+    this.#unsavedMarks.set(seq, fields);
+    this.#applyMark(seq, fields);
+  }
+
+  /** @type {(seq: number, fields: Partial<Entry>) => void} */
+  #applyMark(seq, fields) {
+    const own = this.#own.get(seq);
+    if (own === undefined) return;
+    const entry = { ...own.entry, ...fields };
+    this.#set(entry, { ...own, entry, at: committedAt(entry) });
+  }
+
+  /** Must precede storing a state that includes the pulled events. */
+  async saveMarks() {
+    const { bufferId } = this;
+    const taken = [...this.#unsavedMarks];
+    const marks = new Map(taken.filter(([seq]) => this.#own.has(seq) && !this.#own.get(seq)?.entry.exact));
+    if (bufferId !== null && marks.size > 0) {
+      await this.#client.store.mark(bufferId, marks);
+      this.#client.tab.post({ t: 'marked', bufferId, marks });
+    }
+    for (const [seq, fields] of taken) if (this.#unsavedMarks.get(seq) === fields) this.#unsavedMarks.delete(seq);
+  }
+
+  /** @param {number} seq */
+  #through(seq) {
+    const entries = [];
+    for (const { entry } of this.#own.values()) {
+      if (entry.seq > seq) break;
+      entries.push(entry);
+    }
+    return entries;
+  }
+
+  /** @param {Entry} entry */
+  #set(entry, own = ownEntry(this.#client, entry)) {
+    const before = this.#own.get(entry.seq);
+    if (before) this.#count(before, -1);
+    this.#own.set(entry.seq, own);
+    this.#count(own, 1);
+    this.#client.views.replaceOwn(before, own);
+  }
+
+  /** @param {number} seq */
+  #remove(seq) {
+    const own = this.#own.get(seq);
+    this.#own.delete(seq);
+    if (own) this.#count(own, -1);
+    return own;
+  }
+
+  /** @type {(own: OwnEntry, by: number) => void} */
+  #count(own, by) {
+    const { state, seq, voidedAt } = own.entry;
+    this.counts[state] += by;
+    this.#client.status.changed();
+    if (state !== 'rejected') return;
+    if (voidedAt === undefined) this.counts.void += by;
+    if (by > 0) this.#rejected.set(seq, own);
+    else this.#rejected.delete(seq);
+  }
+}
+
+export { Outbox };

@@ -1,0 +1,55 @@
+// @ts-check
+import { partitionPoint } from '../collections.js';
+import { parseEvents, seenEvent } from '../events/numbers.js';
+import { committedAt } from './entries.js';
+/** @import { Client } from '../client.js' */
+/** @import { Entry } from './entries.js' */
+
+/**
+ * @typedef {object} Own an event of this device that views show on top of the log's. Immutable
+ * @property {unknown} id the same through all its states, once it is stored
+ * @property {number} order
+ * @property {any} event as applications see it
+ * @property {number} at the position from which a state includes it
+ * @property {Entry} [entry] absent for an intent, and until it is stored
+ *
+ * @typedef {Own & {entry: Entry}} OwnEntry
+ */
+
+/** Events that are not stored yet have no sequence number, and follow all others. */
+const FIRST_DRAFT_ORDER = 2 ** 50;
+
+/** @type {(client: Client, event: {bufferId: string, clientSeq: number}) => number} */
+const orderOf = ({ outbox }, { bufferId, clientSeq }) => (bufferId === outbox.bufferId ? clientSeq : 0);
+
+/** @type {(client: Client, entry: Entry) => OwnEntry} */
+const ownEntry = (client, entry) => {
+  const { bufferId, seq, state } = entry;
+  const event = { ...parseEvents(entry.body), clientId: client.clientId, bufferId, clientSeq: seq };
+  if (state === 'pending') event.pending = true;
+  else if (state === 'rejected') Object.assign(event, { rejected: true, rejectedAt: entry.voidedAt });
+  else if (entry.exact) event.position = entry.position;
+  return { id: `${bufferId} ${seq}`, order: orderOf(client, event), event: Object.freeze(seenEvent(event)), at: committedAt(entry), entry };
+};
+
+/**
+ * Whether an event of the log is this own one. Its origin alone does not prove that: a copy of the store may have used the
+ * number. If the comparison errs, the push's response corrects it.
+ * @type {(own: any, event: any) => boolean}
+ */
+const sameEvent = (own, event) => ['source', 'type', 'key', 'tombstone', event.dataBase64 === undefined ? 'data' : 'dataBase64']
+  .every((field) => JSON.stringify(own[field]) === JSON.stringify(event[field]));
+
+/**
+ * Updates a list that is sorted by `order`, and returns the lowest index that changed.
+ * @type {(list: Own[], before: Own | undefined, after: Own | undefined) => number}
+ */
+const replaceInOrder = (list, before, after) => {
+  const from = before ? list.indexOf(before, partitionPoint(list, ({ order }) => order < before.order)) : Infinity;
+  if (before) list.splice(from, 1);
+  const to = after ? partitionPoint(list, ({ order }) => order <= after.order) : Infinity;
+  if (after) list.splice(to, 0, after);
+  return Math.min(from, to);
+};
+
+export { FIRST_DRAFT_ORDER, orderOf, ownEntry, sameEvent, replaceInOrder };

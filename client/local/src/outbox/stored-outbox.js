@@ -1,0 +1,273 @@
+// @ts-check
+import { changedIntent, intentRecord } from '../intents/intent-record.js';
+import { uuid } from '../login/identity.js';
+import { rowKey } from '../replica/scope.js';
+import { recordsOf, REPLICA_TABLES, seqKey } from '../store/tables.js';
+import { afterPush, asUnit, asUnsent, isWholeUnit, movable, pushedBytes, supersedes, unitsOf } from './entries.js';
+/** @import { IntentChange, IntentRecord } from '../intents/intent-record.js' */
+/** @import { StoreBackend, StoreTransaction } from '../varve-local.js' */
+/** @import { Entry, NewEntry } from './entries.js' */
+
+/**
+ * @typedef {object} BufferRecord
+ * @property {string} bufferId
+ * @property {number} nextSeq
+ * @property {string | null} logIdentity
+ * @property {number | null} [sent] the highest number that may have been pushed; any, if absent
+ */
+
+/** @typedef {{bufferId: string, through: number} | null} Acknowledged entries whose push is recorded, and which need not be read again */
+
+/** @type {(bufferId: string, acknowledged?: Acknowledged) => number} */
+const acknowledgedThrough = (bufferId, acknowledged) => (acknowledged?.bufferId === bufferId ? acknowledged.through : 0);
+
+const READ_AHEAD_CHARACTERS = 256 * 1024;
+
+/** @type {(tx: StoreTransaction, entry: Entry) => void} */
+const putEntry = (tx, entry) => tx.put('entries', seqKey(entry.seq), entry);
+
+/** @type {(tx: StoreTransaction, seqs: number[]) => Promise<Entry[]>} */
+const getEntries = async (tx, seqs) => (await Promise.all(seqs.map((seq) => tx.get('entries', seqKey(seq))))).filter(Boolean);
+
+/** @type {(tx: StoreTransaction, entry: Entry) => void} */
+const voidEntry = (tx, entry) => (entry.voidedAt === undefined ? putEntry(tx, { ...entry, state: 'void' }) : tx.delete('entries', seqKey(entry.seq)));
+
+/**
+ * Visits entries in order while `visit` returns true. Reads little ahead, because an entry may be a photo.
+ * @type {(tx: StoreTransaction, after: number, visit: (entry: Entry) => boolean) => Promise<void>}
+ */
+const visitEntries = async (tx, after, visit) => {
+  for (let [key, limit] = [seqKey(after), 2]; ; ) {
+    const page = await tx.scan('entries', '', key, limit);
+    if (!page.every(([, entry]) => visit(entry)) || page.length < limit) return;
+    key = page[limit - 1][0];
+    limit = Math.min(2 * limit, 128, ...page.map(([, { body }]) => Math.ceil(READ_AHEAD_CHARACTERS / body.length)));
+  }
+};
+
+/** @type {(tx: StoreTransaction, items: NewEntry[]) => Promise<Entry[]>} */
+const appendEntries = async (tx, items) => {
+  const buffer = await tx.get('meta', 'buffer');
+  tx.put('meta', 'buffer', { ...buffer, nextSeq: buffer.nextSeq + items.length });
+  return items.map((item, i) => {
+    /** @type {Entry} */
+    const entry = { ...item, seq: buffer.nextSeq + i, bufferId: buffer.bufferId, state: 'pending' };
+    putEntry(tx, entry);
+    if (entry.intent) tx.put('intents', entry.intent.id, intentRecord({ ...entry, intent: entry.intent }));
+    return entry;
+  });
+};
+
+/** @type {(tx: StoreTransaction, changes: IntentChange[]) => Promise<void>} */
+const updateIntents = async (tx, changes) => {
+  for (const [id, fields] of changes) {
+    const record = await tx.get('intents', id);
+    if (record === undefined) continue;
+    if (fields === null) tx.delete('intents', id);
+    else tx.put('intents', id, changedIntent(record, fields));
+  }
+};
+
+/** The outbox's transactions. Any tab may run them at any time. */
+class StoredOutbox {
+  #transaction;
+
+  /** @param {StoreBackend['transaction']} transaction */
+  constructor(transaction) {
+    this.#transaction = transaction;
+  }
+
+  /**
+   * Resolves with null if the buffer has been replaced.
+   * @template T
+   * @param {string} bufferId
+   * @param {'write' | 'cache'} mode
+   * @param {(tx: StoreTransaction, buffer: BufferRecord) => Promise<T>} work
+   */
+  #inBuffer(bufferId, mode, work) {
+    return this.#transaction(mode, async (tx) => {
+      const buffer = await tx.get('meta', 'buffer');
+      return buffer.bufferId === bufferId ? work(tx, buffer) : null;
+    });
+  }
+
+  createBuffer() {
+    return this.#transaction('write', async (tx) => {
+      if (!(await tx.get('meta', 'buffer'))) tx.put('meta', 'buffer', { bufferId: uuid(), nextSeq: 1, logIdentity: null, sent: 0 });
+    });
+  }
+
+  /** @returns {Promise<BufferRecord>} */
+  buffer() {
+    return this.#transaction('read', (tx) => tx.get('meta', 'buffer'));
+  }
+
+  /** @returns {Promise<BufferRecord & {entries: Entry[], intents: IntentRecord[]}>} */
+  load() {
+    return this.#transaction('read', async (tx) => {
+      const [buffer, entries, intents] = await Promise.all([tx.get('meta', 'buffer'), recordsOf(tx, 'entries', ''), recordsOf(tx, 'intents', '')]);
+      return { ...buffer, entries, intents };
+    });
+  }
+
+  /** @param {string} logIdentity */
+  setLogIdentity(logIdentity) {
+    return this.#transaction('write', async (tx) => tx.put('meta', 'buffer', { ...(await tx.get('meta', 'buffer')), logIdentity }));
+  }
+
+  /** @param {NewEntry[]} items */
+  append(items) {
+    return this.#transaction('write', (tx) => appendEntries(tx, items));
+  }
+
+  /**
+   * The next run to push: whole units within the limits, but at least one. It ends before a `foreign` entry, of another log.
+   * @param {{maxEvents: number, maxBytes: number, acknowledged?: Acknowledged, isOurs?: (entry: Entry) => boolean}} limits
+   */
+  unsent({ maxEvents, maxBytes, acknowledged, isOurs = () => true }) {
+    return this.#transaction('read', async (tx) => {
+      const { bufferId, nextSeq } = await tx.get('meta', 'buffer');
+      /** @type {Entry[]} */
+      const run = [];
+      let foreign = null;
+      let [bytes, unitStart] = [0, 0];
+      await visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
+        if (entry.state === 'landed' || entry.voidedAt !== undefined) return true;
+        if (entry.state === 'pending' && !isOurs(entry)) {
+          foreign = entry;
+          return false;
+        }
+        if (!entry.unit?.index) unitStart = run.length;
+        bytes += pushedBytes(entry.body);
+        const fits = unitStart === 0 || (run.length < maxEvents && bytes <= maxBytes);
+        if (fits) run.push(entry);
+        else run.length = unitStart;
+        return fits;
+      });
+      return { bufferId, nextSeq, run, foreign };
+    });
+  }
+
+  /**
+   * Records that numbers up to `seq` are about to be pushed. Resolves with the highest that may have been pushed before.
+   * @type {(bufferId: string, seq: number) => Promise<number | null>}
+   */
+  sending(bufferId, seq) {
+    return this.#inBuffer(bufferId, 'cache', async (tx, buffer) => {
+      const before = buffer.sent ?? buffer.nextSeq - 1;
+      if (buffer.sent !== Math.max(seq, before)) tx.put('meta', 'buffer', { ...buffer, sent: Math.max(seq, before) });
+      return before;
+    });
+  }
+
+  /** @type {(bufferId: string, through: number, positions: [number, number][], head: number, acknowledged?: Acknowledged) => Promise<unknown>} */
+  landed(bufferId, through, positions, head, acknowledged) {
+    const known = new Map(positions);
+    return this.#inBuffer(bufferId, 'cache', (tx) => visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
+      if (entry.seq > through) return false;
+      const pushed = afterPush(entry, known, head);
+      if (entry.state === 'void') tx.delete('entries', seqKey(entry.seq));
+      else if (pushed !== entry) putEntry(tx, pushed);
+      return entry.seq < through;
+    }));
+  }
+
+  /**
+   * Makes the entries from a number on unsent again, if all are still here.
+   * @type {(bufferId: string, from: number) => Promise<boolean | null>}
+   */
+  unland(bufferId, from) {
+    return this.#inBuffer(bufferId, 'write', async (tx, { nextSeq }) => {
+      const entries = (await recordsOf(tx, 'entries', '')).filter(({ seq }) => seq >= from);
+      if (entries.length !== nextSeq - from) return false;
+      for (const entry of entries) putEntry(tx, asUnsent(entry));
+      return true;
+    });
+  }
+
+  /**
+   * Stores what reads have shown about entries.
+   * @type {(bufferId: string, marks: Map<number, Partial<Entry>>) => Promise<unknown>}
+   */
+  mark(bufferId, marks) {
+    return this.#inBuffer(bufferId, 'cache', async (tx) => {
+      for (const entry of await getEntries(tx, [...marks.keys()])) putEntry(tx, { ...entry, ...marks.get(entry.seq) });
+    });
+  }
+
+  /**
+   * A rejected intent becomes a void at once: its record has the problem.
+   * @type {(bufferId: string, seqs: number | number[], problem: object) => Promise<unknown>}
+   */
+  reject(bufferId, seqs, problem) {
+    return this.#inBuffer(bufferId, 'write', async (tx) => {
+      for (const entry of await getEntries(tx, [seqs].flat())) {
+        if (entry.state !== 'pending') continue;
+        putEntry(tx, entry.intent ? { ...entry, state: 'void' } : { ...entry, state: 'rejected', problem });
+        if (entry.intent) await updateIntents(tx, [[entry.intent.id, { state: 'refused', problem }]]);
+      }
+    });
+  }
+
+  /**
+   * Resolves with false if none of them is rejected.
+   * @param {number[]} seqs
+   */
+  discard(...seqs) {
+    return this.#transaction('write', async (tx) => {
+      const rejected = (await getEntries(tx, seqs)).filter(({ state }) => state === 'rejected');
+      for (const entry of rejected) voidEntry(tx, entry);
+      return rejected.length > 0;
+    });
+  }
+
+  /** Appends the rejected entries again, and discards those that would overwrite a newer event. */
+  again() {
+    return this.#transaction('write', async (tx) => {
+      /** @type {Entry[]} */
+      const entries = await recordsOf(tx, 'entries', '');
+      const units = unitsOf(entries.filter(({ state }) => state === 'rejected')).filter(isWholeUnit);
+      if (units.length === 0) return;
+      const newest = new Map(entries.filter(({ state }) => state === 'pending' || state === 'landed').map(({ body, seq }) => [rowKey(JSON.parse(body)), seq]));
+      const retried = [];
+      for (const unit of units) {
+        const current = [];
+        for (const entry of unit) {
+          voidEntry(tx, entry);
+          const { source, body, gateways, seq, superseded } = entry;
+          const event = JSON.parse(body);
+          const isOutdated = event.key !== undefined && (Number(newest.get(rowKey(event))) > seq || supersedes(await tx.get('rows', rowKey(event)), entry));
+          if (!superseded && !isOutdated) current.push({ source, body, ...(gateways && { gateways }) });
+        }
+        retried.push(...asUnit(current));
+      }
+      await appendEntries(tx, retried);
+    });
+  }
+
+  /** @param {IntentChange[]} changes */
+  changeIntents(changes) {
+    return this.#transaction('cache', (tx) => updateIntents(tx, changes));
+  }
+
+  /**
+   * Moves what the log lacks into a new buffer. `lost` is the first and last number that neither has.
+   * @param {{bufferId: string, landedThrough: number, logIdentity: string, forgetStates: boolean}} rotation
+   */
+  rotate({ bufferId: oldId, landedThrough, logIdentity, forgetStates }) {
+    return this.#inBuffer(oldId, 'write', async (tx, { nextSeq }) => {
+      const entries = await recordsOf(tx, 'entries', '');
+      const held = new Set(entries.map(({ seq }) => seq));
+      let [first, last] = [landedThrough + 1, nextSeq - 1];
+      while (held.has(first)) first++;
+      while (held.has(last)) last--;
+      const [bufferId, moved] = [uuid(), movable(entries, landedThrough)];
+      for (const table of ['entries', ...(forgetStates ? REPLICA_TABLES : [])]) tx.clear(table);
+      moved.forEach((entry, i) => putEntry(tx, { ...entry, seq: i + 1, bufferId }));
+      tx.put('meta', 'buffer', { bufferId, nextSeq: moved.length + 1, logIdentity, sent: 0 });
+      return { bufferId, moved: moved.length, lost: first <= last ? [first, last] : null };
+    });
+  }
+}
+
+export { StoredOutbox };

@@ -1,0 +1,140 @@
+// @ts-check
+import { getOrCreate } from '../collections.js';
+import { invalid, plainError } from '../errors.js';
+import { Subscription } from '../sync/subscription.js';
+import { onAbort } from '../waiting.js';
+import { isUnder, outermost, Scope } from './scope.js';
+/** @import { Client } from '../client.js' */
+/** @import { VarveError } from '../errors.js' */
+/** @import { Expired, Sink } from '../sync/subscription.js' */
+
+/**
+ * Syncs one prefix into the replica, and holds none of its events in memory.
+ * @implements {Sink}
+ */
+class KeptPrefix {
+  #client;
+  #backoff;
+  /** @type {any} */
+  #timer;
+  isBackground = true;
+  oldestPosition = 1;
+
+  /**
+   * @param {Client} client
+   * @param {string} prefix
+   */
+  constructor(client, prefix) {
+    this.#client = client;
+    this.#backoff = client.connection.backoff();
+    this.scope = new Scope(prefix, true);
+    this.subscription = new Subscription(client, this);
+    this.#resume();
+  }
+
+  async #resume() {
+    const { replica, store, status } = this.#client;
+    const resume = this.subscription.pause();
+    await replica.settled(this.scope);
+    try {
+      resume((await store.replica.coverage([])).of(this.scope));
+    } catch (error) {
+      this.subscription.error = plainError(error);
+      status.changed();
+      this.writeFailed();
+    }
+  }
+
+  writeFailed() {
+    if (this.subscription.isClosed) return;
+    this.subscription.pause();
+    this.#client.replica.cancel(this);
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#resume(), this.#backoff.next());
+  }
+
+  /** @type {Sink['beginLoad']} */
+  beginLoad() {
+    const { store, connection, intents, outbox, replica } = this.#client;
+    const snapshot = store.replica.snapshot(connection.logIdentity, this.scope);
+    replica.cancel(this);
+    this.oldestPosition = 1;
+    return {
+      add: async (events) => {
+        await Promise.all([intents.saved(), outbox.saveMarks()]);
+        if (!(await snapshot.add(events))) this.writeFailed();
+      },
+      finish: async (position) => {
+        if (!(await snapshot.finish(position))) this.writeFailed();
+        replica.flushSoon();
+      },
+    };
+  }
+
+  /** @type {Sink['apply']} */
+  apply(events, from, to) {
+    this.#client.replica.append(this, from, to, events);
+  }
+
+  /** @param {Expired[]} expired */
+  async dropExpired(expired) {
+    const { position } = this.subscription;
+    await this.#client.replica.dropExpired(this.scope, expired);
+    this.oldestPosition = Math.min(position + 1, await this.#client.store.replica.oldestPosition(this.scope));
+  }
+
+  changed() {}
+
+  close() {
+    clearTimeout(this.#timer);
+    this.subscription.close();
+  }
+}
+
+/** The option `keep`: syncs what the user may read under its prefixes, unless an open list or the leading tab does. */
+class Keep {
+  #client;
+  /** @type {Map<string, KeptPrefix>} */
+  #kept = new Map();
+  /** @type {VarveError | undefined} */
+  error;
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+    const { keep = [] } = client.options;
+    this.prefixes = keep === 'all' ? [''] : [...keep];
+    client.tab.on('withdrawn', ({ scopes }) => {
+      for (const kept of this.#kept.values()) if (scopes.some((/** @type {string} */ id) => Scope.of(id).overlaps(kept.scope))) kept.writeFailed();
+    });
+    onAbort(client.signal, () => this.#kept.forEach((kept) => kept.close()));
+  }
+
+  /** Whether the prefixes to sync are still unknown. */
+  get isWaiting() {
+    return this.prefixes.length > 0 && !this.#client.grants.hasAnswer;
+  }
+
+  /** Call it when the grants, the open lists or the leading tab have changed. */
+  update() {
+    const { grants, views, sync, status, signal } = this.#client;
+    if (this.prefixes.length === 0 || signal.aborted) return;
+    const own = this.prefixes.filter((prefix) => sync.leads || (sync.state.keep !== undefined && !isUnder(sync.state.keep, prefix)));
+    const readable = this.isWaiting ? [] : (grants.readable ?? ['']);
+    const both = [...own.filter((prefix) => isUnder(readable, prefix)), ...readable.filter((prefix) => isUnder(own, prefix) && !prefix.startsWith('_varve/'))];
+    const error = both.includes('') ? (this.error ?? invalid('keep', "keep: 'all' needs a gateway from 0.6 on, and a user who may not read the whole log: name the prefixes")) : undefined;
+    if (error && !this.error) status.notify(error);
+    this.error = error;
+    const listed = new Set(views.all.map(({ scope }) => scope.id));
+    const wanted = new Set(outermost(both.filter(Boolean).map((prefix) => new Scope(prefix, true).id)).filter((id) => !listed.has(id)));
+    for (const [id, kept] of this.#kept) {
+      if (wanted.has(id)) continue;
+      kept.close();
+      this.#kept.delete(id);
+    }
+    for (const id of wanted) getOrCreate(this.#kept, id, () => new KeptPrefix(this.#client, Scope.of(id).name));
+    status.changed();
+  }
+}
+
+export { Keep };

@@ -1,0 +1,253 @@
+// @ts-check
+import { getOrCreate } from '../collections.js';
+import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
+import { committedAt } from '../outbox/entries.js';
+import { deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from '../store/tables.js';
+import { Coverage, NOT_LOADED } from './coverage.js';
+import { isUnder, rowKey, Scope } from './scope.js';
+import { keepForReducers, putReduced, resetReducers } from './stored-reducers.js';
+/** @import { Entry } from '../outbox/entries.js' */
+/** @import { OwnEntry } from '../outbox/own-event.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { Expired } from '../sync/subscription.js' */
+/** @import { StoreTransaction } from '../varve-local.js' */
+
+/**
+ * @typedef {{scope: Scope, from: number, to: number, events: any[]}} Change all events of a scope after `from`, up to `to`
+ *
+ * @typedef {object} ReleasedCache what a view of a release before 0.6 has stored
+ * @property {string} source the id of its scope
+ * @property {string} logIdentity
+ * @property {number} position
+ * @property {any[]} [events] unless it has a reducer; a list's are wrapped in `{event}`
+ * @property {string} name its `cacheAs`
+ */
+
+/**
+ * Applies the events that are newer than what the replica has. That makes writes idempotent, in any order of tabs and scopes,
+ * without stored tombstones. Resolves with whether it replaced a row.
+ * @type {(tx: StoreTransaction, coverage: Coverage, events: any[]) => Promise<boolean>}
+ */
+const mergeRows = async (tx, coverage, events) => {
+  const newest = [...new Map(events.filter((event) => event.key !== undefined && !isOwnType(event) && event.position > coverage.at(event)).map((event) => [rowKey(event), event]))];
+  const rows = await Promise.all(newest.map(([key]) => tx.get('rows', key)));
+  newest.forEach(([key, event], i) => {
+    if (rows[i]?.position >= event.position) return;
+    if (event.tombstone) tx.delete('rows', key);
+    else tx.put('rows', key, event);
+  });
+  return rows.some(Boolean);
+};
+
+/** @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope) => Promise<boolean>} */
+const dropCoveredSent = (tx, coverage, scope) => deleteRecords(tx, 'sent', scope.rowPrefix, (entry) => committedAt(entry) <= coverage.at(entry));
+
+/**
+ * Deletes the rows that a snapshot lacks, and marks its scope as complete. Resolves with whether it deleted any.
+ * @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope, asOf: number, positions: Set<number>) => Promise<boolean>}
+ */
+const completeSnapshot = async (tx, coverage, scope, asOf, positions) => {
+  const deleted = await deleteRecords(tx, 'rows', scope.rowPrefix, (row) => scope.selects(row) && row.position <= asOf && !positions.has(row.position));
+  coverage.advance(scope, asOf);
+  coverage.save(tx);
+  return (await dropCoveredSent(tx, coverage, scope)) || deleted;
+};
+
+/**
+ * The replica's transactions: `rows` has the newest event per source and key, and `sent` the newest committed own event
+ * where that is ahead of the coverage.
+ */
+class StoredReplica {
+  #store;
+
+  /** @param {Store} store */
+  constructor(store) {
+    this.#store = store;
+  }
+
+  /**
+   * Skips the work if the log has been replaced.
+   * @template T
+   * @param {string | null} logIdentity
+   * @param {(tx: StoreTransaction) => Promise<T>} work
+   * @returns {Promise<T | undefined>}
+   */
+  inLog(logIdentity, work) {
+    return this.#store.transaction('cache', async (tx) => ((await tx.get('meta', 'buffer')).logIdentity === logIdentity ? work(tx) : undefined));
+  }
+
+  /** @type {(scope: Scope) => Promise<{logIdentity: string | null, position: number, coverage: Coverage, rows: any[], sent: Entry[]}>} */
+  read(scope) {
+    return this.#store.transaction('read', async (tx) => {
+      /** @type {any[]} */
+      const rows = [];
+      const [{ logIdentity }, coverage, sent] = await Promise.all([
+        tx.get('meta', 'buffer'), Coverage.read(tx, [scope]), recordsOf(tx, 'sent', scope.rowPrefix),
+        forEachRecord(tx, 'rows', scope.rowPrefix, (row) => scope.selects(row) && rows.push(row)),
+      ]);
+      return { logIdentity, position: coverage.of(scope), coverage, rows, sent };
+    });
+  }
+
+  /** @type {(scopes: Scope[]) => Promise<Coverage>} */
+  coverage(scopes) {
+    return this.#store.transaction('read', (tx) => Coverage.read(tx, scopes));
+  }
+
+  /** @param {Scope} scope */
+  async oldestPosition(scope) {
+    let oldest = Infinity;
+    await this.#store.transaction('read', (tx) => forEachRecord(tx, 'rows', scope.rowPrefix, ({ position }) => (oldest = Math.min(oldest, position))));
+    return oldest;
+  }
+
+  /**
+   * Resolves with the changes that it skipped, because the replica lacks events before them.
+   * @type {(logIdentity: string | null, changes: Change[]) => Promise<Change[]>}
+   */
+  async apply(logIdentity, changes) {
+    let hasErased = false;
+    const skipped = await this.inLog(logIdentity, async (tx) => {
+      const coverage = await Coverage.read(tx, changes.filter(({ scope, events }) => !scope.isList || events.length > 0).map(({ scope }) => scope));
+      const hasSent = (await tx.scan('sent', '', undefined, 1)).length > 0;
+      const gaps = changes.filter(({ scope, from }) => coverage.of(scope) < from);
+      for (const { scope, to, events } of changes.filter((change) => !gaps.includes(change))) {
+        await mergeRows(tx, coverage, events);
+        for (const { source, data, position } of events.filter(({ type }) => type === NOTICE)) {
+          await deleteRecords(tx, 'rows', `${source}\0`, isRemovedBy(data));
+          await resetReducers(tx, source, position);
+          hasErased = true;
+        }
+        coverage.advance(scope, to);
+        if (hasSent) await dropCoveredSent(tx, coverage, scope);
+      }
+      coverage.save(tx);
+      return gaps;
+    });
+    if (hasErased) await this.#store.scrub();
+    return skipped ?? [];
+  }
+
+  /**
+   * Writes a snapshot, a page per transaction. `finish` resolves with false if a deletion has interfered.
+   * @param {string | null} logIdentity
+   * @param {Scope} scope
+   */
+  snapshot(logIdentity, scope) {
+    /** @type {Set<number>} */
+    const positions = new Set();
+    /** @type {string | undefined} */
+    let generation;
+    let hasRemoved = false;
+    /** @type {(work: (tx: StoreTransaction, coverage: Coverage) => Promise<boolean>) => Promise<boolean>} */
+    const step = async (work) => {
+      const written = await this.inLog(logIdentity, async (tx) => {
+        const coverage = await Coverage.read(tx, [scope]);
+        if (generation !== undefined && generation !== coverage.generation) return undefined;
+        if (await work(tx, coverage)) hasRemoved = true;
+        return coverage.generation;
+      });
+      generation ??= written;
+      return written !== undefined;
+    };
+    return {
+      /** @param {any[]} events */
+      add: (events) => step((tx, coverage) => {
+        for (const { position } of events) positions.add(position);
+        coverage.advance(scope, NOT_LOADED);
+        coverage.save(tx);
+        return mergeRows(tx, coverage, events);
+      }),
+      /** @param {number} asOf */
+      finish: async (asOf) => {
+        const isComplete = await step((tx, coverage) => completeSnapshot(tx, coverage, scope, asOf, positions));
+        if (hasRemoved) await this.#store.scrub();
+        return isComplete;
+      },
+    };
+  }
+
+  /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */
+  async dropExpired(logIdentity, expired) {
+    const deleted = await this.inLog(logIdentity, (tx) => Promise.all(expired.map((gone) => deleteRecords(tx, 'rows', `${gone.source}\0`, isRemovedBy(gone)))));
+    if (deleted?.includes(true)) await this.#store.scrub();
+  }
+
+  /**
+   * Moves committed entries out of the outbox, and keeps them wherever the replica or a reducer's state is behind.
+   * @type {(committed: OwnEntry[], isShown: (source: string) => boolean) => Promise<void>}
+   */
+  retire(committed, isShown) {
+    return this.#store.transaction('cache', async (tx) => {
+      const stored = await Promise.all(committed.map(({ entry }) => tx.get('entries', seqKey(entry.seq))));
+      /** @type {Map<string, OwnEntry[]>} */
+      const bySource = new Map();
+      for (const own of committed.filter(({ entry }, i) => stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed')) {
+        tx.delete('entries', seqKey(own.entry.seq));
+        if (isShown(own.entry.source)) getOrCreate(bySource, own.entry.source, () => []).push(own);
+      }
+      const coverage = await Coverage.read(tx, [...bySource.keys()].map((source) => new Scope(source)));
+      await Promise.all([...bySource].map(async ([source, all]) => {
+        const ahead = new Map(all.filter(({ event, at }) => event.key !== undefined && at > coverage.at(event)).map((own) => [rowKey(own.event), own]));
+        for (const [key, { entry, event }] of ahead) {
+          const kept = await tx.get('sent', key);
+          if (kept?.bufferId !== entry.bufferId || kept.seq < entry.seq) tx.put('sent', key, { ...entry, key: event.key });
+        }
+        if ((await keepForReducers(tx, source, all)) || ahead.size > 0) coverage.advance(new Scope(source), NOT_LOADED);
+      }));
+      coverage.save(tx);
+    });
+  }
+
+  /**
+   * Deletes everything in these scopes that is not under a readable prefix.
+   * @type {(logIdentity: string | null, scopes: Scope[], readable: string[]) => Promise<void>}
+   */
+  async withdraw(logIdentity, scopes, readable) {
+    await this.inLog(logIdentity, async (tx) => {
+      const coverage = await Coverage.read(tx, scopes);
+      const positions = scopes.map((scope) => coverage.of(scope));
+      // Scopes within these go too, even if they were stored after the caller looked.
+      for (const stored of coverage.scopes) {
+        if (scopes.some((scope) => scope.covers(stored.name)) && !isUnder(readable, stored.name)) coverage.delete(stored);
+      }
+      for (const [i, scope] of scopes.entries()) {
+        const remaining = readable.filter((prefix) => scope.covers(prefix));
+        for (const table of ['rows', 'sent', 'reducers', 'reducerData']) await deleteRecords(tx, table, scope.sourcePrefix, (_, key) => !isUnder(remaining, key));
+        for (const prefix of remaining) coverage.advance(new Scope(prefix, true, scope.keyPrefix), positions[i]);
+      }
+      coverage.save(tx);
+    });
+    await this.#store.scrub();
+  }
+
+  /** @returns {Promise<void>} */
+  clear() {
+    return this.#store.transaction('cache', async (tx) => REPLICA_TABLES.forEach((table) => tx.clear(table)));
+  }
+
+  /**
+   * Moves one cache of a released client into the replica. Resolves with false if there is none.
+   * @returns {Promise<boolean>}
+   */
+  migrateCache() {
+    return this.#store.transaction('cache', async (tx) => {
+      /** @type {[string, ReleasedCache][]} */
+      const [found] = await tx.scan('released', '', undefined, 1);
+      if (found === undefined) return false;
+      const [key, cache] = found;
+      tx.delete('released', key);
+      if (cache.logIdentity !== (await tx.get('meta', 'buffer')).logIdentity) return true;
+      const scope = Scope.of(cache.source);
+      if (cache.events === undefined) await putReduced(tx, scope, cache.name, { firstVersion: 1, ...cache });
+      else {
+        const [coverage, events] = [await Coverage.read(tx, [scope]), scope.isList ? cache.events.map(({ event }) => event) : cache.events];
+        await mergeRows(tx, coverage, events);
+        await completeSnapshot(tx, coverage, scope, cache.position, new Set(events.map(({ position }) => position)));
+      }
+      return true;
+    });
+  }
+}
+
+export { StoredReplica };

@@ -1,0 +1,165 @@
+// @ts-check
+import { asVarveError, closedError, invalid } from '../errors.js';
+import { KEY_ALGORITHM } from '../login/identity.js';
+import { StoredOutbox } from '../outbox/stored-outbox.js';
+import { StoredReducers } from '../replica/stored-reducers.js';
+import { StoredReplica } from '../replica/stored-replica.js';
+import { TABLES } from './tables.js';
+/** @import { User } from '../login/users.js' */
+/** @import { StoreBackend } from '../varve-local.js' */
+
+/**
+ * @typedef {StoreBackend & {settings?: Settings}} Backend
+ * @typedef {object} Settings where a backend keeps the key pair, users and places, if not in the table `meta`
+ * @property {(name: string) => Promise<any>} get
+ * @property {(name: string, change: (value: any) => any) => Promise<any>} change
+ * @typedef {{shared?: boolean, extractableKeys?: boolean}} StoreTraits
+ * @typedef {{jwk: any, privateKey: any}} KeyPair
+ */
+
+/** One database of a device: an outbox, a replica and a key pair, over any transactional key-value backend. */
+class Store extends StoredOutbox {
+  #connect;
+  #name;
+  /** @type {Backend | undefined} */
+  #backend;
+  replica = new StoredReplica(this);
+  reducers = new StoredReducers(this);
+
+  /**
+   * @param {(name: string) => Backend | Promise<Backend>} connect
+   * @param {StoreTraits} traits `shared` by tabs; `extractableKeys` if the backend cannot hold a CryptoKey
+   * @param {string} name of the database: empty, or parts that each begin with `~`
+   */
+  constructor(connect, { shared = false, extractableKeys = true }, name = '') {
+    super((mode, work) => this.transaction(mode, work));
+    this.#connect = connect;
+    this.#name = name;
+    this.shared = shared;
+    this.extractableKeys = extractableKeys;
+  }
+
+  async open() {
+    try {
+      this.#backend = await this.#connect(this.#name);
+    } catch (error) {
+      throw asVarveError(error, 'STORE_FAILED', 'the store could not be opened');
+    }
+    await this.createBuffer().catch(async (error) => {
+      await this.close();
+      throw error;
+    });
+  }
+
+  async close() {
+    const backend = this.#backend;
+    this.#backend = undefined;
+    await backend?.close();
+  }
+
+  /** @type {StoreBackend['transaction']} */
+  async transaction(mode, work) {
+    if (this.#backend === undefined) throw closedError();
+    return this.#backend.transaction(mode, work).catch((error) => {
+      throw asVarveError(error, 'STORE_FAILED', 'the store failed');
+    });
+  }
+
+  /** Removes the traces of deleted records from the disk. */
+  async scrub() {
+    await this.#backend?.scrub?.();
+  }
+
+  /**
+   * The store of another user or log.
+   * @param {string | number} name
+   */
+  other(name) {
+    return new Store(this.#connect, this, `${this.#name}~${name}`);
+  }
+
+  /** Another connection to this database. */
+  anew() {
+    return new Store(this.#connect, this, this.#name);
+  }
+
+  /** Deletes the contents of this closed store. A list of other users stays, because it leads to their unsent events. */
+  async erase() {
+    await this.open();
+    try {
+      const others = (await this.users()).filter(({ slot }) => slot !== '');
+      // The slot stays taken: a released tab that is suspended may still write here.
+      const users = others.length === 0 ? undefined : [{ slot: '' }, ...others];
+      const settings = this.#backend?.settings;
+      await this.transaction('write', async (tx) => {
+        for (const table of TABLES) tx.clear(table);
+        if (users && !settings) tx.put('meta', 'users', users);
+      });
+      for (const name of ['keys', 'places', 'users']) await settings?.change(name, () => (name === 'users' ? users : undefined));
+      await this.scrub();
+      if (!users) await this.#backend?.destroy?.();
+    } finally {
+      await this.close();
+    }
+  }
+
+  /**
+   * @param {SubtleCrypto} [subtle] absent if the application signs
+   * @returns {Promise<KeyPair | null>}
+   */
+  async loadKeys(subtle) {
+    const saved = await this.#setting('keys');
+    if (!saved?.d || !subtle) return saved ?? null;
+    return { jwk: saved, privateKey: await subtle.importKey('jwk', saved, KEY_ALGORITHM, false, ['sign']) };
+  }
+
+  /**
+   * @param {KeyPair} keys
+   * @param {SubtleCrypto} [subtle]
+   */
+  async saveKeys(keys, subtle) {
+    const saved = subtle && this.extractableKeys ? await subtle.exportKey('jwk', keys.privateKey) : keys;
+    return (await this.#changeSetting('keys', (first) => first ?? saved)) === saved ? keys : this.loadKeys(subtle);
+  }
+
+  async places() {
+    return (await this.#setting('places')) ?? null;
+  }
+
+  /** @param {(places: any) => any} change */
+  setPlaces(change) {
+    return this.#changeSetting('places', (places) => change(places ?? null));
+  }
+
+  /** @returns {Promise<User[]>} */
+  async users() {
+    return (await this.#setting('users')) ?? [];
+  }
+
+  /** @param {(users: User[]) => User[]} change */
+  setUsers(change) {
+    return this.#changeSetting('users', (users) => change(users ?? []));
+  }
+
+  /** @type {Settings['get']} */
+  #setting(name) {
+    return this.#backend?.settings?.get(name) ?? this.transaction('read', (tx) => tx.get('meta', name));
+  }
+
+  /** @type {Settings['change']} */
+  #changeSetting(name, change) {
+    return this.#backend?.settings?.change(name, change) ?? this.transaction('write', async (tx) => {
+      const value = change(await tx.get('meta', name));
+      tx.put('meta', name, value);
+      return value;
+    });
+  }
+}
+
+/** @param {(name: string) => StoreBackend | Promise<StoreBackend>} connect */
+export function customStore(connect) {
+  if (typeof connect !== 'function') throw invalid('connect', 'customStore needs a function that opens a backend');
+  return new Store(connect, {});
+}
+
+export { Store };

@@ -1,0 +1,54 @@
+// @ts-check
+/** @import { StoreTransaction } from '../varve-local.js' */
+
+/** The tables that can be rebuilt from the log. docs/local-stores.md describes their records. */
+const REPLICA_TABLES = ['rows', 'scopes', 'sent', 'reducers', 'reducerData', 'released'];
+const TABLES = ['meta', 'entries', 'intents', ...REPLICA_TABLES];
+
+const SCAN_ROWS = 500;
+
+/**
+ * A key that sorts like the number.
+ * @param {number} seq
+ */
+const seqKey = (seq) => String(seq).padStart(16, '0');
+
+/**
+ * Visits the records under a key prefix, a page at a time.
+ * @param {StoreTransaction} tx
+ * @param {string} table
+ * @param {string} prefix
+ * @param {(value: any, key: string) => void} visit
+ */
+async function forEachRecord(tx, table, prefix, visit) {
+  /** @type {[string, unknown][]} */
+  let page = [];
+  do {
+    page = await tx.scan(table, prefix, page.at(-1)?.[0], SCAN_ROWS);
+    for (const [key, value] of page) visit(value, key);
+  } while (page.length === SCAN_ROWS);
+}
+
+/** @type {(tx: StoreTransaction, table: string, prefix: string) => Promise<any[]>} */
+const recordsOf = async (tx, table, prefix) => {
+  /** @type {unknown[]} */
+  const values = [];
+  await forEachRecord(tx, table, prefix, (value) => values.push(value));
+  return values;
+};
+
+/**
+ * Resolves with whether it deleted any.
+ * @type {(tx: StoreTransaction, table: string, prefix: string, matches: (value: any, key: string) => boolean) => Promise<boolean>}
+ */
+const deleteRecords = async (tx, table, prefix, matches) => {
+  let any = false;
+  await forEachRecord(tx, table, prefix, (value, key) => {
+    if (!matches(value, key)) return;
+    tx.delete(table, key);
+    any = true;
+  });
+  return any;
+};
+
+export { REPLICA_TABLES, TABLES, seqKey, forEachRecord, recordsOf, deleteRecords };

@@ -1,0 +1,114 @@
+// @ts-check
+import { VarveError } from '../errors.js';
+import { LIMITS } from '../limits.js';
+import { Backoff, deadline } from '../waiting.js';
+/** @import { Client } from '../client.js' */
+
+/** Refused because of what the client is, not of what it sent. */
+const REFUSED_CLIENT = new Set(['CLIENT_UNKNOWN', 'CLIENT_REVOKED']);
+
+/** This tab's requests: whether any may go out, to which log, and when failed ones are retried. */
+class Connection {
+  #client;
+  #requests = new AbortController();
+  #renewedAt = 0;
+  isSimulatedOffline = false;
+  /** @type {string | null} */
+  logIdentity = null;
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+    const { tab } = client;
+    tab.on('reset', ({ logIdentity }) => (this.logIdentity = logIdentity));
+    tab.on('identity', ({ logIdentity }) => {
+      this.logIdentity = logIdentity;
+      this.retryReads();
+    });
+    tab.on('retry', () => this.retryAll());
+    tab.on('simulate', ({ on }) => {
+      if (on === this.isSimulatedOffline) return;
+      this.isSimulatedOffline = on;
+      this.abortRequests();
+      this.retryAll();
+    });
+  }
+
+  get isPaused() {
+    return this.isSimulatedOffline || this.#client.tab.isSuspended || this.#client.signal.aborted;
+  }
+
+  get mayPull() {
+    return this.logIdentity !== null && !this.isPaused;
+  }
+
+  /** Aborted whenever the open requests must end. */
+  get signal() {
+    return this.#requests.signal;
+  }
+
+  abortRequests() {
+    this.#requests.abort();
+    this.#requests = new AbortController();
+  }
+
+  /**
+   * Replaces connections that may have died silently.
+   * @param {number} atMostEveryMs
+   */
+  renew(atMostEveryMs) {
+    if (Math.abs(Date.now() - this.#renewedAt) < atMostEveryMs) return;
+    this.#renewedAt = Date.now();
+    this.abortRequests();
+    this.retryAll();
+  }
+
+  /** Ends every backoff. */
+  retryAll() {
+    this.#client.sync.hurry();
+    this.retryReads();
+    this.#client.status.changed();
+  }
+
+  retryReads() {
+    const { subscriptions, grants, verdicts } = this.#client;
+    for (const reader of [...subscriptions.all, grants, verdicts]) reader.wake();
+  }
+
+  backoff() {
+    return new Backoff(this.#client.timing);
+  }
+
+  /** @type {(error: {code: string, retryAfterMs?: number}, backoff: Backoff) => number} */
+  delayAfter(error, backoff) {
+    const minimum = REFUSED_CLIENT.has(error.code) ? Math.min(LIMITS.refusedMs, this.#client.timing.backoffMaxMs) : 0;
+    return backoff.next(Math.max(minimum, error.retryAfterMs ?? 0));
+  }
+
+  /** @type {(method: string, path: string, options: any) => Promise<any>} */
+  async request(method, path, options) {
+    if (this.isPaused) throw new VarveError('ABORTED', 'the client is offline, suspended or closed');
+    return this.#client.gateway.json(method, path, { signal: this.signal, ...options });
+  }
+
+  /**
+   * Reads from the log that this tab knows.
+   * @type {(path: string, parameters: object, signal: AbortSignal) => Promise<any>}
+   */
+  async pull(path, parameters, signal) {
+    const { logIdentity } = this;
+    const both = deadline(Infinity, signal, this.signal);
+    try {
+      const page = await this.request('GET', path, { parameters: { ...parameters, logIdentity }, signal: both.signal });
+      if (page.logIdentity !== logIdentity) throw new VarveError('LOG_IDENTITY_MISMATCH', `the log is ${page.logIdentity}, not ${logIdentity}`);
+      return page;
+    } catch (/** @type {any} */ error) {
+      if (error.code === 'LOG_IDENTITY_MISMATCH') this.#client.sync.recheck(false);
+      throw error;
+    } finally {
+      both.done();
+    }
+  }
+}
+
+export { Connection };

@@ -1,0 +1,316 @@
+import { asVarveError, refusesSource, VarveError } from '../errors.js';
+import { parseEvents } from '../events/numbers.js';
+import { decidedFor } from '../intents/intent-record.js';
+import { LIMITS } from '../limits.js';
+import { isUnder, outermost, Scope, streamParameters } from '../replica/scope.js';
+import { deadline, Wakeup } from '../waiting.js';
+import { SseParser } from './sse-parser.js';
+
+/** The one stream of a browser: what all open sources of all its tabs miss, from the lowest of their positions. */
+class StreamLoop {
+  #host;
+  #wake = new Wakeup();
+  #hurry = new Wakeup();
+  #backoff;
+  #retryMs = 1000;
+  #tabs = new Map(); // tab → Map id of a scope → position
+  #streaming = []; // the sources of the stream now
+  #cursor = 0; // everything up to here was published for all of them
+  #connection = null;
+  #restreaming = null;
+  #refused = ''; // the sources of the last stream, if it was refused for one of them
+  #grantsTag; // the last one that a gateway reported
+  #interrupted = false; // the last stream ended for another reason than a change of sources
+
+  constructor(host) {
+    this.#host = host;
+    this.#backoff = host.connection.backoff();
+  }
+
+  wake() {
+    this.#wake.raise();
+  }
+
+  /** What failed may work now. */
+  hurry() {
+    this.#backoff.reset();
+    this.#hurry.raise();
+    this.#wake.raise();
+  }
+
+  /** The sources a tab has open, with the position from which each goes on. */
+  opened(tab, sources) {
+    const before = this.#tabs.get(tab);
+    // What was published meanwhile and is still on its way to the tab is not published again.
+    this.#tabs.set(tab, new Map(sources.map(([s, position]) => [s, Math.max(position, before?.get(s) ?? 0)])));
+    this.#changed();
+  }
+
+  tabGone(tab) {
+    if (this.#tabs.delete(tab)) this.#changed();
+  }
+
+  /** All positions are void: the tabs tell new ones. */
+  forget() {
+    this.#tabs.clear();
+    this.#cursor = 0;
+    this.#changed();
+  }
+
+  /** Whether what is open is being followed. */
+  get isIdle() {
+    return this.#connection === null ? this.#wanted().sources.length === 0 : this.#connection.open;
+  }
+
+  get isOpen() {
+    return this.#connection?.open ?? false;
+  }
+
+  /** Undefined unless the stream would report a change. */
+  get grantsTag() {
+    return this.isOpen && this.#connection.reportsGrants ? this.#grantsTag : undefined;
+  }
+
+  #changed() {
+    clearTimeout(this.#restreaming);
+    // Until the stream opens, this timer may be all that keeps Node.js running.
+    this.#restreaming = setTimeout(() => {
+      const { sources, roots, after } = this.#wanted();
+      // Behind the cursor is a tab that was away: it gets what it missed with everybody.
+      if (JSON.stringify(roots) !== JSON.stringify(outermost(this.#streaming)) || after < this.#cursor) this.#connection?.abort.abort();
+      else this.#streaming = sources;
+      this.#wake.raise();
+    }, LIMITS.restreamMs);
+  }
+
+  #wanted() {
+    const lowest = new Map();
+    for (const sources of this.#tabs.values()) {
+      for (const [source, position] of sources) lowest.set(source, Math.min(position, lowest.get(source) ?? Infinity));
+    }
+    const all = outermost([...lowest.keys()]);
+    const roots = all.slice(0, LIMITS.sources);
+    const excess = all.slice(LIMITS.sources).map(Scope.of);
+    const sources = [...lowest.keys()].filter((id) => !excess.some((scope) => scope.contains(Scope.of(id)))).sort();
+    const after = Math.min(...sources.map((s) => lowest.get(s)), Infinity);
+    return { sources, roots, after, crowded: excess.length > 0 };
+  }
+
+  async run(signal) {
+    while (!signal.aborted) {
+      const { sources, roots, crowded } = this.#wanted();
+      if (this.#host.connection.isPaused || sources.length === 0 || this.#host.connection.logIdentity === null) {
+        this.#streaming = [];
+        this.#host.sync.attempted('stream', null);
+        await this.#wake.wait(signal);
+        continue;
+      }
+      if (crowded) this.#host.status.notify(new VarveError('TOO_MANY_SOURCES', `more than ${LIMITS.sources} sources are open in this browser: the others are not followed`));
+      try {
+        await this.#follow(sources, signal);
+      } catch (error) {
+        if (signal.aborted) break;
+        if (error.code === 'ABORTED' || error.code === 'RESTART') continue;
+        if (exceedsStreamLimit(error, roots.length)) {
+          this.#host.gateway.moveOn();
+          this.#host.sync.attempted('stream', new VarveError('TOO_MANY_SOURCES', `the gateway or a proxy rejects a stream of ${roots.length} sources and lists: ${error.detail}`, error));
+        } else if (!(await this.#findRefused(this.#streaming, error))) this.#host.sync.attempted('stream', asVarveError(error, 'NETWORK', 'the stream broke'));
+        await this.#hurry.wait(signal, this.#host.connection.delayAfter(error, this.#backoff));
+      }
+    }
+    clearTimeout(this.#restreaming);
+  }
+
+  /** One source refuses the stream for all: each asks for itself, and is followed again if it may be read. False if that did not help. */
+  async #findRefused(sources, error) {
+    if (!refusesSource(error) && error.code !== 'EVENTS_MISSING') return false;
+    const again = this.#refused === JSON.stringify(sources);
+    this.#refused = JSON.stringify(sources);
+    let refused = sources;
+    if (error.code === 'PERMISSION_DENIED') {
+      this.#host.login.denied();
+      const readable = await this.#host.grants.fetch().catch(() => []);
+      const denied = sources.filter((id) => !isUnder(readable, Scope.of(id).name));
+      if (denied.length > 0) refused = denied;
+    }
+    // A frozen tab would never take back its denied source, so the tabs announce these again.
+    for (const ofTab of this.#tabs.values()) for (const id of refused) ofTab.delete(id);
+    this.#host.tab.publish({ t: 'refused', sources: refused });
+    return !again;
+  }
+
+  async #follow(sources, signal) {
+    const abort = new AbortController();
+    const limit = deadline(Infinity, signal, this.#host.connection.signal, abort.signal);
+    const connection = (this.#connection = { abort, open: false, silent: false });
+    const { connection: { logIdentity }, timing } = this.#host;
+    let watchdog;
+    let end = null;
+    try {
+      this.#streaming = sources;
+      this.#cursor = this.#wanted().after;
+      const { gateway, sent } = this.#host;
+      const { selection, parts } = streamParameters(outermost(sources));
+      const open = ({ grants }) => {
+        connection.reportsGrants = grants !== undefined;
+        return gateway.preferring({ ...parts, ...sent.parameters }, (optional) =>
+          gateway.stream({ ...selection, after: this.#cursor, logIdentity, grants, ...optional }, limit.signal),
+        );
+      };
+      const body = await gateway.preferring({ grants: this.#grantsTag ?? 'unknown' }, open, 'grants');
+      const reader = body.getReader();
+      const chunk = new ChunkOfStream();
+      const parser = new SseParser({
+        onMessage: (message) => chunk.take(message),
+        onRetry: (ms) => (this.#retryMs = Math.min(ms, LIMITS.retryAfterMs)),
+      });
+      while (end === null) {
+        clearTimeout(watchdog);
+        watchdog = setTimeout(() => {
+          connection.silent = true;
+          abort.abort();
+        }, timing.watchdogMs);
+        const { done, value } = await reader.read();
+        if (limit.signal.aborted) throw new VarveError('ABORTED', 'the stream was ended');
+        if (done) throw new VarveError('NETWORK', 'the stream was cut');
+        parser.push(value);
+        if (chunk.hello !== null && !connection.open) {
+          connection.open = true;
+          if (this.#interrupted) this.#host.tab.publish({ t: 'reconnected' });
+          this.#interrupted = false;
+          this.#refused = '';
+          this.#backoff.reset();
+          this.#host.sync.attempted('stream', null);
+        }
+        await sent.complete(chunk.events, limit.signal);
+        if (limit.signal.aborted) throw new VarveError('ABORTED', 'the stream was ended');
+        this.#publish(chunk, logIdentity);
+        if (chunk.grantsTag !== undefined && chunk.grantsTag !== this.#grantsTag) {
+          this.#grantsTag = chunk.grantsTag;
+          this.#host.status.changed();
+        }
+        if (chunk.renew) this.#host.gateway.renewToken();
+        chunk.renew = false;
+        end = chunk.end;
+      }
+    } catch (error) {
+      if (connection.silent) throw new VarveError('NETWORK', `the stream was silent for ${timing.watchdogMs} ms`);
+      if (abort.signal.aborted && !signal.aborted) throw new VarveError('RESTART', 'the sources are others now');
+      if (limit.signal.aborted) throw new VarveError('ABORTED', 'the stream was ended');
+      if (error.code === 'LOG_IDENTITY_MISMATCH' || error.code === 'OUT_OF_RANGE') this.#host.sync.recheck(error.code === 'OUT_OF_RANGE');
+      throw asVarveError(error, 'NETWORK', 'the stream was cut');
+    } finally {
+      clearTimeout(watchdog);
+      this.#interrupted ||= connection.silent || !abort.signal.aborted;
+      abort.abort(); // lets go of the connection, whatever the reason
+      limit.done();
+      this.#connection = null;
+      this.#host.status.changed();
+    }
+    await this.#ended(end, signal);
+  }
+
+  #publish(chunk, logIdentity) {
+    // The events decided for an own intent replace it in one step: their verdict is the end of them.
+    const { verdicts, intents } = this.#host;
+    if (intents.records.has(chunk.lastDecidedFor) && this.#streaming.includes(verdicts.source)) return;
+    const { events, to, caughtUp } = chunk.drain();
+    if (to === 0) return;
+    const from = this.#cursor;
+    this.#cursor = Math.max(this.#cursor, to);
+    for (const sources of this.#tabs.values()) {
+      for (const source of this.#streaming) {
+        if (sources.has(source)) sources.set(source, Math.max(sources.get(source), this.#cursor));
+      }
+    }
+    this.#host.tab.publish({ t: 'pulled', logIdentity, sources: this.#streaming, from, to, events, caughtUp });
+  }
+
+  /** The gateway said how it goes on. */
+  async #ended({ type, data }, signal) {
+    switch (type) {
+      case 'reauthenticate':
+        this.#host.gateway.forgetToken();
+        // A new one that ends at once again is not asked for in a hurry.
+        return this.#hurry.wait(signal, Math.random() * this.#host.timing.backoffMinMs);
+      case 'reconnect':
+        this.#host.gateway.moveOn();
+        return this.#hurry.wait(signal, Math.random() * this.#retryMs);
+      case 'reset':
+        this.#host.sync.recheck(data.logIdentity === this.#host.connection.logIdentity);
+        throw new VarveError('LOG_IDENTITY_MISMATCH', data.reason ?? 'the log is another one');
+      default:
+        throw new VarveError(data.code ?? 'NETWORK', data.detail ?? 'the stream failed', data);
+    }
+  }
+}
+
+/** Whether a stream was rejected for its size. Some proxies answer a long request line with a bare 400. */
+function exceedsStreamLimit({ status, code, field }, count) {
+  if (status === 414 || status === 431) return true;
+  return status === 400 && count > LIMITS.releasedSources && (code === 'HTTP_400' || ['source', 'under', 'query'].includes(field));
+}
+
+/** What one piece of a stream brought. */
+class ChunkOfStream {
+  #events = [];
+  #to = 0;
+  #caughtUp = false;
+  hello = null;
+  grantsTag;
+  renew = false;
+  end = null;
+
+  take({ type, data }) {
+    if (this.end !== null) return;
+    const value = parseEvents(data);
+    switch (type) {
+      case 'message':
+      case 'own':
+        this.#events.push(value);
+        this.#to = value.position;
+        break;
+      case 'caught-up':
+      case 'checkpoint':
+        this.#to = Math.max(this.#to, value.position);
+        this.#caughtUp ||= type === 'caught-up';
+        break;
+      case 'hello':
+        this.hello = value;
+        break;
+      case 'grants':
+        this.grantsTag = value.tag;
+        break;
+      case 'renew':
+        this.renew = true;
+        break;
+      case 'reauthenticate':
+      case 'reconnect':
+      case 'reset':
+      case 'problem':
+        this.end = { type, data: value };
+        break;
+      default: // a newer gateway's, and nothing to us
+    }
+  }
+
+  get events() {
+    return this.#events;
+  }
+
+  /** The intent that the newest event was decided for, if the stream has not gone on behind it. */
+  get lastDecidedFor() {
+    const last = this.#events.at(-1);
+    return last?.position === this.#to && !last.source.startsWith('_varve/') ? decidedFor(last) : undefined;
+  }
+
+  drain() {
+    const drained = { events: this.#events, to: this.#to, caughtUp: this.#caughtUp };
+    this.#events = [];
+    this.#to = 0;
+    this.#caughtUp = false;
+    return drained;
+  }
+}
+
+export { StreamLoop };

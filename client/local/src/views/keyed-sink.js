@@ -1,0 +1,126 @@
+// @ts-check
+import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
+import { LIMITS } from '../limits.js';
+import { ownEntry } from '../outbox/own-event.js';
+import { inOwnTask } from '../waiting.js';
+import { KeyedFold } from './keyed-fold.js';
+/** @import { Client } from '../client.js' */
+/** @import { Scope } from '../replica/scope.js' */
+/** @import { Expired, Sink } from '../sync/subscription.js' */
+/** @import { StoredState, View } from './view.js' */
+
+/**
+ * Feeds a default view from the replica and the log, and writes the log's events to the replica.
+ * @implements {Sink}
+ */
+class KeyedSink {
+  #client;
+  #view;
+  /** The replica lacks part of this state, so the next write must be all of it. */
+  #isAhead = false;
+
+  /**
+   * @param {Client} client
+   * @param {View} view
+   */
+  constructor(client, view) {
+    this.#client = client;
+    this.#view = view;
+    /** @type {Scope} */
+    this.scope = view.scope;
+    this.fold = new KeyedFold(this.scope.isList);
+  }
+
+  /** @type {(isReread: boolean) => Promise<StoredState>} */
+  async read(isReread) {
+    const { views, replica, store, connection, outbox } = this.#client;
+    // An open list may be seconds ahead of its writes.
+    const wider = isReread ? undefined : views.all.find((view) => view.sink instanceof KeyedSink && view.subscription.isLive && view.scope.contains(this.scope));
+    if (wider?.sink instanceof KeyedSink) {
+      const { shownAt: position, coverage, overlay, sink } = wider;
+      const rows = sink.fold.rows(this.scope);
+      return { logIdentity: connection.logIdentity, position, ...(coverage && { coverage }), sent: [...overlay.committed], install: () => this.#replace(rows) };
+    }
+    await replica.settled(this.scope);
+    const { rows, sent, ...stored } = await store.replica.read(this.scope);
+    outbox.pulled(rows);
+    const isDoubtful = rows.length + sent.length === 0 && this.#view.overlay.isEmpty && !stored.coverage.has(this.scope);
+    return { ...stored, isDoubtful, sent: sent.map((entry) => ownEntry(this.#client, entry)), install: () => this.#replace(rows) };
+  }
+
+  /**
+   * In slices, between which the page runs.
+   * @param {any[]} rows
+   */
+  #replace(rows) {
+    const steps = this.fold.replace(rows);
+    /** @returns {Promise<void> | undefined} */
+    const slice = () => {
+      for (let count = 0; count < LIMITS.keysAtOnce; count++) if (steps.next().done) return undefined;
+      return new Promise(inOwnTask).then(slice);
+    };
+    return slice();
+  }
+
+  /** @type {Sink['beginLoad']} */
+  beginLoad() {
+    /** @type {any[]} */
+    const rows = [];
+    return {
+      add: (events) => rows.push(...events),
+      finish: async (position, isCurrent) => {
+        await this.#view.loaded(position, isCurrent, () => this.#replace(rows));
+        this.#saveAll();
+      },
+    };
+  }
+
+  /** @type {Sink['apply']} */
+  apply(events, from, to) {
+    for (const event of events) {
+      if (event.type === NOTICE) this.fold.remove(event.source, isRemovedBy(event.data));
+      else if (!isOwnType(event) && event.position > this.#view.positionOf(event)) this.fold.apply(event);
+    }
+    this.#view.advance(to);
+    if (this.#isAhead) this.#saveAll();
+    else this.#client.replica.append(this, from, to, events);
+  }
+
+  writeFailed() {
+    this.#isAhead = true;
+  }
+
+  #saveAll() {
+    const { replica, store, connection, intents } = this.#client;
+    this.#isAhead = true;
+    replica.replace(this, () => {
+      const { shownAt, isLoaded, isInstalling } = this.#view;
+      if (!isLoaded || isInstalling) return undefined;
+      const [rows, snapshot] = [this.fold.rows(this.scope), store.replica.snapshot(connection.logIdentity, this.scope)];
+      this.#isAhead = false;
+      return async () => {
+        for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!this.#view.isLoaded || !(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return this.#saveAll();
+        if (await snapshot.finish(shownAt)) intents.cached(this.scope.selects, shownAt);
+        else this.#saveAll();
+      };
+    }, true);
+  }
+
+  get oldestPosition() {
+    return this.fold.rows(this.scope).reduce((oldest, { position }) => Math.min(oldest, position), Infinity);
+  }
+
+  /** @param {Expired[]} expired */
+  async dropExpired(expired) {
+    const held = expired.filter((gone) => this.fold.remove(gone.source, isRemovedBy(gone)));
+    if (held.length === 0) return;
+    this.changed();
+    await this.#client.replica.dropExpired(this.scope, held);
+  }
+
+  changed() {
+    this.#view.changed();
+  }
+}
+
+export { KeyedSink };

@@ -1,0 +1,130 @@
+// @ts-check
+import { seenEvent } from '../events/numbers.js';
+import { isOwnType, NOTICE } from '../events/own-types.js';
+import { ownEntry } from '../outbox/own-event.js';
+import { NOT_LOADED } from '../replica/coverage.js';
+import { ReducerFold } from './reducer-fold.js';
+/** @import { Client } from '../client.js' */
+/** @import { Scope } from '../replica/scope.js' */
+/** @import { Sink } from '../sync/subscription.js' */
+/** @import { StoredState, View } from './view.js' */
+
+/** @typedef {{reduce: (state: any, event: any) => unknown, initial: unknown, cacheAs?: string, holdsEvents?: boolean}} ReducerOptions */
+
+/**
+ * Feeds a reducer's view with all events of its source, and stores the state if it has a name.
+ * @implements {Sink}
+ */
+class ReducerSink {
+  #client;
+  #view;
+  #options;
+  /** @type {number | null} of the oldest event in the state */
+  #firstVersion = null;
+  /** The state includes an event that is gone. */
+  #isTainted = false;
+  needsHistory = true;
+
+  /**
+   * @param {Client} client
+   * @param {View} view
+   * @param {ReducerOptions} options
+   */
+  constructor(client, view, options) {
+    this.#client = client;
+    this.#view = view;
+    this.#options = options;
+    /** @type {Scope} */
+    this.scope = view.scope;
+    this.fold = new ReducerFold(options.reduce, options.initial, (error) => client.status.notify(error));
+  }
+
+  /** @returns {Promise<StoredState>} */
+  async read() {
+    const { replica, store } = this.#client;
+    const { cacheAs, initial } = this.#options;
+    if (cacheAs === undefined) return { logIdentity: null, position: NOT_LOADED, sent: [], install: () => this.#install(initial, null) };
+    await replica.settled(this.scope);
+    const { logIdentity, position, state, firstVersion = null, sent } = await store.reducers.read(this.scope, cacheAs);
+    return { logIdentity, position, sent: sent.map((entry) => ownEntry(this.#client, entry)), install: () => this.#install(position < 0 ? initial : state, firstVersion) };
+  }
+
+  /** @type {(state: unknown, firstVersion: number | null) => void} */
+  #install(state, firstVersion) {
+    this.fold.base = state;
+    this.#firstVersion = firstVersion;
+    this.#isTainted = false;
+  }
+
+  /** @type {Sink['beginLoad']} */
+  beginLoad() {
+    let state = this.#options.initial;
+    /** @type {number | undefined} */
+    let firstVersion;
+    if (this.#view.isLoaded) this.#discardStored(this.#view.shownAt + 1);
+    return {
+      add: (events) => {
+        state = this.fold.reduce(state, events.map(seenEvent));
+        firstVersion ??= events[0]?.version;
+      },
+      finish: async (position, isCurrent) => {
+        await this.#view.loaded(position, isCurrent, () => this.#install(state, firstVersion ?? null));
+        this.#save(true);
+      },
+    };
+  }
+
+  /** @type {Sink['apply']} */
+  apply(events, _from, to) {
+    const notice = events.findLast(({ type }) => type === NOTICE);
+    if (notice) {
+      this.#discardStored(notice.position);
+      return this.#view.subscription.reload();
+    }
+    const added = events.filter((event) => !isOwnType(event));
+    if (added.length > 0) this.fold.base = this.fold.reduce(this.fold.base, added.map(seenEvent));
+    this.#firstVersion ??= added[0]?.version ?? null;
+    this.#view.advance(to);
+    this.#save(added.length > 0);
+  }
+
+  /** @param {number} before */
+  #discardStored(before) {
+    const { replica, store } = this.#client;
+    if (!this.#isTainted) replica.run(() => store.reducers.reset(this.scope.name, before));
+    this.#isTainted = true;
+  }
+
+  /** @param {boolean} isUrgent */
+  #save(isUrgent) {
+    const { replica, store, connection, intents } = this.#client;
+    const { cacheAs } = this.#options;
+    replica.replace(this, () => {
+      if (this.#isTainted || !this.#view.isLoaded) return undefined;
+      const { logIdentity } = connection;
+      const reduced = { position: this.#view.shownAt, state: this.fold.base, firstVersion: this.#firstVersion };
+      return async () => {
+        if (cacheAs !== undefined) await store.reducers.save(logIdentity, this.scope, cacheAs, reduced);
+        intents.cached(this.scope.selects, reduced.position);
+      };
+    }, isUrgent);
+  }
+
+  /** Each write is the whole state. */
+  writeFailed() {}
+
+  get oldestPosition() {
+    return this.#firstVersion === null || this.#options.holdsEvents === false ? Infinity : 1;
+  }
+
+  /** @type {Sink['dropExpired']} */
+  dropExpired(expired) {
+    if (expired.some(({ upToVersion }) => upToVersion >= (this.#firstVersion ?? Infinity))) this.#view.subscription.reload();
+  }
+
+  changed() {
+    this.#view.changed();
+  }
+}
+
+export { ReducerSink };
