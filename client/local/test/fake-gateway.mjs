@@ -19,7 +19,8 @@ export class FakeGateway {
   refusedClients = new Map(); // client id → problem code
   streams = new Set();
   requests = [];
-  shares = []; // listed for every caller, and not enforced
+  granted = ['*']; // to every caller, to read and to append
+  shares = []; // of every caller; enforced as if they allowed appends
   unknownParameters = []; // as of a gateway of an earlier release
   heartbeatMs = 0;
   pageEvents = 1000;
@@ -138,7 +139,20 @@ export class FakeGateway {
 
   setShares(...prefixes) {
     this.shares = prefixes.map((prefix) => ({ prefix, access: 'read' }));
-    for (const stream of this.streams) this.#sendGrantsTag(stream);
+    for (const stream of this.streams) {
+      if (this.#mayRead(stream.query, stream.login)) this.#sendGrantsTag(stream);
+      else if (!stream.response.writableEnded) stream.response.end('event: problem\ndata: {"code":"PERMISSION_DENIED","status":403,"detail":"withdrawn"}\n\n');
+    }
+  }
+
+  /** A login's claim `prefixes` grants more. */
+  allows(name, login) {
+    return ['_varve/', ...this.granted, ...(login?.prefixes ?? []), ...this.shares.map(({ prefix }) => prefix)].some((prefix) => prefix === '*' || name.startsWith(prefix));
+  }
+
+  #mayRead(query, login) {
+    const names = [...query.getAll('source'), ...query.getAll('under')];
+    return (names.length > 0 ? names : query.getAll('prefix')).every((name) => this.allows(name, login));
   }
 
   #sendGrantsTag(stream) {
@@ -188,7 +202,7 @@ export class FakeGateway {
       this.challenges.add(challenge);
       return this.#answer(response, { challenge, audience: 'varve', expires: new Date(this.now() + 60_000).toISOString() });
     }
-    if (route === 'POST /v1/identity/token') return this.#token(body, response);
+    if (route === 'POST /v1/identity/token') return this.#token(body, seen.headers.authorization, response);
     const caller = this.#caller(seen, body);
     if (caller === null) return this.#problem(response, 401, 'UNAUTHENTICATED', 'no valid token');
     if (route === 'DELETE /v1/identity/token') {
@@ -201,6 +215,10 @@ export class FakeGateway {
     }
     const unknown = this.unknownParameters.find((name) => name in seen.parameters);
     if (unknown !== undefined) return this.#problem(response, 400, 'INVALID_ARGUMENT', 'there is no such parameter', { field: unknown });
+    const login = this.tokens.get(seen.headers.authorization?.slice('Bearer '.length))?.login;
+    const granted = [...this.granted, ...(login?.prefixes ?? [])];
+    const denied = body.events?.find(({ source }) => source !== undefined && !this.allows(source, login));
+    if (denied || !this.#mayRead(url.searchParams, login)) return this.#problem(response, 403, 'PERMISSION_DENIED', 'no grant', { clientSeq: denied?.clientSeq });
     if (route === 'GET /v1/head') return this.#answer(response, { head: this.head });
     if (route.startsWith('GET /v1/intents/')) return this.#intent(Number(seen.path.split('/').at(-1)), caller, response);
     switch (route) {
@@ -211,7 +229,7 @@ export class FakeGateway {
         return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents: this.lostEvents });
       }
       case 'GET /v1/grants':
-        return this.#answer(response, { tag: json(this.shares), read: ['*'], append: ['*'], shares: this.shares });
+        return this.#answer(response, { tag: json(this.shares), read: granted, append: granted, shares: this.shares });
       case 'GET /v1/events':
         return this.#page(seen.parameters, response);
       case 'GET /v1/latest':
@@ -221,7 +239,7 @@ export class FakeGateway {
       case 'GET /v1/sources':
         return this.#sources(seen.parameters, response);
       case 'GET /v1/stream':
-        return this.#stream(url.searchParams, caller, response);
+        return this.#stream(url.searchParams, caller, login, response);
       default:
         return this.#problem(response, 404, 'NOT_FOUND', `nothing at ${route}`);
     }
@@ -234,7 +252,10 @@ export class FakeGateway {
     return known !== undefined && known.endsAt > this.now() ? known.clientId : null;
   }
 
-  async #token({ publicKey, challenge, signature }, response) {
+  async #token({ publicKey, challenge, signature }, authorization, response) {
+    const claims = authorization?.split('.')[1];
+    const login = claims && JSON.parse(Buffer.from(claims, 'base64url'));
+    if (login?.exp * 1000 < this.now()) return this.#problem(response, 401, 'UNAUTHENTICATED', 'the login has expired');
     if (!this.challenges.delete(challenge)) return this.#problem(response, 401, 'CHALLENGE_REFUSED', 'unknown challenge');
     const { crv, kty, x, y } = publicKey;
     const key = await webcrypto.subtle.importKey('jwk', publicKey, { name: 'ECDSA', namedCurve: 'P-256' }, false, ['verify']);
@@ -248,7 +269,7 @@ export class FakeGateway {
     if (refused !== undefined) return this.#problem(response, 403, refused, 'this client gets no token');
     const token = randomUUID();
     const endsAt = this.now() + this.tokenLifetimeSeconds * 1000;
-    this.tokens.set(token, { clientId, endsAt });
+    this.tokens.set(token, { clientId, endsAt, login });
     return this.#answer(response, { clientId, token, expires: new Date(endsAt).toISOString(), grants: { read: ['*'], append: ['*'] } });
   }
 
@@ -346,10 +367,10 @@ export class FakeGateway {
 
   // --- streams
 
-  #stream(query, caller, response) {
+  #stream(query, caller, login, response) {
     const after = query.get('after') === 'head' ? this.head : Number(query.get('after') ?? 0);
     response.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8', 'varve-log-identity': this.logIdentity });
-    const stream = { response, caller, query, sources: new Set(query.getAll('source')), after, caughtUp: false };
+    const stream = { response, caller, login, query, sources: new Set(query.getAll('source')), after, caughtUp: false };
     this.streams.add(stream);
     response.on('close', () => this.streams.delete(stream));
     this.#send(stream, `retry: 20\n\nevent: hello\ndata: ${JSON.stringify({ logIdentity: this.logIdentity, head: this.head })}\n\n`);
@@ -378,7 +399,7 @@ export class FakeGateway {
         return stream.response.end();
       }
       this.#send(stream, frame(event, stream.query));
-      sent = true;
+      sent = event.position === this.head;
     }
     if (!stream.caughtUp) this.#send(stream, `event: caught-up\nid: ${this.head}\ndata: {"position":${this.head}}\n\n`);
     else if (!sent && this.head > stream.after) {

@@ -3,10 +3,11 @@ import test from 'node:test';
 import assert from 'node:assert/strict';
 import { parseHTML } from 'linkedom';
 import { createElement, Fragment, StrictMode, useEffect } from 'react';
+import { flushSync } from 'react-dom';
 import { createRoot, hydrateRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
 import { memoryStore, openVarve } from 'varve-local';
-import { useIntent, useIntents, useList, useSource, useStatus } from 'varve-local/react';
+import { useIntent, useIntents, useList, usePrefixes, useRejected, useSource, useStatus } from 'varve-local/react';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 import { Seat } from './page.mjs';
 
@@ -100,6 +101,24 @@ rendering('useIntents follows intents until they are forgotten', async ({ gatewa
   await shows('[A refused,B pending]');
   await varve.forget(id);
   await shows('[B pending]');
+});
+
+rendering('an append renders before its event handler returns, as a controlled input needs', async ({ element, render, shows }) => {
+  let source;
+  render(({ varve }) => `${(source = useSource(varve, 's')).ready} ${source.state.get('k')?.data}`);
+  await shows('true undefined');
+  flushSync(() => ['a', 'ab'].forEach((data) => source.append({ type: 'T', key: 'k', data })));
+  assert.equal(element.textContent, 'true ab');
+});
+
+rendering('hooks follow shares and rejections', async ({ gateway, varve, render, shows }) => {
+  gateway.granted = [];
+  render(() => `${usePrefixes(varve, 'p/').map(({ prefix }) => prefix)} ${useRejected(varve).length}`);
+  gateway.setShares('p/1/', 'q/');
+  await shows('p/1/ 0');
+  gateway.setShares('p/2/');
+  await varve.append([{ source: 'p/1/a', type: 'T' }]);
+  await shows('p/2/ 1');
 });
 
 function AllHooks({ varve, id }) {

@@ -72,15 +72,20 @@ class StreamLoop {
   }
 
   #changed() {
+    // A scope within a streamed list joins at once, before the cursor passes it.
+    const wanted = this.#wanted();
+    if (this.#serves(wanted)) this.#streaming = wanted.sources;
     clearTimeout(this.#restreaming);
     // Until the stream opens, this timer may be all that keeps Node.js running.
     this.#restreaming = setTimeout(() => {
-      const { sources, roots, after } = this.#wanted();
-      // Behind the cursor is a tab that was away: it gets what it missed with everybody.
-      if (JSON.stringify(roots) !== JSON.stringify(outermost(this.#streaming)) || after < this.#cursor) this.#connection?.abort.abort();
-      else this.#streaming = sources;
+      if (!this.#serves(this.#wanted())) this.#connection?.abort.abort();
       this.#wake.raise();
     }, LIMITS.restreamMs);
+  }
+
+  /** Behind the cursor is a tab that was away: it gets what it missed with everybody. */
+  #serves({ roots, after }) {
+    return after >= this.#cursor && JSON.stringify(roots) === JSON.stringify(outermost(this.#streaming));
   }
 
   #wanted() {

@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { MemoryBackend } from '../src/store/memory-store.js';
+import { customStore, memoryStore } from '../target/varve-local.js';
+import { eventually } from './fake-gateway.mjs';
+import { OFFLINE, scenario } from './scenario.mjs';
+
+const set = (source, data, key = 'k') => ({ source, type: 'Set', key, data });
+const committed = (gateway) => gateway.events.map(({ data }) => data);
+
+scenario('an append shows synchronously, and disappears if it cannot be stored', async (gateway, open) => {
+  const store = memoryStore();
+  const varve = await open('a', { store, ...OFFLINE });
+  const [list, seen] = [varve.list('job/'), []];
+  list.onChange(({ state }) => seen.push(state.size), { immediate: true });
+  store.append = () => Promise.reject(new Error('full'));
+  const appended = varve.append([set('job/1', 1), set('job/2', 2)]);
+  assert.deepEqual(seen, [2]);
+  await assert.rejects(appended, { code: 'STORE_FAILED' });
+  assert.deepEqual([list.state.size, list.pending], [0, 0]);
+});
+
+scenario('no push splits a unit, however it shrinks', async (gateway, open) => {
+  gateway.fault = ({ text }) => text.length > 3000 && { status: 413 };
+  const varve = await open('a');
+  const unit = (data) => varve.append(Array.from({ length: 7 }, (_, n) => set(`s${n}`, data)));
+  await Promise.all(Array.from({ length: 80 }, (_, n) => unit(n === 40 ? 'x'.repeat(1000) : n)));
+  await assert.rejects(varve.drained(), { code: 'REJECTED' });
+  assert.deepEqual([gateway.head, varve.rejected().length], [79 * 7, 7]);
+  assert.ok(gateway.requests.filter(({ path }) => path === '/v1/push').every(({ text }) => JSON.parse(text).events.length % 7 === 0));
+  for (const { clientSeq } of varve.rejected()) await varve.discard(clientSeq);
+  await varve.drained();
+});
+
+scenario('an invalid or oversized unit stores nothing', async (gateway, open) => {
+  const varve = await open('a');
+  for (const events of [[], set('s', 1), Array(501).fill(set('s', 1))]) await assert.rejects(varve.append(events), { field: 'events' });
+  await assert.rejects(varve.append([set('s', 1), { type: 'T' }]), { field: 'events[1].source' });
+  for (const data of ['x'.repeat(600_000), new Blob(['x'.repeat(600_000)])]) await assert.rejects(varve.append([set('s', data), set('t', data)]), { code: 'PAYLOAD_TOO_LARGE' });
+  assert.equal((await varve.append([set('s', 1)]))[0].clientSeq, 1);
+});
+
+scenario('a unit that a released tab began to reject is rejected whole, and can be retried', async (gateway, open) => {
+  const store = memoryStore();
+  const first = await open('a', { store, ...OFFLINE });
+  await first.append([set('s', 1), set('t', 2)]);
+  await store.reject(first.bufferId, 1, { code: 'INVALID_ARGUMENT' });
+  await first.close();
+  const second = await open('a', { store });
+  await assert.rejects(second.drained(), { code: 'REJECTED' });
+  assert.deepEqual(committed(gateway), []);
+  await second.retry();
+  await second.drained();
+  assert.deepEqual(committed(gateway), [1, 2]);
+});
+
+for (const [by, supersede] of Object.entries({
+  'an own event': (gateway, varve) => varve.append([set('s', 'new')]),
+  'an own tombstone': (gateway, varve) => varve.append([{ ...set('s', 'new'), tombstone: true }]),
+  "another device's event": (gateway, varve) => gateway.append(set('s', 'new')) && varve.source('s'),
+})) {
+  scenario(`retry discards a rejected event that ${by} superseded before a restart`, async (gateway, open) => {
+    gateway.refuse = () => ({ status: 403, code: 'PERMISSION_DENIED' });
+    const first = await open('a');
+    await first.append([set('s', 'old'), set('s', 'unrelated', 'other')]);
+    await assert.rejects(first.drained());
+    gateway.refuse = () => null;
+    await supersede(gateway, first);
+    await eventually('it is superseded', () => first.rejected()[0].superseded);
+    await first.close();
+    const second = await open('a');
+    await second.retry();
+    await second.drained();
+    assert.deepEqual(committed(gateway), ['new', 'unrelated']);
+  });
+}
+
+scenario('uploading reads each buffered event a few times', async (gateway, open) => {
+  const backend = new MemoryBackend();
+  let read = 0;
+  const counted = (method) => (...args) => method(...args).then((result) => ((read += JSON.stringify(result ?? '').length), result));
+  const store = customStore(() => ({ close() {}, transaction: (mode, work) => backend.transaction(mode, (tx) => work({ ...tx, get: counted(tx.get), scan: counted(tx.scan) })) }));
+  const varve = await open('a', { store });
+  varve.simulateOffline(true);
+  for (let n = 0; n < 400; n++) await varve.append([set('photos', 'x'.repeat(50_000), `k${n}`)]);
+  varve.simulateOffline(false);
+  await varve.drained();
+  await varve.close();
+  assert.ok(read < 4 * 20e6, `read ${read} characters to upload 20 million`);
+});
