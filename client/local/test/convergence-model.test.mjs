@@ -61,7 +61,6 @@ class Device {
     const expected = model.units.flat().map(({ data, superseded }) => [data, Boolean(superseded)]);
     await becomes('the outbox', async () => (await store.load()).entries.map(({ body, superseded }) => [JSON.parse(body).data, Boolean(superseded)]), expected);
     await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)])), linesOf(model.known));
-    if (model.reduced === undefined) return;
     await becomes('the reducer', () => store.reducers.read(new Scope('own/0'), 'lines').then(({ state = [], sent }) => [...state, ...events(sent).map(lineOf)]), model.reduced.map(lineOf));
   }
 }
@@ -84,7 +83,6 @@ function stepsOf(pick, gateway, devices) {
       const kind = pick(['source', 'list', 'list', 'reducer']);
       const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [pick(PREFIXES) + (kind === 'list' ? '' : pick([0, 1])), pick(['', '', 'x'])];
       const view = kind === 'reducer' ? tab.source(name, REDUCER) : tab[kind](name, { keyPrefix });
-      if (kind === 'reducer') device.model.reduced ??= [];
       device.views.push({ tab, kind, name, keyPrefix, view });
       await view.ready;
       if (!device.isOnline) device.checkAtOnce('opened offline', device.views.slice(-1));
@@ -132,7 +130,7 @@ async function run(tested, seed) {
   const devices = ['all', undefined].map((keep) => new Device(tested, { gateway: gateway.url, timing: FAST, keep, onError: ({ code }) => errors.add(code) }));
   const steps = stepsOf(pick, gateway, devices);
   try {
-    for (const device of devices) await device.store.open();
+    for (const { store } of devices) await store.open().then(() => store.reducers.read(new Scope('own/0'), 'lines'));
     for (const device of [...devices, ...devices]) await device.openTab();
     while (history.length < STEPS) {
       const [step, actor] = [pick([...Object.keys(steps), 'append', 'append', 'append', 'append', 'openView', 'openView', 'closeView']), pick(devices)];

@@ -12,8 +12,8 @@ export class DeviceModel {
   /** The units that are pending or rejected, in order. */
   units = [];
   #known = new Map();
-  /** The events in the state of the reducer of own/0, once it has been opened. */
-  reduced;
+  /** The events in the state of the reducer of own/0. */
+  reduced = [];
 
   get known() {
     return [...this.#known.values()];
@@ -51,7 +51,7 @@ export class DeviceModel {
       for (const event of unit) {
         log.push({ ...event, pending: false, position: log.length + 1 });
         this.#learn(log.at(-1));
-        if (event.source === 'own/0') this.reduced?.push(log.at(-1));
+        if (event.source === 'own/0') this.reduced.push(log.at(-1));
       }
     }
   }

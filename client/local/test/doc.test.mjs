@@ -50,7 +50,7 @@ async function run(part, scope) {
 
 test('every piece of JavaScript on the page is run', () => {
   const all = [...PAGE.matchAll(/^```js$/gm)].length;
-  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|grants|rejected) -->\n```js$/gm)].length;
+  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|keep|grants|rejected) -->\n```js$/gm)].length;
   assert.equal(named, all);
 });
 
@@ -81,6 +81,11 @@ test('a list, and part of a source', async () => {
   const varve = await openVarve();
   assert.deepEqual([...new Set(await run('list', { varve }))], ['job/17: Mend the roof', 'job/18: Paint the fence', '4:2']);
   await varve.close();
+});
+
+test('keep, a move and a deletion', async () => {
+  assert.deepEqual(await run('keep', {}), ['projects/pier/gate']);
+  await opened.at(-1).close();
 });
 
 test('grants and shares', async () => {

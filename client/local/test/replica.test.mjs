@@ -133,6 +133,24 @@ scenario('views stay live on a full disk, and the replica catches up afterwards'
   await eventually('all are stored', async () => (await store.transaction('read', (tx) => tx.scan('rows', '', undefined, 9))).length === 3);
 });
 
+for (const status of [undefined, 404]) {
+  scenario(`an intent is accepted once the grants have answered ${status ?? 200}`, async (gateway, open) => {
+    const varve = await open('a');
+    await varve.grants().ready;
+    const project = varve.source('p/1');
+    const { id } = await varve.intend({ type: 'Create' });
+    await varve.drained();
+    gateway.fault = ({ path }) => path === '/v1/grants' && { status: 503 };
+    gateway.shares = [{ prefix: 'p/', access: 'read' }];
+    gateway.decide(gateway.undecided[0], [set('p/1', 1)]);
+    await eventually('the events arrive', () => project.state.size === 1 && varve.grants().error);
+    assert.equal(varve.intents()[0].state, 'pending');
+    gateway.fault = ({ path }) => path === '/v1/grants' && { status };
+    await varve.verdict(id);
+    assert.equal(varve.grants().state.shares.length, status ? 0 : 1);
+  });
+}
+
 scenario('readablePrefixes joins grants and shares', async () => {
   const grants = { read: ['p/2/', 'q/'], append: ['p/2/'], shares: [{ prefix: 'p/1/', access: 'read' }, { prefix: 'p/2/', access: 'read' }] };
   assert.deepEqual(readablePrefixes(grants, 'p/'), [{ prefix: 'p/1/', access: 'read' }, { prefix: 'p/2/', access: 'readAndAppend' }]);

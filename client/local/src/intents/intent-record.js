@@ -24,6 +24,7 @@ import { parseEvents, seenEvent } from '../events/numbers.js';
  * @property {boolean} [replaced] a cached state has the decided events
  * @property {boolean} [doomed] it builds on a refused intent
  * @property {boolean} [doubted] its verdict may have been missed, so the gateway must be asked
+ * @property {boolean} [awaitsGrants] it is accepted, but the grants may lack its shares
  * @property {boolean} [forgotten] it is kept only until its source shows the decided events
  * @property {string} [reason]
  * @property {unknown} [details]
@@ -75,11 +76,18 @@ function applyIntentChanges(records, changes) {
 const pushedEvent = ({ body }) => (body === undefined ? {} : parseEvents(body));
 
 /**
+ * So a project that an intent creates is always among either the pending intents or the shares.
+ * @param {IntentRecord} record
+ */
+const publicState = ({ state, awaitsGrants }) => (awaitsGrants ? 'pending' : state);
+
+/**
  * The intent as applications get it.
  * @param {IntentRecord} record
  */
 function publicIntent(record) {
-  const { id, type, source, key, buildsOn, created, state, reason, details, problem, verdictAt = 0, events = 0 } = record;
+  const { id, type, source, key, buildsOn, created, reason, details, problem, verdictAt = 0, events = 0 } = record;
+  const state = publicState(record);
   const positions = state === 'accepted' ? Array.from({ length: events }, (_, i) => verdictAt - events + i) : undefined;
   const intent = { id, type, data: seenEvent(pushedEvent(record)).data, source, key, buildsOn, created, state, reason, details, problem, positions };
   Object.defineProperty(intent, 'pendingMs', { get: () => (state === 'pending' ? Math.max(0, Date.now() - created) : undefined) });
@@ -109,4 +117,4 @@ function isWished({ state, doomed, body, replaced, log: of, seenAt = Infinity, c
   return position < 0 ? !replaced && coveredAt > 0 : position < Math.min(seenAt, coveredAt);
 }
 
-export { decidedFor, intentRecord, changedIntent, applyIntentChanges, publicIntent, wishEvent, isWished };
+export { decidedFor, intentRecord, changedIntent, applyIntentChanges, publicState, publicIntent, wishEvent, isWished };

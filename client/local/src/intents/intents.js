@@ -3,7 +3,7 @@ import { asVarveError, closedError, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { coalesced, Listeners } from '../listeners.js';
 import { NOT_LOADED } from '../replica/coverage.js';
-import { applyIntentChanges, decidedFor, intentRecord, isWished, publicIntent, wishEvent } from './intent-record.js';
+import { applyIntentChanges, decidedFor, intentRecord, isWished, publicIntent, publicState, wishEvent } from './intent-record.js';
 /** @import { Client } from '../client.js' */
 
 /**
@@ -50,8 +50,8 @@ class Intents {
     return this.#records;
   }
 
-  get isUnsaved() {
-    return this.#unsaved.length > 0;
+  get awaitingGrants() {
+    return this.#inOrder(({ awaitsGrants = false }) => awaitsGrants).map(({ id }) => id);
   }
 
   // --- for users
@@ -214,7 +214,7 @@ class Intents {
     for (const made of [this.#wishes, this.#intents]) for (const id of made.keys()) if (!this.#records.has(id)) made.delete(id);
     for (const waiter of this.#waiting) {
       const record = this.#records.get(waiter.id);
-      if (record?.state === 'pending') continue;
+      if (record !== undefined && publicState(record) === 'pending') continue;
       this.#waiting.delete(waiter);
       if (record === undefined) waiter.reject(new VarveError('NOT_FOUND', `another tab has forgotten the intent '${waiter.id}'`, { field: 'id' }));
       else waiter.resolve(this.#intent(record));
@@ -222,6 +222,7 @@ class Intents {
     this.change(this.#consequences());
     for (const view of this.#host.views.all) view.intentsChanged();
     this.#host.verdicts.wake();
+    if (this.awaitingGrants.length > 0) this.#host.grants.invalidate();
     this.#tellSoon();
   }
 
@@ -257,7 +258,7 @@ class Intents {
    * @param {IntentRecord} record
    */
   #intent(record) {
-    const of = [record.state, record.verdictAt, record.body === undefined, record.reason === undefined].join();
+    const of = [publicState(record), record.verdictAt, record.body === undefined, record.reason === undefined].join();
     let known = this.#intents.get(record.id);
     if (known?.of !== of) this.#intents.set(record.id, (known = { of, intent: publicIntent(record) }));
     return known.intent;

@@ -109,8 +109,9 @@ class Verdicts {
     if (id === undefined) return this.#doubt();
     const record = records.get(id);
     if (record?.log === log && record?.verdictAt === verdict.position) return [];
+    const awaitsGrants = verdict.type === 'IntentAccepted' && record?.state === 'pending' && this.#host.grants.isFollowed;
     // An id that this tab does not know goes to the store all the same: another tab may just have put it there.
-    return [[id, { ...verdictFields(verdict, log), ...(record !== undefined && record.log !== log && { seenAt: null }) }]];
+    return [[id, { ...verdictFields(verdict, log), ...(awaitsGrants && { awaitsGrants }), ...(record !== undefined && record.log !== log && { seenAt: null }) }]];
   }
 
   /**

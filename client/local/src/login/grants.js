@@ -32,7 +32,7 @@ class Grants {
   #requests = new TaskQueue();
   /** @type {{tag: string, logIdentity: string} | undefined} */
   #fetched;
-  #isFollowed = false;
+  isFollowed = false;
   #isInvalid = false;
   /** @type {(value?: unknown) => void} */
   #resolveReady = () => {};
@@ -69,8 +69,8 @@ class Grants {
   }
 
   follow() {
-    if (!this.#isFollowed) this.invalidate();
-    this.#isFollowed = true;
+    if (!this.isFollowed) this.invalidate();
+    this.isFollowed = true;
   }
 
   invalidate() {
@@ -94,9 +94,9 @@ class Grants {
     while (!signal.aborted) {
       let delayMs = Infinity;
       const { grantsTag } = sync.state;
-      const isOutdated = grantsTag === undefined ? this.#isFollowed : grantsTag !== this.#fetched?.tag;
+      const isOutdated = grantsTag === undefined ? this.isFollowed : grantsTag !== this.#fetched?.tag;
       try {
-        if (connection.mayPull && (this.#isInvalid || isOutdated || (this.error && this.#isFollowed))) await this.#refresh();
+        if (connection.mayPull && (this.#isInvalid || isOutdated || (this.error && this.isFollowed))) await this.#refresh();
         backoff.reset();
       } catch (/** @type {any} */ error) {
         // Not an error of the client's status: a released gateway answers 404, and syncs all the same.
@@ -104,7 +104,7 @@ class Grants {
         this.#isInvalid = error.status !== 404;
         if (this.#isInvalid) delayMs = connection.delayAfter(error, backoff);
       }
-      await this.#wake.wait(signal, delayMs === Infinity && this.#isFollowed ? timing.backoffMaxMs : delayMs);
+      await this.#wake.wait(signal, delayMs === Infinity && this.isFollowed ? timing.backoffMaxMs : delayMs);
     }
     this.#resolveReady();
   }
@@ -112,7 +112,13 @@ class Grants {
   async #refresh() {
     const { store, replica, views, sync, tab, intents, connection: { logIdentity } } = this.#client;
     this.#isInvalid = false;
-    const first = await this.fetch();
+    const { awaitingGrants } = intents;
+    const release = () => intents.change(awaitingGrants.map((id) => [id, { awaitsGrants: null }]));
+    const first = await this.fetch().catch((error) => {
+      if (error.status === 404) release();
+      throw error;
+    });
+    release();
     if (first.includes('')) return;
     // Another tab may have an older login, so only the leader deletes.
     const { leads } = sync;
@@ -143,7 +149,7 @@ class Grants {
       }
       this.#fetched = { tag, logIdentity };
       // A stream needs a source, and every client may read its own verdicts.
-      if (this.#isFollowed) verdicts.follow();
+      if (this.isFollowed) verdicts.follow();
       this.#update(state);
       return this.readable ?? [''];
     });

@@ -1,7 +1,7 @@
 // @ts-check
 import { refusesSource } from '../errors.js';
 import { coalesced } from '../listeners.js';
-import { Scope } from '../replica/scope.js';
+import { isUnder, Scope } from '../replica/scope.js';
 import { TaskQueue } from '../task-queue.js';
 /** @import { Client } from '../client.js' */
 /** @import { Own } from '../outbox/own-event.js' */
@@ -64,7 +64,7 @@ class Subscriptions {
    * @param {Own} own
    */
   awaits({ event, at }) {
-    return this.all.some(({ scope, position, error }) => position < at && scope.selects(event) && !refusesSource(error));
+    return this.all.some(({ scope, position, error }) => position < at && scope.selects(event) && !refusesSource(error)) && isUnder(this.#client.grants.readable ?? [''], event.source);
   }
 
   catchUp(subscriptions = this.all) {

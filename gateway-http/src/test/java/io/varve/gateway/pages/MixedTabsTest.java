@@ -1,0 +1,141 @@
+package io.varve.gateway.pages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import io.varve.client.Event;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import java.util.Map;
+import io.varve.statemachine.snapshot.FileTrees;
+import java.io.IOException;
+import org.openqa.selenium.WindowType;
+import org.junit.jupiter.api.io.TempDir;
+import io.varve.testing.processes.Release;
+import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
+/** Tests a tab beside a frozen one, and beside one of the last release without a replica. */
+@Tag("system")
+class MixedTabsTest {
+  private static final String SOURCE = "canvas/t-mixed";
+
+  /** Clients of one store act as tabs. The network can fail before or after a push. */
+  private static final String SET_UP =
+      """
+      window.openTab = async (library, fails) => {
+        let isDown = fails === 'before';
+        const send = async (url, init) => {
+          const response = isDown || (await fetch(url, init));
+          isDown ||= fails === 'after' && url.includes('/push');
+          return isDown ? Promise.reject(new Error('offline')) : response;
+        };
+        return library.openVarve({ fetch: send, whenRejected: 'discard' });
+      };
+      window.current = await import('/varve-local.js');
+      window.source = args[0];
+      window.unit = (...keys) => keys.map((key) => ({ source, type: 'T', key }));
+      """;
+
+  private final GatewaySite site;
+  private final Browser browser;
+
+  MixedTabsTest(@TempDir Path directory) {
+    site = new GatewaySite(directory);
+    browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop());
+    load();
+  }
+
+  @AfterEach
+  void stop() {
+    try (site) {
+      browser.close();
+    }
+  }
+
+  private void load() {
+    browser.driver().get(site.uri() + "/openapi.json");
+    browser.run(SET_UP, SOURCE);
+  }
+
+  private void loadRelease() throws IOException {
+    Path jar = FileTrees.children(Release.of("836df55").distribution().orElseThrow().resolve("lib")).stream()
+        .filter(file -> file.getFileName().toString().startsWith("varve-gateway-http-")).findFirst().orElseThrow();
+    try (FileSystem files = FileSystems.newFileSystem(jar)) {
+      String library = Files.readString(files.getPath("io/varve/gateway/static/varve-local.js"));
+      browser.driver().executeScript(library.replaceAll("(?m)^export ", "") + "window.released = { openVarve };");
+    }
+  }
+
+  private void await(String condition) {
+    browser.await(() -> condition, () -> Boolean.TRUE.equals(browser.run("return " + condition)));
+  }
+
+  private void assertLog(String... keys) {
+    assertThat(site.events(SOURCE)).extracting(Event::key).containsExactly(keys);
+  }
+
+  @Test
+  void newTabLeadsAndServesAReleasedOne() throws IOException {
+    loadRelease();
+    browser.run("""
+        window.tabs = [await openTab(released), await openTab(current)];
+        window.views = tabs.map((tab) => tab.source(source));
+        """);
+    await("tabs[1].status.leader && !tabs[0].status.leader");
+    browser.run("await tabs[1].append(unit('a', 'b')); await views[0].append({ type: 'T', key: 'c' });");
+
+    await("views.every(({ state }) => state.size === 3 && state.get('c').version === 3)");
+    assertLog("a", "b", "c");
+  }
+
+  @Test
+  void rolledBackPageNeitherSplitsNorDiscardsAUnit() throws IOException {
+    loadRelease();
+    browser.run("""
+        const before = await openTab(current, 'before');
+        for (const keys of ['a', 'bc', 'd']) await before.append(unit(...keys));
+        await before.close();
+        const old = await openTab(released);
+        await old.drained().catch(() => {});
+        await old.close();
+        """);
+    assertLog("a", "d");
+
+    browser.run("const tab = await openTab(current); await tab.retry(); await tab.drained();");
+    assertLog("a", "d", "b", "c");
+  }
+
+  @Test
+  void rolledBackPageRecognizesAUnitWhoseResponseWasLost() throws IOException {
+    loadRelease();
+    browser.run("window.tab = await openTab(current, 'after'); await tab.append(unit('a', 'b'));");
+    await("tab.status.error?.code === 'NETWORK'");
+
+    browser.run("await tab.close(); await (await openTab(released)).drained();");
+    assertLog("a", "b");
+  }
+
+  @Test
+  void frozenTabNeitherBlocksASignOutNorWritesAsTheNextUser() {
+    browser.run("""
+        const tab = await openTab(current);
+        addEventListener('freeze', () => tab.append(unit('late')).catch(({ code }) => (window.code = code)), true);
+        """);
+    String frozen = browser.driver().getWindowHandle();
+    browser.cdp("Page.setWebLifecycleState", Map.of("state", "frozen"));
+    browser.driver().switchTo().newWindow(WindowType.TAB);
+    load();
+    browser.run("""
+        await (await openTab(current)).signOut();
+        const next = await openTab(current);
+        await next.append(unit('next'));
+        await next.drained();
+        """);
+
+    browser.driver().switchTo().window(frozen);
+    browser.cdp("Page.setWebLifecycleState", Map.of("state", "active"));
+    await("window.code === 'STORE_LOST'");
+    assertLog("next");
+  }
+}
