@@ -55,6 +55,16 @@ scenario('a kept prefix follows erasure, expiry and a restore', async (gateway, 
   assert.deepEqual([...(await firstState(varve.list('job/'))).keys()], ['job/0', 'job/9']);
 });
 
+scenario('an erasure that only a reducer sees removes the sent event too', async (gateway, open, root) => {
+  const first = await open('a');
+  await first.append([set('s', 'secret'), set('s', 'stays', 'other')]);
+  await first.drained();
+  await first.close();
+  gateway.erase(1);
+  (await open('a')).source('s', { reduce: (count) => count + 1, initial: 0 });
+  await stored(root, /^(?!.*secret).*stays/s);
+});
+
 scenario('a view under a kept prefix needs no stream of its own', async (gateway, open) => {
   const varve = await open('a', { keep: ['job/'] });
   await eventually('both are streamed', () => [...gateway.streams].some(({ query }) => query.has('under') && query.has('source')));

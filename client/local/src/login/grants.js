@@ -48,9 +48,9 @@ class Grants {
     for (const type of ['denied', 'retry', 'reset']) client.tab.on(type, () => this.invalidate());
   }
 
-  /** Whether a gateway has answered this tab, if only that it is too old. */
+  /** Whether the grants are as current as they can be, or the gateway is too old to list them. */
   get hasAnswer() {
-    return this.#fetched !== undefined || this.error?.status === 404;
+    return this.#fetched !== undefined || this.error?.status === 404 || Boolean(this.error && this.state);
   }
 
   /** The readable source prefixes; undefined if they are not known. */

@@ -111,7 +111,7 @@ class Users {
    */
   async #find(known, patienceMs, isAnothers) {
     const label = this.#label;
-    const needed = this.followsToken && known.some((user) => user.login ?? user.label);
+    const needed = this.followsToken && known.length > 0;
     const login = await this.#ask(needed ? patienceMs : LIMITS.askUserMs);
     if (login === undefined && label === undefined) {
       if (!needed) return undefined;
@@ -197,7 +197,11 @@ class Users {
    */
   async signOut(erase) {
     await erase();
-    if (this.#slot !== '') await this.#opened((root) => root.setUsers((users) => users.filter(({ slot }) => slot !== this.#slot)));
+    if (this.#slot === '') return;
+    await this.#opened((root) => root.setUsers((users) => {
+      const others = users.filter(({ slot }) => slot !== this.#slot);
+      return others.some(({ login, label }) => login ?? label) ? others : [];
+    }));
   }
 
   /**

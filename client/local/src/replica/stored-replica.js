@@ -42,6 +42,15 @@ const mergeRows = async (tx, coverage, events) => {
 /** @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope) => Promise<boolean>} */
 const dropCoveredSent = (tx, coverage, scope) => deleteRecords(tx, 'sent', scope.rowPrefix, (entry) => committedAt(entry) <= coverage.at(entry));
 
+/** @type {(tx: StoreTransaction, notice: any) => Promise<void>} */
+const applyNotice = async (tx, { source, data, position }) => {
+  const isErased = isRemovedBy(data);
+  await deleteRecords(tx, 'rows', `${source}\0`, isErased);
+  // A sent event has no version, and maybe only a bound on its position.
+  await deleteRecords(tx, 'sent', `${source}\0`, (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })));
+  await resetReducers(tx, source, position);
+};
+
 /**
  * Deletes the rows that a snapshot lacks, and marks its scope as complete. Resolves with whether it deleted any.
  * @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope, asOf: number, positions: Set<number>) => Promise<boolean>}
@@ -113,9 +122,8 @@ class StoredReplica {
       const gaps = changes.filter(({ scope, from }) => coverage.of(scope) < from);
       for (const { scope, to, events } of changes.filter((change) => !gaps.includes(change))) {
         await mergeRows(tx, coverage, events);
-        for (const { source, data, position } of events.filter(({ type }) => type === NOTICE)) {
-          await deleteRecords(tx, 'rows', `${source}\0`, isRemovedBy(data));
-          await resetReducers(tx, source, position);
+        for (const notice of events.filter(({ type }) => type === NOTICE)) {
+          await applyNotice(tx, notice);
           hasErased = true;
         }
         coverage.advance(scope, to);
@@ -165,6 +173,14 @@ class StoredReplica {
         return isComplete;
       },
     };
+  }
+
+  /** @type {(logIdentity: string | null, notices: any[]) => Promise<void>} */
+  async erase(logIdentity, notices) {
+    await this.inLog(logIdentity, async (tx) => {
+      for (const notice of notices) await applyNotice(tx, notice);
+    });
+    await this.#store.scrub();
   }
 
   /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */

@@ -133,7 +133,10 @@ class Subscription {
 
   /** @param {any[]} events */
   #observe(events) {
-    const { intents, verdicts, outbox } = this.#client;
+    const { intents, verdicts, outbox, replica, store, connection: { logIdentity } } = this.#client;
+    // The other sinks pass all their events to the replica.
+    const notices = this.#sink.needsHistory ? events.filter(({ type }) => type === NOTICE) : [];
+    if (notices.length > 0) replica.flush().then(() => replica.run(() => store.replica.erase(logIdentity, notices)));
     if (events.length > 0) for (const observer of [intents, verdicts, outbox]) observer.pulled(events);
   }
 
@@ -231,7 +234,7 @@ class Subscription {
       this.#sink.changed();
       more = page.more;
       replayed += page.events.length;
-      // Backpressure. It also makes the status `online` mean that kept data is stored.
+      // Backpressure: kept events must not pile up in memory.
       if (this.isBackground && page.events.length > 0) await this.#client.replica.settled(this.scope);
     }
     this.expiry.checkNow();

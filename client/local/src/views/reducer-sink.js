@@ -61,7 +61,7 @@ class ReducerSink {
     let state = this.#options.initial;
     /** @type {number | undefined} */
     let firstVersion;
-    if (this.#view.isLoaded) this.#discardStored(this.#view.shownAt + 1);
+    if (this.#view.isLoaded) this.#discardStored();
     return {
       add: (events) => {
         state = this.fold.reduce(state, events.map(seenEvent));
@@ -76,9 +76,8 @@ class ReducerSink {
 
   /** @type {Sink['apply']} */
   apply(events, _from, to) {
-    const notice = events.findLast(({ type }) => type === NOTICE);
-    if (notice) {
-      this.#discardStored(notice.position);
+    if (events.some(({ type }) => type === NOTICE)) {
+      this.#discardStored();
       return this.#view.subscription.reload();
     }
     const added = events.filter((event) => !isOwnType(event));
@@ -88,8 +87,8 @@ class ReducerSink {
     this.#save(added.length > 0);
   }
 
-  /** @param {number} before */
-  #discardStored(before) {
+  #discardStored() {
+    const before = this.#view.shownAt + 1;
     const { replica, store } = this.#client;
     if (!this.#isTainted) replica.run(() => store.reducers.reset(this.scope.name, before));
     this.#isTainted = true;

@@ -1,20 +1,22 @@
 package io.varve.gateway.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.Event;
+import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.processes.Release;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.varve.client.Event;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.util.Map;
-import io.varve.statemachine.snapshot.FileTrees;
-import java.io.IOException;
-import org.openqa.selenium.WindowType;
 import org.junit.jupiter.api.io.TempDir;
-import io.varve.testing.processes.Release;
-import java.nio.file.FileSystems;
-import java.nio.file.FileSystem;
+import org.openqa.selenium.WindowType;
+
 /** Tests a tab beside a frozen one, and beside one of the last release without a replica. */
 @Tag("system")
 class MixedTabsTest {
@@ -59,11 +61,18 @@ class MixedTabsTest {
   }
 
   private void loadRelease() throws IOException {
-    Path jar = FileTrees.children(Release.of("836df55").distribution().orElseThrow().resolve("lib")).stream()
-        .filter(file -> file.getFileName().toString().startsWith("varve-gateway-http-")).findFirst().orElseThrow();
+    Path jar =
+        FileTrees.children(Release.of("836df55").distribution().orElseThrow().resolve("lib"))
+            .stream()
+            .filter(file -> file.getFileName().toString().startsWith("varve-gateway-http-"))
+            .findFirst()
+            .orElseThrow();
     try (FileSystem files = FileSystems.newFileSystem(jar)) {
       String library = Files.readString(files.getPath("io/varve/gateway/static/varve-local.js"));
-      browser.driver().executeScript(library.replaceAll("(?m)^export ", "") + "window.released = { openVarve };");
+      browser
+          .driver()
+          .executeScript(
+              library.replaceAll("(?m)^export ", "") + "window.released = { openVarve };");
     }
   }
 
@@ -78,12 +87,14 @@ class MixedTabsTest {
   @Test
   void newTabLeadsAndServesAReleasedOne() throws IOException {
     loadRelease();
-    browser.run("""
+    browser.run(
+        """
         window.tabs = [await openTab(released), await openTab(current)];
         window.views = tabs.map((tab) => tab.source(source));
         """);
     await("tabs[1].status.leader && !tabs[0].status.leader");
-    browser.run("await tabs[1].append(unit('a', 'b')); await views[0].append({ type: 'T', key: 'c' });");
+    browser.run(
+        "await tabs[1].append(unit('a', 'b')); await views[0].append({ type: 'T', key: 'c' });");
 
     await("views.every(({ state }) => state.size === 3 && state.get('c').version === 3)");
     assertLog("a", "b", "c");
@@ -92,7 +103,8 @@ class MixedTabsTest {
   @Test
   void rolledBackPageNeitherSplitsNorDiscardsAUnit() throws IOException {
     loadRelease();
-    browser.run("""
+    browser.run(
+        """
         const before = await openTab(current, 'before');
         for (const keys of ['a', 'bc', 'd']) await before.append(unit(...keys));
         await before.close();
@@ -118,7 +130,8 @@ class MixedTabsTest {
 
   @Test
   void frozenTabNeitherBlocksASignOutNorWritesAsTheNextUser() {
-    browser.run("""
+    browser.run(
+        """
         const tab = await openTab(current);
         addEventListener('freeze', () => tab.append(unit('late')).catch(({ code }) => (window.code = code)), true);
         """);
@@ -126,7 +139,8 @@ class MixedTabsTest {
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "frozen"));
     browser.driver().switchTo().newWindow(WindowType.TAB);
     load();
-    browser.run("""
+    browser.run(
+        """
         await (await openTab(current)).signOut();
         const next = await openTab(current);
         await next.append(unit('next'));
