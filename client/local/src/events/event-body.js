@@ -69,6 +69,7 @@ function payload(event, limits) {
   }
   if (field === undefined) return '';
   if (isBlob(value)) {
+    if (typeof value.arrayBuffer !== 'function') throw invalid(field, 'this runtime cannot read a Blob: give a Uint8Array');
     fits(value.size);
     const type = value.type === '' || /^application\/json\b|\+json\b/i.test(value.type) ? 'application/octet-stream' : name(value.type, 'data.type', limits);
     return value.arrayBuffer().then(

@@ -42,14 +42,17 @@ const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion })
 
 /**
  * Drops a source's states and own events from before a position: a reducer cannot remove an event from its state.
- * @type {(tx: StoreTransaction, source: string, position: number) => Promise<void>}
+ * Resolves with whether there were any.
+ * @type {(tx: StoreTransaction, source: string, position: number) => Promise<boolean>}
  */
 const resetReducers = async (tx, source, position) => {
+  let any = false;
   for (const reducer of await recordsOf(tx, 'reducers', `${source}\0`)) {
     if (reducer.position >= position) continue;
-    await deleteRecords(tx, 'reducerData', reducer.key, (record, key) => key === reducer.key || committedAt(record) < position);
+    any = (await deleteRecords(tx, 'reducerData', reducer.key, (record, key) => key === reducer.key || committedAt(record) < position)) || any;
     tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
   }
+  return any;
 };
 
 /**
@@ -104,8 +107,7 @@ class StoredReducers {
 
   /** @type {(source: string, position: number) => Promise<void>} */
   async reset(source, position) {
-    await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position));
-    await this.#store.scrub();
+    if (await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position))) await this.#store.scrub();
   }
 }
 

@@ -42,13 +42,16 @@ const mergeRows = async (tx, coverage, events) => {
 /** @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope) => Promise<boolean>} */
 const dropCoveredSent = (tx, coverage, scope) => deleteRecords(tx, 'sent', scope.rowPrefix, (entry) => committedAt(entry) <= coverage.at(entry));
 
-/** @type {(tx: StoreTransaction, notice: any) => Promise<void>} */
+/**
+ * Resolves with whether it deleted anything.
+ * @type {(tx: StoreTransaction, notice: any) => Promise<boolean>}
+ */
 const applyNotice = async (tx, { source, data, position }) => {
   const isErased = isRemovedBy(data);
-  await deleteRecords(tx, 'rows', `${source}\0`, isErased);
+  const hadRows = await deleteRecords(tx, 'rows', `${source}\0`, isErased);
   // A sent event has no version, and maybe only a bound on its position.
-  await deleteRecords(tx, 'sent', `${source}\0`, (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })));
-  await resetReducers(tx, source, position);
+  const hadSent = await deleteRecords(tx, 'sent', `${source}\0`, (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })));
+  return (await resetReducers(tx, source, position)) || hadRows || hadSent;
 };
 
 /**
@@ -177,10 +180,8 @@ class StoredReplica {
 
   /** @type {(logIdentity: string | null, notices: any[]) => Promise<void>} */
   async erase(logIdentity, notices) {
-    await this.inLog(logIdentity, async (tx) => {
-      for (const notice of notices) await applyNotice(tx, notice);
-    });
-    await this.#store.scrub();
+    const deleted = await this.inLog(logIdentity, (tx) => Promise.all(notices.map((notice) => applyNotice(tx, notice))));
+    if (deleted?.includes(true)) await this.#store.scrub();
   }
 
   /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */
