@@ -131,7 +131,7 @@
                         encoding="UTF-8" outputencoding="UTF-8" eol="unix">
                   <filelist dir="${local}/src" files="${first}"/>
                   <sort>
-                    <fileset dir="${local}/src" includes="**/*.js" excludes="${first}, react.js"/>
+                    <fileset dir="${local}/src" includes="**/*.js" excludes="${first}, react.js, store-contract.js"/>
                   </sort>
                   <filterchain>
                     <linecontainsregexp negate="true">

@@ -3,7 +3,8 @@ import { copyFileSync, existsSync, rmSync } from 'node:fs';
 
 const served = new URL('../target/', import.meta.url);
 const modules = new URL('../src/', import.meta.url);
-for (const [name, from] of [['varve-local.js', served], ['varve-local.d.ts', modules], ['react.js', modules], ['react.d.ts', modules]]) {
+for (const name of ['varve-local.js', 'varve-local.d.ts', 'react.js', 'react.d.ts', 'store-contract.js', 'store-contract.d.ts']) {
+  const from = name === 'varve-local.js' ? served : modules;
   const copy = new URL(name, import.meta.url);
   if (process.argv.includes('--remove')) rmSync(copy, { force: true });
   else if (!existsSync(new URL(name, from))) throw new Error(`${name} is made by the build: mvn -B -pl gateway-http -am compile`);
