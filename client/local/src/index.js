@@ -14,5 +14,6 @@ export { readablePrefixes } from './login/grants.js';
 export { customStore } from './store/store.js';
 export { memoryStore } from './store/memory-store.js';
 export { fileStore } from './store/file-store.js';
+export { sqliteStore } from './store/sqlite-store.js';
 export { indexedDbStore } from './store/indexed-db-store.js';
 export { openVarve } from './open.js';
