@@ -3,6 +3,7 @@ import { invalid } from './errors.js';
 import { name } from './events/event-body.js';
 import { DEFAULT_TIMING, LIMITS, LOG_LIMITS } from './limits.js';
 import { ClientKeys, webCrypto } from './login/identity.js';
+import { checkSigner, signerKeys } from './login/signer.js';
 import { Users } from './login/users.js';
 import { indexedDbStore } from './store/indexed-db-store.js';
 import { memoryStore } from './store/memory-store.js';
@@ -11,7 +12,7 @@ import { Gateway } from './sync/gateway.js';
 import { publicVarve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep']);
+const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'signer', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep']);
 
 const isName = (text) => typeof text === 'string' && text.length >= 1 && text.length <= 512;
 
@@ -40,7 +41,7 @@ export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, keep } = options;
+  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, keep, signer } = options;
   if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
   if (!isName(given)) throw invalid('name', 'name must be a text of 1 to 512 characters');
   if (user !== undefined && !isName(user)) throw invalid('user', "user must be the user's id, a text of 1 to 512 characters");
@@ -64,26 +65,31 @@ export async function openVarve(options = {}) {
     limits[key] = value;
   }
   checkKeep(keep, limits);
+  if (options.fetch && typeof options.fetch !== 'function') throw invalid('fetch', 'fetch must be a function');
+  if (signer !== undefined) checkSigner(signer);
+  const keysOf = (store) => (signer === undefined ? ClientKeys.of(store) : signerKeys(store, signer));
   try {
-    await webCrypto();
+    // A signer does not help an insecure page, which also lacks the locks that tabs need.
+    if (signer === undefined || globalThis.isSecureContext === false) await webCrypto();
   } catch (insecure) {
+    if (insecure.code !== 'INSECURE_CONTEXT') throw insecure;
     const store = memoryStore();
     await store.open();
     return publicVarve(await new Client({ store, timing, limits, onError, overlay, insecure }).start());
   }
   if (options.store === undefined && globalThis.indexedDB === undefined) {
-    throw invalid('store', 'there is no IndexedDB here: give a store, fileStore(dir) or memoryStore()');
+    throw invalid('store', 'there is no IndexedDB here: give a store, fileStore(dir), sqliteStore(query) or memoryStore()');
   }
   const root = options.store ?? indexedDbStore(escaped);
   const fetch = options.fetch ?? ((url, init) => globalThis.fetch(url, init));
   const users = new Users(root, token, user);
   const store = await users.open(timing.requestTimeoutMs, async () => {
-    const identity = await ClientKeys.of(root);
+    const identity = await keysOf(root);
     return (await askOrigin(new Gateway({ bases, log, fetch, identity, timing, login: token }), identity.clientId)).code === 'CLIENT_UNKNOWN';
   });
   const name = escaped + users.suffix;
   try {
-    const identity = await ClientKeys.of(store);
+    const identity = await keysOf(store);
     const gatewayOf = () => new Gateway({ bases, log, fetch, identity, timing, cookie, login: token && (() => users.token()) });
     const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '') + (log === undefined ? '' : `?log=${log}`)));
     const place = await places.open(async () => (await askOrigin(gatewayOf(), identity.clientId)).logIdentity ?? null);

@@ -1,5 +1,5 @@
 // @ts-check
-import { bytesOf } from '../encoding.js';
+import { bytesOf, utf8Decoder } from '../encoding.js';
 import { VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { uuid } from './identity.js';
@@ -20,7 +20,7 @@ import { uuid } from './identity.js';
 function claimsOf(token) {
   try {
     const base64 = (String(token).split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/');
-    return { ...JSON.parse(new TextDecoder().decode(bytesOf(base64))) };
+    return { ...JSON.parse(utf8Decoder().decode(bytesOf(base64))) };
   } catch {
     return {};
   }

@@ -1,4 +1,5 @@
-import { VarveError } from '../errors.js';
+import { utf8Decoder } from '../encoding.js';
+import { invalid, VarveError } from '../errors.js';
 import { parseEvents } from '../events/numbers.js';
 import { LIMITS } from '../limits.js';
 import { deadline } from '../waiting.js';
@@ -297,8 +298,9 @@ class Gateway {
 /** A body as text, of a bounded size. */
 async function readText(response, onProgress = () => {}) {
   if (response.body === null) return '';
+  if (response.body?.getReader === undefined) throw invalid('fetch', "fetch must stream response bodies: in React Native, pass the fetch of 'expo/fetch'");
   const reader = response.body.getReader();
-  const decoder = new TextDecoder();
+  const decoder = utf8Decoder();
   let text = '';
   let bytes = 0;
   for (;;) {

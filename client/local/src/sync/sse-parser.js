@@ -1,3 +1,4 @@
+import { utf8Decoder } from '../encoding.js';
 import { VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 
@@ -6,7 +7,7 @@ import { LIMITS } from '../limits.js';
  * Follows the WHATWG HTML standard, "Parsing an event stream".
  */
 export class SseParser {
-  #decoder = new TextDecoder();
+  #decoder = utf8Decoder();
   #text = '';
   #scanned = 0;
   #skipLineFeed = false;
