@@ -33,7 +33,7 @@ const openPublicView = (client, field, given, { keyPrefix = '', ...reducer }) =>
     get pending() { return overlay.pending; },
     get pendingEvents() { return overlay.pendingEvents; },
     get position() { return Math.max(subscription.position, 0); },
-    get caughtUp() { return subscription.caughtUp; },
+    get caughtUp() { return view.caughtUp; },
     get loaded() { return subscription.loaded; },
     get error() { return subscription.error; },
     ready: view.ready,

@@ -11,7 +11,7 @@ import { browserOf } from './fake-tabs.mjs';
 import { file } from './run-page.mjs';
 
 const STEPS = 150;
-const PREFIXES = ['own/', 'a/', 'b/'];
+const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
 
 function shown({ kind, view: { state } }) {
@@ -81,7 +81,7 @@ function stepsOf(pick, gateway, devices) {
     },
     async openView(device, tab) {
       const kind = pick(['source', 'list', 'list', 'reducer']);
-      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [pick(PREFIXES) + (kind === 'list' ? '' : pick([0, 1])), pick(['', '', 'x'])];
+      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' ? pick(device.keep ? [...PREFIXES, 'p/'] : PREFIXES) : pick(PREFIXES) + pick([0, 1]), pick(['', '', 'x'])];
       const view = kind === 'reducer' ? tab.source(name, REDUCER) : tab[kind](name, { keyPrefix });
       device.views.push({ tab, kind, name, keyPrefix, view });
       await view.ready;
@@ -103,7 +103,7 @@ function stepsOf(pick, gateway, devices) {
     },
     async changeShares() {
       for (const device of devices) if (device.isOnline) await device.checkStore();
-      gateway.setShares(...pick([['a/', 'b/'], ['a/', 'b/'], ['a/'], ['b/']]));
+      gateway.setShares(...pick([['p/a/', 'p/b/'], ['p/a/', 'p/b/'], ['p/a/'], ['p/b/']]));
     },
     async discard({ model }, tab) {
       const unit = pick(model.rejected);
@@ -123,7 +123,7 @@ async function run(tested, seed) {
   const [random, network] = [seeded(seed), seeded(-seed)];
   const pick = (items) => items[Math.floor(random() * items.length)];
   const gateway = Object.assign(await new FakeGateway().start(), { granted: ['own/'], pageEvents: 3 });
-  gateway.setShares('a/', 'b/');
+  gateway.setShares('p/a/', 'p/b/');
   gateway.refuse = ({ type }) => type === 'Invalid' && { status: 400, code: 'INVALID_ARGUMENT' };
   gateway.fault = () => ['cut-before', 'cut-after', { status: 503 }, { delayMs: 20 }][Math.floor(network() * 30)];
   const [log, history, errors] = [[], [], new Set()];

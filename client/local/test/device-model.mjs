@@ -34,9 +34,9 @@ export class DeviceModel {
   retry() {
     const all = this.units.flat();
     const isCurrent = (event) => !event.superseded && !all.slice(all.indexOf(event)).some((later) => later.pending && keyOf(later) === keyOf(event));
-    for (const unit of this.rejected) {
+    for (const unit of this.rejected.filter((members) => members.some(isCurrent) === members.every(isCurrent))) {
       this.discard(unit);
-      if (unit.some(isCurrent)) this.append(unit.filter(isCurrent));
+      if (unit.every(isCurrent)) this.append(unit);
     }
   }
 

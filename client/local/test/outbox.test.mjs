@@ -61,7 +61,7 @@ for (const [by, supersede] of Object.entries({
   scenario(`retry discards a rejected event that ${by} superseded before a restart`, async (gateway, open) => {
     gateway.refuse = () => ({ status: 403, code: 'PERMISSION_DENIED' });
     const first = await open('a');
-    await first.append([set('s', 'old'), set('s', 'unrelated', 'other')]);
+    for (const unit of [[set('s', 'old')], [set('s', 'unrelated', 'other')], [set('s', 'copy'), set('t', 'deletion')]]) await first.append(unit);
     await assert.rejects(first.drained());
     gateway.refuse = () => null;
     await supersede(gateway, first);
@@ -69,8 +69,8 @@ for (const [by, supersede] of Object.entries({
     await first.close();
     const second = await open('a');
     await second.retry();
-    await second.drained();
-    assert.deepEqual(committed(gateway), ['new', 'unrelated']);
+    await assert.rejects(second.drained());
+    assert.deepEqual([committed(gateway), second.rejected().map(({ event }) => event.data)], [['new', 'unrelated'], ['copy', 'deletion']]);
   });
 }
 

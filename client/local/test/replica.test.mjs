@@ -76,6 +76,48 @@ scenario('a view under a kept prefix needs no stream of its own', async (gateway
   assert.deepEqual(gateway.requests.filter(({ path }) => path === '/v1/stream'), []);
 });
 
+scenario('a list across kept shares follows them, without an error', async (gateway, open) => {
+  gateway.granted = [];
+  const [, erased, expired] = ['p/1/a', 'p/1/b', 'p/2/a', 'p/2/b'].map((source) => gateway.append(set(source, 1)));
+  const errors = [];
+  const list = (await open('a', { keep: ['p/'], timing: { ...FAST, expiryCheckMs: 20 }, onError: ({ code }) => errors.push(code) })).list('p/');
+  const shows = (sources) => eventually(sources, () => list.caughtUp && [...list.state.keys()].join() === sources);
+  await shows('');
+  gateway.setShares('p/1/', 'p/2/');
+  await shows('p/1/a,p/1/b,p/2/a,p/2/b');
+  gateway.erase(erased);
+  gateway.expire(expired);
+  await shows('p/1/a,p/2/b');
+  assert.deepEqual(errors, []);
+  gateway.restore(1);
+  await shows('p/1/a');
+});
+
+scenario('kept prefixes request nothing while offline', async (gateway, open) => {
+  gateway.granted = [];
+  gateway.setShares(...Array.from({ length: 50 }, (_, n) => `p/${n}/`));
+  const first = await open('a', { keep: 'all' });
+  await online(first);
+  await first.close();
+  Object.assign(gateway, { requests: [], fault: ({ path }) => !path.includes('identity') && 'cut-before' });
+  const second = await open('a', { keep: 'all' });
+  await eventually('offline', () => second.status.state === 'offline');
+  gateway.requests = [];
+  await eventually('ten retries', () => gateway.requests.filter(({ path }) => path === '/v1/origin').length >= 10);
+  assert.ok(gateway.requests.filter(({ parameters }) => parameters.prefix).length <= 3, 'only those in flight');
+  gateway.fault = () => null;
+  await online(second);
+});
+
+scenario('a view is emptied if a restore takes its share', async (gateway, open) => {
+  gateway.append(set('p/1', 1));
+  const varve = await open('a');
+  const list = varve.list('p/');
+  await online(varve);
+  Object.assign(gateway, { granted: [] }).restore(1);
+  await eventually('it is empty', () => list.state.size === 0);
+});
+
 scenario('keep rejects what it cannot sync', async (gateway, open) => {
   await assert.rejects(open('a', { keep: 'job/' }), { field: 'keep' });
   await assert.rejects(open('a', { keep: [''] }), { field: 'keep[0]' });

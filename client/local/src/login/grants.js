@@ -124,13 +124,13 @@ class Grants {
     const { leads } = sync;
     if (leads) await replica.flush(({ scope }) => !isUnder(first, scope.name));
     const stored = leads ? (await store.replica.coverage([new Scope('', true)])).scopes : [];
-    const suspects = [...stored, ...views.all.filter(({ isLoaded }) => isLoaded).map(({ scope }) => scope)].filter(({ name }) => !isUnder(first, name));
+    const suspects = [...stored, ...views.all.filter(({ hasLogState }) => hasLogState).map(({ scope }) => scope)].filter(({ name }) => !isUnder(first, name));
     if (suspects.length === 0) return;
     // The first answer may be older than the share under which those were stored.
     const readable = await this.fetch();
     const scopes = suspects.filter(({ name }) => !isUnder(readable, name));
     if (scopes.length === 0) return;
-    const message = { t: 'withdrawn', scopes: scopes.map(({ id }) => id) };
+    const message = { t: 'withdrawn', scopes: scopes.map(({ id }) => id), readable };
     if (!leads || !sync.leads) return tab.emit(message);
     await store.replica.withdraw(logIdentity, scopes, readable);
     intents.cached(({ source = '' }) => !isUnder(readable, source), Infinity);

@@ -221,7 +221,7 @@ class StoredOutbox {
     });
   }
 
-  /** Appends the rejected entries again, and discards those that would overwrite a newer event. */
+  /** Appends the rejected entries again, and discards those that would overwrite a newer event. A unit with both kinds stays. */
   again() {
     return this.#transaction('write', async (tx) => {
       /** @type {Entry[]} */
@@ -229,17 +229,17 @@ class StoredOutbox {
       const units = unitsOf(entries.filter(({ state }) => state === 'rejected')).filter(isWholeUnit);
       if (units.length === 0) return;
       const newest = new Map(entries.filter(({ state }) => state === 'pending' || state === 'landed').map(({ body, seq }) => [rowKey(JSON.parse(body)), seq]));
+      /** @param {Entry} entry */
+      const isSuperseded = async (entry) => {
+        const event = JSON.parse(entry.body);
+        return event.key !== undefined && (entry.superseded || Number(newest.get(rowKey(event))) > entry.seq || supersedes(await tx.get('rows', rowKey(event)), entry));
+      };
       const retried = [];
       for (const unit of units) {
-        const current = [];
-        for (const entry of unit) {
-          voidEntry(tx, entry);
-          const { source, body, gateways, seq, superseded } = entry;
-          const event = JSON.parse(body);
-          const isOutdated = event.key !== undefined && (Number(newest.get(rowKey(event))) > seq || supersedes(await tx.get('rows', rowKey(event)), entry));
-          if (!superseded && !isOutdated) current.push({ source, body, ...(gateways && { gateways }) });
-        }
-        retried.push(...asUnit(current));
+        const superseded = await Promise.all(unit.map(isSuperseded));
+        if (superseded.includes(true) && superseded.includes(false)) continue;
+        for (const entry of unit) voidEntry(tx, entry);
+        if (!superseded[0]) retried.push(...asUnit(unit.map(({ source, body, gateways }) => ({ source, body, ...(gateways && { gateways }) }))));
       }
       await appendEntries(tx, retried);
     });

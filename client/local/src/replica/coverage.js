@@ -72,6 +72,12 @@ class Coverage {
     return [...Coverage.#entries(this.#lists, true), ...Coverage.#entries(this.#sources, false)].map(([id]) => Scope.of(id));
   }
 
+  clone() {
+    const copy = new Coverage();
+    for (const scope of this.scopes) copy.#set(scope, this.of(scope));
+    return copy;
+  }
+
   /** @type {(scope: Scope, position: number) => void} */
   advance(scope, position) {
     if (this.of(scope) >= position) return;

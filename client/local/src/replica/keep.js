@@ -55,8 +55,8 @@ class KeptPrefix {
 
   /** @type {Sink['beginLoad']} */
   beginLoad() {
-    const { store, connection, intents, outbox, replica } = this.#client;
-    const snapshot = store.replica.snapshot(connection.logIdentity, this.scope);
+    const { store, connection: { logIdentity }, intents, outbox, replica } = this.#client;
+    const snapshot = store.replica.snapshot(logIdentity, this.scope);
     replica.cancel(this);
     this.oldestPosition = 1;
     return {
@@ -65,7 +65,8 @@ class KeptPrefix {
         if (!(await snapshot.add(events))) this.writeFailed();
       },
       finish: async (position) => {
-        if (!(await snapshot.finish(position))) this.writeFailed();
+        if (await snapshot.finish(position)) replica.stored(this, logIdentity, { to: position });
+        else this.writeFailed();
         replica.flushSoon();
       },
     };
@@ -79,7 +80,7 @@ class KeptPrefix {
   /** @param {Expired[]} expired */
   async dropExpired(expired) {
     const { position } = this.subscription;
-    await this.#client.replica.dropExpired(this.scope, expired);
+    await this.#client.replica.dropExpired(this, expired);
     this.oldestPosition = Math.min(position + 1, await this.#client.store.replica.oldestPosition(this.scope));
   }
 
@@ -91,7 +92,7 @@ class KeptPrefix {
   }
 }
 
-/** The option `keep`: syncs what the user may read under its prefixes, unless an open list or the leading tab does. */
+/** The option `keep`: syncs what the user may read under its prefixes, unless the leading tab does. */
 class Keep {
   #client;
   /** @type {Map<string, KeptPrefix>} */
@@ -115,7 +116,18 @@ class Keep {
     return this.prefixes.length > 0 && !this.#client.grants.hasAnswer;
   }
 
-  /** Call it when the grants, the open lists or the leading tab have changed. */
+  /**
+   * Whether a list spans kept grants or shares, none of which covers it. The replica alone feeds such a list.
+   * @param {Scope} scope
+   */
+  spans({ isList, name }) {
+    if (!isList || !isUnder(this.prefixes, name)) return false;
+    const { readable } = this.#client.grants;
+    if (readable === undefined) return this.isWaiting;
+    return !isUnder(readable, name) && (this.prefixes.includes(name) || readable.some((prefix) => prefix.startsWith(name)));
+  }
+
+  /** Call it when the grants or the leading tab have changed. */
   update() {
     const { grants, views, sync, status, signal } = this.#client;
     if (this.prefixes.length === 0 || signal.aborted) return;
@@ -125,8 +137,8 @@ class Keep {
     const error = both.includes('') ? (this.error ?? invalid('keep', "keep: 'all' needs a gateway from 0.6 on, and a user who may not read the whole log: name the prefixes")) : undefined;
     if (error && !this.error) status.notify(error);
     this.error = error;
-    const listed = new Set(views.all.map(({ scope }) => scope.id));
-    const wanted = new Set(outermost(both.filter(Boolean).map((prefix) => new Scope(prefix, true).id)).filter((id) => !listed.has(id)));
+    for (const { subscription, scope } of views.all) subscription.setPassive(this.spans(scope));
+    const wanted = new Set(outermost(both.filter(Boolean).map((prefix) => new Scope(prefix, true).id)));
     for (const [id, kept] of this.#kept) {
       if (wanted.has(id)) continue;
       kept.close();

@@ -10,6 +10,7 @@ import { TaskQueue } from '../task-queue.js';
 /**
  * @typedef {object} Writer a view, or a kept prefix
  * @property {Scope} scope
+ * @property {boolean} [isBackground]
  * @property {() => void} writeFailed the replica lacks what was written, so it cannot take the changes that follow
  *
  * @typedef {() => (() => Promise<unknown>) | undefined} Capture takes a whole state, and returns the function that stores it
@@ -139,7 +140,7 @@ class Replica {
           status.storeFailed(error);
         });
         else if (skipped.includes(change)) writer.writeFailed();
-        else intents.cached(change.scope.selects, change.to);
+        else this.stored(writer, logIdentity, change);
       }
     } catch (error) {
       for (const writer of this.#writing) writer.writeFailed();
@@ -149,11 +150,25 @@ class Replica {
     }
   }
 
-  /** @type {(scope: Scope, expired: Expired[]) => Promise<void>} */
-  async dropExpired(scope, expired) {
+  /**
+   * Reports a write to the views that are not live themselves. Without `events`, they read the scope again.
+   * @type {(writer: Writer, logIdentity: string | null, change: {to: number, from?: number, events?: any[]}) => void}
+   */
+  stored({ scope, isBackground }, logIdentity, { from, to, events }) {
+    const { tab, intents } = this.#client;
+    intents.cached(scope.selects, to);
+    const message = { t: 'stored', logIdentity, id: scope.id, from, to, events };
+    // Only one tab syncs a kept prefix.
+    if (isBackground) tab.publish(message);
+    else tab.emit(message);
+  }
+
+  /** @type {(writer: Writer, expired: Expired[]) => Promise<void>} */
+  async dropExpired(writer, expired) {
     const { store, connection: { logIdentity } } = this.#client;
-    await this.settled(scope);
+    await this.settled(writer.scope);
     await store.replica.dropExpired(logIdentity, expired);
+    this.stored(writer, logIdentity, { to: 0 });
   }
 }
 

@@ -34,6 +34,16 @@ class Scope {
   }
 
   /**
+   * The keys that both have, if any.
+   * @param {Scope} other
+   */
+  intersect(other) {
+    const { name, isList } = this.isList && this.covers(other.name) ? other : this;
+    const common = new Scope(name, isList, other.keyPrefix.length > this.keyPrefix.length ? other.keyPrefix : this.keyPrefix);
+    return this.contains(common) && other.contains(common) ? common : undefined;
+  }
+
+  /**
    * Whether they have a source in common.
    * @param {Scope} other
    */

@@ -45,6 +45,8 @@ class Subscription {
   /** Negative until the sink is loaded. */
   position = NOT_LOADED;
   caughtUp = false;
+  /** It requests nothing, because others sync its scope. */
+  isPassive = false;
   /** @type {{code: string} | undefined} */
   error;
 
@@ -69,6 +71,25 @@ class Subscription {
 
   get isLive() {
     return !this.#isPaused && !this.#isCatchingUp && this.position >= 0;
+  }
+
+  get isLoading() {
+    return this.#load !== undefined;
+  }
+
+  /** @param {boolean} isPassive */
+  setPassive(isPassive) {
+    if (isPassive === this.isPassive) return;
+    this.isPassive = isPassive;
+    this.error = undefined;
+    if (!this.#isPaused) this.pause()(this.position);
+    this.#client.subscriptions.announce();
+  }
+
+  /** Offline, one failing request is enough: there may be hundreds of kept prefixes. */
+  get #mayRead() {
+    const { connection, status } = this.#client;
+    return !this.#isPaused && !this.isPassive && connection.mayPull && !(this.isBackground && status.isOffline);
   }
 
   get loaded() {
@@ -152,16 +173,17 @@ class Subscription {
     await null; // the sink may be in the middle of a delivery
     const backoff = connection.backoff();
     while (!signal.aborted && !this.caughtUp) {
-      if (this.#isPaused || !connection.mayPull) {
+      if (!this.#mayRead) {
+        if (this.isBackground) subscriptions.announce();
         await this.#wake.wait(signal);
         continue;
       }
       const epoch = this.#epoch;
       const isCurrent = () => epoch === this.#epoch;
-      const read = () => (this.position < 0 ? this.#loadAll(isCurrent) : this.#readPages(isCurrent));
+      const read = async () => this.#mayRead && (this.position < 0 ? this.#loadAll(isCurrent) : this.#readPages(isCurrent)).then(() => true);
       try {
-        await (this.isBackground ? subscriptions.background.run(read) : read());
-        if (!isCurrent()) continue;
+        const hasRead = await (this.isBackground ? subscriptions.background.run(read) : read());
+        if (!hasRead || !isCurrent()) continue;
         this.error = undefined;
         this.caughtUp = this.position >= this.#head;
         this.#sink.changed();

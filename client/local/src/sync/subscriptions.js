@@ -56,7 +56,7 @@ class Subscriptions {
 
   /** Those that have yet to catch up, and can. */
   get behind() {
-    return this.all.filter(({ caughtUp, error }) => !caughtUp && !refusesSource(error));
+    return this.all.filter(({ caughtUp, isPassive, error }) => !caughtUp && !isPassive && !refusesSource(error));
   }
 
   /**
@@ -64,7 +64,7 @@ class Subscriptions {
    * @param {Own} own
    */
   awaits({ event, at }) {
-    return this.all.some(({ scope, position, error }) => position < at && scope.selects(event) && !refusesSource(error)) && isUnder(this.#client.grants.readable ?? [''], event.source);
+    return this.all.some(({ scope, position, isPassive, error }) => position < at && !isPassive && scope.selects(event) && !refusesSource(error)) && isUnder(this.#client.grants.readable ?? [''], event.source);
   }
 
   catchUp(subscriptions = this.all) {

@@ -87,10 +87,11 @@ class Sync {
 
   /** @param {SyncState} state */
   #setState(state) {
-    const { connection, keep, status } = this.#client;
+    const { connection, keep, status, views } = this.#client;
     const before = this.state;
     this.state = state;
-    if (state.grantsTag !== undefined && state.grantsTag !== before.grantsTag) connection.retryReads();
+    if ((before.offline && !state.offline) || (state.grantsTag !== undefined && state.grantsTag !== before.grantsTag)) connection.retryReads();
+    if (state.idle !== before.idle) for (const view of views.all) if (view.subscription.isPassive) view.changed();
     if (JSON.stringify(state.keep) !== JSON.stringify(before.keep)) keep.update();
     status.changed();
   }

@@ -32,7 +32,7 @@ class KeyedFold {
    * @param {Scope} scope
    */
   rows(scope) {
-    const sources = scope.isList ? [...this.#sources.values()] : [this.#sources.get(scope.name)];
+    const sources = scope.isList ? [...this.#sources.values()].filter(({ name }) => scope.covers(name)) : [this.#sources.get(scope.name)];
     return sources.flatMap((source) => [...(source?.rows.values() ?? [])]).filter(scope.selects);
   }
 

@@ -2,6 +2,7 @@
 import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { LIMITS } from '../limits.js';
 import { ownEntry } from '../outbox/own-event.js';
+import { rowKey } from '../replica/scope.js';
 import { inOwnTask } from '../waiting.js';
 import { KeyedFold } from './keyed-fold.js';
 /** @import { Client } from '../client.js' */
@@ -39,7 +40,7 @@ class KeyedSink {
     if (wider?.sink instanceof KeyedSink) {
       const { shownAt: position, coverage, overlay, sink } = wider;
       const rows = sink.fold.rows(this.scope);
-      return { logIdentity: connection.logIdentity, position, ...(coverage && { coverage }), sent: [...overlay.committed], install: () => this.#replace(rows) };
+      return { logIdentity: connection.logIdentity, position, coverage: coverage.clone(), sent: [...overlay.committed], install: () => this.#replace(rows) };
     }
     await replica.settled(this.scope);
     const { rows, sent, ...stored } = await store.replica.read(this.scope);
@@ -75,12 +76,32 @@ class KeyedSink {
     };
   }
 
-  /** @type {Sink['apply']} */
-  apply(events, from, to) {
+  /** @type {(part: Scope, change: {from?: number, to: number, events?: any[]}, isValid: () => boolean) => Promise<void>} */
+  async follow(part, { from = Infinity, to, events = [] }, isValid) {
+    const view = this.#view;
+    const stored = from > Math.max(view.shownAt, view.coverage.of(part)) ? await this.#client.store.replica.read(part) : undefined;
+    if (!isValid()) return;
+    if (stored) {
+      const present = new Set(stored.rows.map(rowKey));
+      const gone = this.fold.rows(part).filter((row) => !present.has(rowKey(row)) && row.position <= stored.position);
+      for (const { source, key } of gone) this.fold.apply({ source, key, tombstone: true });
+    }
+    this.#show(stored?.rows ?? events.filter(part.needs));
+    view.coverage.advance(part, stored?.position ?? to);
+    view.overlay.prune();
+  }
+
+  /** @param {any[]} events */
+  #show(events) {
     for (const event of events) {
       if (event.type === NOTICE) this.fold.remove(event.source, isRemovedBy(event.data));
       else if (!isOwnType(event) && event.position > this.#view.positionOf(event)) this.fold.apply(event);
     }
+  }
+
+  /** @type {Sink['apply']} */
+  apply(events, from, to) {
+    this.#show(events);
     this.#view.advance(to);
     if (this.#isAhead) this.#saveAll();
     else this.#client.replica.append(this, from, to, events);
@@ -91,16 +112,17 @@ class KeyedSink {
   }
 
   #saveAll() {
-    const { replica, store, connection, intents } = this.#client;
+    const { replica, store, connection } = this.#client;
     this.#isAhead = true;
     replica.replace(this, () => {
       const { shownAt, isLoaded, isInstalling } = this.#view;
       if (!isLoaded || isInstalling) return undefined;
-      const [rows, snapshot] = [this.fold.rows(this.scope), store.replica.snapshot(connection.logIdentity, this.scope)];
+      const { logIdentity } = connection;
+      const [rows, snapshot] = [this.fold.rows(this.scope), store.replica.snapshot(logIdentity, this.scope)];
       this.#isAhead = false;
       return async () => {
         for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!this.#view.isLoaded || !(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return this.#saveAll();
-        if (await snapshot.finish(shownAt)) intents.cached(this.scope.selects, shownAt);
+        if (await snapshot.finish(shownAt)) replica.stored(this, logIdentity, { to: shownAt });
         else this.#saveAll();
       };
     }, true);
@@ -115,7 +137,7 @@ class KeyedSink {
     const held = expired.filter((gone) => this.fold.remove(gone.source, isRemovedBy(gone)));
     if (held.length === 0) return;
     this.changed();
-    await this.#client.replica.dropExpired(this.scope, held);
+    await this.#client.replica.dropExpired(this, held);
   }
 
   changed() {

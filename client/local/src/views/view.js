@@ -1,6 +1,6 @@
 // @ts-check
 import { coalesced, Listeners } from '../listeners.js';
-import { NOT_LOADED } from '../replica/coverage.js';
+import { Coverage, NOT_LOADED } from '../replica/coverage.js';
 import { isUnder } from '../replica/scope.js';
 import { Subscription } from '../sync/subscription.js';
 import { TaskQueue } from '../task-queue.js';
@@ -8,7 +8,6 @@ import { KeyedSink } from './keyed-sink.js';
 import { Overlay } from './overlay.js';
 /** @import { Client } from '../client.js' */
 /** @import { Own } from '../outbox/own-event.js' */
-/** @import { Coverage } from '../replica/coverage.js' */
 /** @import { Scope } from '../replica/scope.js' */
 /** @import { ReducerSink } from './reducer-sink.js' */
 
@@ -34,6 +33,7 @@ class View {
   #changed;
   #installs = new TaskQueue();
   #invalidations = 0;
+  #following = 0;
   #hasStarted = false;
   #isDoubtful = false;
   /** @type {any} */
@@ -43,8 +43,10 @@ class View {
   ready = new Promise((resolve) => (this.#resolveReady = resolve));
   /** Of the state that is shown, also while the subscription loads another. */
   shownAt = NOT_LOADED;
-  /** @type {Coverage | undefined} */
-  coverage;
+  /** Where parts of the scope are ahead of that. */
+  coverage = new Coverage();
+  /** Like `isLoaded`, but also if the state is of a former log. */
+  hasLogState = false;
   /** The fold is between two states. */
   isInstalling = false;
 
@@ -63,7 +65,13 @@ class View {
     this.overlay.addAll([...client.outbox.all, ...client.appends.drafts]);
     /** @type {Subscription} */
     this.subscription = new Subscription(client, this.sink);
+    this.subscription.setPassive(client.keep.spans(scope));
     this.reread();
+  }
+
+  /** @returns {boolean} */
+  get caughtUp() {
+    return this.subscription.isPassive ? this.#client.sync.state.idle && this.#hasStarted && this.#following === 0 : this.subscription.caughtUp;
   }
 
   get isLoaded() {
@@ -72,7 +80,7 @@ class View {
 
   /** @param {{source: string, key?: string}} event */
   positionOf(event) {
-    return this.coverage && this.coverage.head > this.shownAt ? Math.max(this.shownAt, this.coverage.at(event)) : this.shownAt;
+    return this.coverage.head > this.shownAt ? Math.max(this.shownAt, this.coverage.at(event)) : this.shownAt;
   }
 
   /** Continues from the stored state, unless that is older than what is shown. */
@@ -87,7 +95,25 @@ class View {
       this.overlay.addAll([...outbox.all, ...stored.sent]);
     }).catch((error) => status.storeFailed(error));
     this.#hasStarted = true;
-    resume(this.shownAt, this.isLoaded ? 0 : this.coverage?.head);
+    resume(this.shownAt, this.isLoaded ? 0 : this.coverage.head);
+    this.changed();
+  }
+
+  /**
+   * Shows what another view or a kept prefix has stored, while the subscription is not live.
+   * @type {(scope: Scope, change: {from?: number, to: number, events?: any[]}) => Promise<void>}
+   */
+  async follow(scope, change) {
+    const { sink, subscription } = this;
+    const part = subscription.isLive ? undefined : this.scope.intersect(scope);
+    if (part === undefined || !(sink instanceof KeyedSink)) return;
+    if (!this.isLoaded && part.id === this.scope.id) return this.reread();
+    // Its own snapshot may be older, and would undo this.
+    if (subscription.isLoading) return;
+    const invalidations = this.#invalidations;
+    this.#following++;
+    await this.#installs.run(() => sink.follow(part, change, () => invalidations === this.#invalidations)).catch((error) => this.#client.status.storeFailed(error));
+    this.#following--;
     this.changed();
   }
 
@@ -100,13 +126,14 @@ class View {
   }
 
   /** @param {Omit<StoredState, 'sent' | 'logIdentity'>} state */
-  async #install({ position, coverage, isDoubtful = false, install }) {
+  async #install({ position, coverage = new Coverage(), isDoubtful = false, install }) {
     const invalidations = this.#invalidations;
     this.isInstalling = true;
     // Without a pause if possible: until the overlay is pruned, a reducer counts own events twice.
     const installing = install();
     if (installing) await installing;
     this.isInstalling = false;
+    this.hasLogState = position >= 0;
     if (invalidations !== this.#invalidations) return;
     this.shownAt = Math.max(position, NOT_LOADED);
     this.coverage = coverage;
@@ -124,7 +151,7 @@ class View {
   invalidate() {
     this.#invalidations++;
     this.shownAt = NOT_LOADED;
-    this.coverage = undefined;
+    this.coverage = new Coverage();
     this.overlay.dropCommitted();
     this.#client.replica.cancel(this.sink);
   }
@@ -138,13 +165,13 @@ class View {
     const resolve = this.#resolveReady;
     if (resolve === undefined || !this.#hasStarted || this.isInstalling) return;
     const { caughtUp, error } = this.subscription;
-    const isKept = this.sink instanceof KeyedSink && isUnder(keep.prefixes, this.scope.name);
-    if ((this.isLoaded && !this.#isDoubtful) || caughtUp || error || isKept || status.isOffline) {
+    const isKept = isUnder(keep.prefixes, this.scope.name);
+    if ((this.isLoaded && !this.#isDoubtful) || caughtUp || error || (isKept && this.sink instanceof KeyedSink) || status.isOffline) {
       clearTimeout(this.#graceTimer);
       this.#resolveReady = undefined;
       resolve();
       this.#notify();
-    } else if (this.isLoaded) this.#graceTimer ??= setTimeout(resolve, READY_GRACE_MS);
+    } else if (this.isLoaded || isKept) this.#graceTimer ??= setTimeout(resolve, READY_GRACE_MS);
   }
 
   changed() {
@@ -180,7 +207,7 @@ class View {
 
   /** @param {Set<string> | undefined} changed */
   #change(changed) {
-    const { position, caughtUp, loaded, error } = this.subscription;
+    const { caughtUp, subscription: { position, loaded, error } } = this;
     return { state: this.sink.fold.state, pending: this.overlay.pending, position: Math.max(position, 0), caughtUp, changed, loaded, error };
   }
 

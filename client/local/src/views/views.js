@@ -1,6 +1,5 @@
 // @ts-check
-import { coalesced } from '../listeners.js';
-import { Scope } from '../replica/scope.js';
+import { isUnder, Scope } from '../replica/scope.js';
 import { KeyedSink } from './keyed-sink.js';
 import { ReducerSink } from './reducer-sink.js';
 import { View } from './view.js';
@@ -15,15 +14,23 @@ class Views {
   #open = new Set();
   /** @type {Set<View>} */
   #withNewDrafts = new Set();
-  #listsChanged = coalesced(() => this.#client.keep.update());
 
   /** @param {Client} client */
   constructor(client) {
     this.#client = client;
-    for (const type of ['reset', 'rebase']) client.tab.on(type, () => this.#open.forEach((view) => view.invalidate()));
-    client.tab.on('withdrawn', (/** @type {{scopes: string[]}} */ { scopes }) => {
+    for (const type of ['reset', 'rebase']) {
+      client.tab.on(type, () => this.#open.forEach((view) => {
+        view.invalidate();
+        if (!view.hasLogState) view.reread();
+      }));
+    }
+    client.tab.on('stored', (change) => {
+      const scope = Scope.of(change.id);
+      if (change.logIdentity === client.connection.logIdentity) for (const view of this.#open) view.follow(scope, change);
+    });
+    client.tab.on('withdrawn', (/** @type {{scopes: string[], readable: string[]}} */ { scopes, readable }) => {
       const withdrawn = scopes.map(Scope.of);
-      for (const view of this.all.filter(({ scope }) => withdrawn.some((other) => other.overlaps(scope)))) {
+      for (const view of this.all.filter(({ scope }) => withdrawn.some((other) => other.overlaps(scope)) && !isUnder(readable, scope.name))) {
         view.invalidate();
         view.reread();
       }
@@ -39,14 +46,12 @@ class Views {
     const client = this.#client;
     const view = new View(client, scope, (owner) => (reducer ? new ReducerSink(client, owner, reducer) : new KeyedSink(client, owner)));
     this.#open.add(view);
-    if (scope.isList) this.#listsChanged();
     return view;
   }
 
   /** @param {View} view */
   closed(view) {
     this.#open.delete(view);
-    if (view.scope.isList) this.#listsChanged();
   }
 
   /** @type {(before: Own | undefined, after: Own | undefined) => void} */
