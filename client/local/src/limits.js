@@ -21,6 +21,8 @@ const LIMITS = Object.freeze({
   askUserMs: 1_000, // for the application's token, where the user can be taken to be the same without it
   keysAtOnce: 2000, // of a state that is replaced: the page runs between two such slices
   restreamMs: 30, // sources opened within this time join the stream together
+  recentChunks: 64, // of the stream, kept for sources that join it
+  recentMs: 3000, // the same
   persistMs: 400, // merged states are cached at most this often
   beatMs: 1000, // between looks at whether this tab slept, and at whether the leading one still answers
   sleptMs: 3000, // without a look: this tab was frozen, or the machine slept

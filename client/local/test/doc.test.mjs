@@ -91,7 +91,7 @@ test('keep, a move and a deletion', async () => {
 test('grants and shares', async () => {
   gateway.setShares('projects/7/');
   const varve = await openVarve();
-  assert.deepEqual(await run('grants', { varve }), ['projects/7/: read']);
+  assert.deepEqual(await run('grants', { varve }), ['projects/7/: readAndAppend']);
   await varve.close();
 });
 

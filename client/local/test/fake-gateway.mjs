@@ -20,7 +20,7 @@ export class FakeGateway {
   streams = new Set();
   requests = [];
   granted = ['*']; // to every caller, to read and to append
-  shares = []; // of every caller; enforced as if they allowed appends
+  shares = []; // of every caller
   unknownParameters = []; // as of a gateway of an earlier release
   heartbeatMs = 0;
   pageEvents = 1000;
@@ -138,7 +138,7 @@ export class FakeGateway {
   }
 
   setShares(...prefixes) {
-    this.shares = prefixes.map((prefix) => ({ prefix, access: 'read' }));
+    this.shares = prefixes.map((prefix) => ({ prefix, access: 'readAndAppend' }));
     for (const stream of this.streams) {
       if (this.#mayRead(stream.query, stream.login)) this.#sendGrantsTag(stream);
       else if (!stream.response.writableEnded) stream.response.end('event: problem\ndata: {"code":"PERMISSION_DENIED","status":403,"detail":"withdrawn"}\n\n');

@@ -74,6 +74,34 @@ for (const [by, supersede] of Object.entries({
   });
 }
 
+scenario('a unit waits for the intent that may share one of its sources', async (gateway, open) => {
+  gateway.granted = ['old/'];
+  const varve = await open('a');
+  await Promise.all([varve.intend({ type: 'Create' }), varve.append([set('old/1', 1), set('new/1', 2)])]);
+  await eventually('it waits', () => varve.status.error?.code === 'UNAVAILABLE');
+  gateway.setShares('new/');
+  gateway.decide(gateway.undecided[0], []);
+  await varve.drained();
+  assert.deepEqual(committed(gateway).slice(-2), [1, 2]);
+});
+
+scenario("a withdrawn project's sources are rejected together", async (gateway, open) => {
+  gateway.granted = ['own'];
+  const varve = await open('a');
+  await Promise.all(Array.from({ length: 201 }, (_, n) => varve.append([set(n < 200 ? `gone/${n}` : 'own', n)])));
+  await assert.rejects(varve.drained(), { code: 'REJECTED' });
+  assert.deepEqual([committed(gateway), gateway.requests.filter(({ path }) => path === '/v1/push').length], [[200], 2]);
+});
+
+scenario('an undecided whenRejected does not hold up signOut', async (gateway, open) => {
+  gateway.granted = [];
+  const varve = await open('a', { whenRejected: () => new Promise(() => {}) });
+  await varve.append([set('s', 1)]);
+  await eventually('it is rejected', () => varve.status.rejected === 1);
+  await varve.signOut({ discardUnsent: true });
+  assert.equal(gateway.tokens.size, 0);
+});
+
 scenario('uploading reads each buffered event a few times', async (gateway, open) => {
   const backend = new MemoryBackend();
   let read = 0;

@@ -65,14 +65,17 @@ scenario('an erasure that only a reducer sees removes the sent event too', async
   await stored(root, /^(?!.*secret).*stays/s);
 });
 
-scenario('a view under a kept prefix needs no stream of its own', async (gateway, open) => {
-  const varve = await open('a', { keep: ['job/'] });
+scenario('a view under a kept prefix needs no stream of its own', async (gateway, open, root) => {
+  const overtaken = async (url, init) => {
+    const response = await fetch(url, init);
+    if (url.includes('/events?source=job')) await stored(root, new RegExp(`"position":${gateway.append(set('job/1', 1))},"source"`));
+    return response;
+  };
+  const varve = await open('a', { keep: ['job/'], fetch: overtaken });
   await eventually('both are streamed', () => [...gateway.streams].some(({ query }) => query.has('under') && query.has('source')));
   gateway.requests.length = 0;
   const record = varve.source('job/1');
-  await eventually('it has caught up', () => record.caughtUp);
-  gateway.append(set('job/1', 1));
-  await eventually('it is live', () => record.state.size === 1);
+  await eventually('it has what the stream brought meanwhile', () => record.position === 1);
   assert.deepEqual(gateway.requests.filter(({ path }) => path === '/v1/stream'), []);
 });
 
@@ -107,6 +110,24 @@ scenario('kept prefixes request nothing while offline', async (gateway, open) =>
   assert.ok(gateway.requests.filter(({ parameters }) => parameters.prefix).length <= 3, 'only those in flight');
   gateway.fault = () => null;
   await online(second);
+});
+
+scenario('a list that was closed while it was saved writes nothing into a restored log', async (gateway, open) => {
+  gateway.append(set('job/1', 'undone'));
+  const store = memoryStore();
+  const varve = await open('a', { store });
+  const list = varve.list('job/');
+  store.replica.inLog = async (...write) => {
+    delete store.replica.inLog;
+    list.close();
+    gateway.restore(0);
+    varve.source('other');
+    await eventually('the restore is known', () => varve.logIdentity === gateway.logIdentity);
+    return store.replica.inLog(...write);
+  };
+  await eventually('it is restored', () => gateway.head === 0);
+  await varve.close();
+  assert.equal((await firstState((await open('a', { store, ...OFFLINE })).list('job/'))).size, 0);
 });
 
 scenario('a view is emptied if a restore takes its share', async (gateway, open) => {

@@ -135,7 +135,7 @@ class Intents {
 
   /**
    * Notes that a view has cached its state.
-   * @param {(event: {source?: string, key?: string}) => boolean} selects
+   * @param {(record: IntentRecord) => boolean} selects
    * @param {number} position
    */
   cached(selects, position) {

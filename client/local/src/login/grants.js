@@ -11,12 +11,15 @@ import { Wakeup } from '../waiting.js';
 /** @param {string[]} granted */
 const asPrefixes = (granted) => granted.map((prefix) => (prefix === '*' ? '' : prefix));
 
+/** @param {Omit<GrantsState, 'read'>} grants */
+const writablePrefixes = ({ append, shares }) => [...asPrefixes(append), ...shares.filter(({ access }) => access === 'readAndAppend').map(({ prefix }) => prefix)];
+
 /**
  * @param {GrantsState | undefined} grants
  * @param {string} under
  */
 export function readablePrefixes({ read, append, shares } = { read: [], append: [], shares: [] }, under = '') {
-  const writable = [...asPrefixes(append), ...shares.filter(({ access }) => access === 'readAndAppend').map(({ prefix }) => prefix)];
+  const writable = writablePrefixes({ append, shares });
   const readable = [...asPrefixes(read), ...shares.map(({ prefix }) => prefix)].map((prefix) => (under.startsWith(prefix) ? under : prefix));
   return [...new Set(readable)].filter((prefix) => prefix.startsWith(under)).sort().map((prefix) => ({ prefix, access: isUnder(writable, prefix) ? 'readAndAppend' : 'read' }));
 }
@@ -99,7 +102,6 @@ class Grants {
         if (connection.mayPull && (this.#isInvalid || isOutdated || (this.error && this.isFollowed))) await this.#refresh();
         backoff.reset();
       } catch (/** @type {any} */ error) {
-        // Not an error of the client's status: a released gateway answers 404, and syncs all the same.
         if (error.code !== 'ABORTED') this.#update(this.state, plainError(error));
         this.#isInvalid = error.status !== 404;
         if (this.#isInvalid) delayMs = connection.delayAfter(error, backoff);
@@ -162,9 +164,10 @@ class Grants {
       [this.state, this.error] = [state, error];
       this.#resolveReady();
       this.#listeners.emit({ state, error });
+      this.#client.status.changed();
     }
     this.#client.keep.update();
   }
 }
 
-export { Grants };
+export { Grants, writablePrefixes };

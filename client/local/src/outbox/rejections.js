@@ -1,6 +1,7 @@
 // @ts-check
 import { asVarveError, VarveError } from '../errors.js';
 import { callListener } from '../listeners.js';
+import { onAbort } from '../waiting.js';
 import { unitsOf } from './entries.js';
 import { ownEntry } from './own-event.js';
 /** @import { Client } from '../client.js' */
@@ -57,12 +58,17 @@ class Rejections {
 
   /** @param {Entry} entry */
   async #decide(entry) {
-    const { options: { whenRejected }, status } = this.#client;
+    const { options: { whenRejected }, status, signal } = this.#client;
+    if (typeof whenRejected !== 'function') return whenRejected;
+    let unsubscribe = () => {};
     try {
-      return typeof whenRejected === 'function' ? await whenRejected(rejectionOf(ownEntry(this.#client, entry))) : whenRejected;
+      // An open dialog must not hold up closing.
+      return await Promise.race([whenRejected(rejectionOf(ownEntry(this.#client, entry))), new Promise((resolve) => (unsubscribe = onAbort(signal, resolve)))]);
     } catch (error) {
       status.notify(asVarveError(error, 'INTERNAL', `whenRejected failed on event ${entry.seq}, which is kept`));
       return 'keep';
+    } finally {
+      unsubscribe();
     }
   }
 

@@ -1,12 +1,15 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
 import { invalid, plainError } from '../errors.js';
+import { LIMITS } from '../limits.js';
 import { Subscription } from '../sync/subscription.js';
 import { onAbort } from '../waiting.js';
 import { isUnder, outermost, Scope } from './scope.js';
 /** @import { Client } from '../client.js' */
 /** @import { VarveError } from '../errors.js' */
 /** @import { Expired, Sink } from '../sync/subscription.js' */
+
+const OLDEST_SCAN_INTERVAL_MS = 3_600_000;
 
 /**
  * Syncs one prefix into the replica, and holds none of its events in memory.
@@ -17,6 +20,9 @@ class KeptPrefix {
   #backoff;
   /** @type {any} */
   #timer;
+  /** @type {Map<string, number>} by source, the version up to which expired events were dropped */
+  #expired = new Map();
+  #scannedAt = 0;
   isBackground = true;
   oldestPosition = 1;
 
@@ -59,6 +65,7 @@ class KeptPrefix {
     const snapshot = store.replica.snapshot(logIdentity, this.scope);
     replica.cancel(this);
     this.oldestPosition = 1;
+    this.#expired.clear();
     return {
       add: async (events) => {
         await Promise.all([intents.saved(), outbox.saveMarks()]);
@@ -80,7 +87,13 @@ class KeptPrefix {
   /** @param {Expired[]} expired */
   async dropExpired(expired) {
     const { position } = this.subscription;
-    await this.#client.replica.dropExpired(this, expired);
+    const news = expired.filter(({ source, upToVersion }) => this.#expired.get(source) !== upToVersion);
+    if (news.length > 0) await this.#client.replica.dropExpired(this, news);
+    for (const { source, upToVersion } of news) this.#expired.set(source, upToVersion);
+    // Finding the oldest event reads the whole prefix, which pays only if it may shorten a long answer.
+    if (expired.length < LIMITS.pageEvents || Date.now() - this.#scannedAt < OLDEST_SCAN_INTERVAL_MS) return;
+    this.#scannedAt = Date.now();
+    this.#expired.clear();
     this.oldestPosition = Math.min(position + 1, await this.#client.store.replica.oldestPosition(this.scope));
   }
 

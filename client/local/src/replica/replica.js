@@ -2,6 +2,7 @@
 import { getOrCreate } from '../collections.js';
 import { LIMITS } from '../limits.js';
 import { TaskQueue } from '../task-queue.js';
+import { isUnder } from './scope.js';
 /** @import { Client } from '../client.js' */
 /** @import { Expired } from '../sync/subscription.js' */
 /** @import { Scope } from './scope.js' */
@@ -38,6 +39,9 @@ class Replica {
   constructor(client) {
     this.#client = client;
     for (const type of ['reset', 'rebase']) client.tab.on(type, () => this.#pending.clear());
+    client.tab.on('withdrawn', ({ readable }) => {
+      for (const writer of this.#pending.keys()) if (!isUnder(readable, writer.scope.name)) this.cancel(writer);
+    });
   }
 
   /** Runs at every start, because a released tab may have written caches since the last. */

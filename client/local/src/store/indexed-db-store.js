@@ -65,9 +65,13 @@ class IndexedDbBackend {
   async #connect() {
     const request = globalThis.indexedDB.open(this.#name, 1);
     request.onupgradeneeded = () => {
+      const tx = /** @type {IDBTransaction} */ (request.transaction);
+      if (this.#resumed) return tx.abort();
+      this.#transactions.add(tx);
+      tx.oncomplete = tx.onabort = () => this.#transactions.delete(tx);
       if (this.#instance === undefined) return createObjectStores(request.result);
       this.#lose('it was deleted: reload the page');
-      request.transaction?.abort();
+      tx.abort();
     };
     const opening = resultOf(request);
     /** @type {IDBDatabase | undefined} */

@@ -1,7 +1,9 @@
 import { utf8Length } from '../encoding.js';
 import { asVarveError, plainError, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
+import { writablePrefixes } from '../login/grants.js';
 import { isWholeUnit, unitsOf } from '../outbox/entries.js';
+import { isUnder } from '../replica/scope.js';
 import { Wakeup } from '../waiting.js';
 import { Pace } from './pace.js';
 
@@ -9,6 +11,7 @@ import { Pace } from './pace.js';
 const REFUSED_RUN = new Set(['INVALID_ARGUMENT', 'PAYLOAD_TOO_LARGE', 'HTTP_413', 'ORIGIN_DIVERGED']);
 const NOT_OF_AN_EVENT = new Set(['clientId', 'bufferId', 'logIdentity', 'log']);
 
+const UNGRANTED = { code: 'PERMISSION_DENIED', status: 403, detail: 'this client has no grant or share to append to its source' };
 const SPLIT_UNIT = { code: 'INVALID_ARGUMENT', detail: 'a tab of an earlier release has rejected or discarded part of its unit' };
 
 const pendingUnits = (run) => unitsOf(run.filter(({ state }) => state === 'pending'));
@@ -172,6 +175,17 @@ class PushLoop {
     const ofSource = isDenied && !problem.field?.endsWith('.type');
     const refused = pendingUnits(batch).filter((unit) => unit.some((entry) => entry.seq === seq || (ofSource && entry.source === source)));
     if (refused.length > 0) await this.#host.rejections.reject(refused, problem);
+    // So would the other sources of a withdrawn project, unless a verdict may yet share them.
+    const rest = pendingUnits(batch).filter((unit) => !refused.flat().includes(unit[0]));
+    if (!ofSource || rest.length === 0 || this.#awaitsVerdict(batch.at(-1))) return;
+    const { grants, rejections } = this.#host;
+    const writable = await grants.fetch().then(() => writablePrefixes(grants.state), () => ['']);
+    const denied = rest.filter((unit) => unit.some((entry) => !entry.intent && !isUnder(writable, entry.source)));
+    if (denied.length > 0 && !this.#signal.aborted) await rejections.reject(denied, UNGRANTED);
+  }
+
+  #awaitsVerdict({ bufferId, seq }) {
+    return [...this.#host.intents.records.values()].some((intent) => intent.state === 'pending' && (intent.bufferId === bufferId ? intent.seq < seq : intent.position !== undefined));
   }
 
   /** Everything of the buffer up to that number has landed. */
@@ -200,6 +214,7 @@ class PushLoop {
     const events = batch.map(({ seq, state, body }) =>
       state !== 'pending' ? `{"clientSeq":${seq},"void":true}` : `{"clientSeq":${seq},${body.slice(1)}`,
     );
+    const mayBeShared = batch[0].unit !== undefined && this.#awaitsVerdict(batch[0]);
     const envelope = JSON.stringify({ logIdentity, clientId, bufferId });
     try {
       const body = `${envelope.slice(0, -1)},"events":[${events.join(',')}]}`;
@@ -208,6 +223,10 @@ class PushLoop {
         await this.#rotate(bufferId, Math.max(sent, batch[0].seq - 1), `the log had number ${reply.uncomparedThrough} of this buffer before it was sent: the store was copied, or restored from a backup`);
       } else await this.#landed(bufferId, reply, batch);
     } catch (error) {
+      // The gateway defers a denial only for the first event of a run, and a unit cannot be cut there.
+      if (mayBeShared && error.code === 'PERMISSION_DENIED' && error.clientSeq < batch[0].seq + batch[0].unit.size) {
+        throw new VarveError('UNAVAILABLE', `a unit waits for the verdict on an earlier intent: ${error.detail}`, { retryAfterMs: 1000 });
+      }
       if (!(await this.#settle(bufferId, batch, error))) throw error;
     }
   }

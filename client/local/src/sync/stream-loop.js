@@ -16,6 +16,7 @@ class StreamLoop {
   #tabs = new Map(); // tab → Map id of a scope → position
   #streaming = []; // the sources of the stream now
   #cursor = 0; // everything up to here was published for all of them
+  #recent = []; // the last chunks up to the cursor, for scopes that join a little behind it
   #connection = null;
   #restreaming = null;
   #refused = ''; // the sources of the last stream, if it was refused for one of them
@@ -54,6 +55,7 @@ class StreamLoop {
   forget() {
     this.#tabs.clear();
     this.#cursor = 0;
+    this.#recent = [];
     this.#changed();
   }
 
@@ -72,9 +74,12 @@ class StreamLoop {
   }
 
   #changed() {
-    // A scope within a streamed list joins at once, before the cursor passes it.
+    // A scope within a streamed list joins at once.
     const wanted = this.#wanted();
-    if (this.#serves(wanted)) this.#streaming = wanted.sources;
+    if (this.#serves(wanted, this.#recent[0]?.from)) {
+      this.#streaming = wanted.sources;
+      if (wanted.after < this.#cursor) this.#deliver({ ...this.#recent.at(-1), from: wanted.after, events: this.#recent.flatMap(({ events }) => events) });
+    }
     clearTimeout(this.#restreaming);
     // Until the stream opens, this timer may be all that keeps Node.js running.
     this.#restreaming = setTimeout(() => {
@@ -84,8 +89,8 @@ class StreamLoop {
   }
 
   /** Behind the cursor is a tab that was away: it gets what it missed with everybody. */
-  #serves({ roots, after }) {
-    return after >= this.#cursor && JSON.stringify(roots) === JSON.stringify(outermost(this.#streaming));
+  #serves({ roots, after }, oldest = this.#cursor) {
+    return after >= oldest && JSON.stringify(roots) === JSON.stringify(outermost(this.#streaming));
   }
 
   #wanted() {
@@ -154,6 +159,7 @@ class StreamLoop {
     try {
       this.#streaming = sources;
       this.#cursor = this.#wanted().after;
+      this.#recent = [];
       const { gateway, sent } = this.#host;
       const { selection, parts } = streamParameters(outermost(sources));
       const open = ({ grants }) => {
@@ -223,12 +229,18 @@ class StreamLoop {
     if (to === 0) return;
     const from = this.#cursor;
     this.#cursor = Math.max(this.#cursor, to);
+    const pulled = { logIdentity, from, to: this.#cursor, events, caughtUp, at: Date.now() };
+    this.#recent = [...this.#recent.slice(-LIMITS.recentChunks).filter(({ at }) => pulled.at - at < LIMITS.recentMs), pulled];
+    this.#deliver(pulled);
+  }
+
+  #deliver(pulled) {
     for (const sources of this.#tabs.values()) {
       for (const source of this.#streaming) {
         if (sources.has(source)) sources.set(source, Math.max(sources.get(source), this.#cursor));
       }
     }
-    this.#host.tab.publish({ t: 'pulled', logIdentity, sources: this.#streaming, from, to, events, caughtUp });
+    this.#host.tab.publish({ t: 'pulled', sources: this.#streaming, ...pulled });
   }
 
   /** The gateway said how it goes on. */

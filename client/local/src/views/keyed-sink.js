@@ -71,7 +71,7 @@ class KeyedSink {
       add: (events) => rows.push(...events),
       finish: async (position, isCurrent) => {
         await this.#view.loaded(position, isCurrent, () => this.#replace(rows));
-        this.#saveAll();
+        if (isCurrent()) this.#saveAll();
       },
     };
   }
@@ -108,10 +108,11 @@ class KeyedSink {
   }
 
   writeFailed() {
-    this.#isAhead = true;
+    // A closed view does not learn of restores and withdrawals.
+    if (!this.#view.subscription.isClosed) this.#saveAll(false);
   }
 
-  #saveAll() {
+  #saveAll(isUrgent = true) {
     const { replica, store, connection } = this.#client;
     this.#isAhead = true;
     replica.replace(this, () => {
@@ -121,11 +122,11 @@ class KeyedSink {
       const [rows, snapshot] = [this.fold.rows(this.scope), store.replica.snapshot(logIdentity, this.scope)];
       this.#isAhead = false;
       return async () => {
-        for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!this.#view.isLoaded || !(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return this.#saveAll();
+        for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!this.#view.isLoaded || !(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return this.writeFailed();
         if (await snapshot.finish(shownAt)) replica.stored(this, logIdentity, { to: shownAt });
-        else this.#saveAll();
+        else this.writeFailed();
       };
-    }, true);
+    }, isUrgent);
   }
 
   get oldestPosition() {

@@ -69,7 +69,7 @@ class ReducerSink {
       },
       finish: async (position, isCurrent) => {
         await this.#view.loaded(position, isCurrent, () => this.#install(state, firstVersion ?? null));
-        this.#save(true);
+        if (isCurrent()) this.#save(true);
       },
     };
   }
@@ -98,14 +98,14 @@ class ReducerSink {
   #save(isUrgent) {
     const { replica, store, connection, intents } = this.#client;
     const { cacheAs } = this.#options;
+    // Other intents must still show in views of the replica, which lacks their events.
+    intents.cached((intent) => intent.forgotten === true && this.scope.selects(intent), this.#view.shownAt);
+    if (cacheAs === undefined) return replica.flushSoon();
     replica.replace(this, () => {
       if (this.#isTainted || !this.#view.isLoaded) return undefined;
       const { logIdentity } = connection;
       const reduced = { position: this.#view.shownAt, state: this.fold.base, firstVersion: this.#firstVersion };
-      return async () => {
-        if (cacheAs !== undefined) await store.reducers.save(logIdentity, this.scope, cacheAs, reduced);
-        intents.cached(this.scope.selects, reduced.position);
-      };
+      return () => store.reducers.save(logIdentity, this.scope, cacheAs, reduced);
     }, isUrgent);
   }
 
