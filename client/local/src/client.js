@@ -80,6 +80,7 @@ class Client {
   }
 
   async start() {
+    this.store.onScrubError = (error) => this.status.storeFailed(error);
     if (this.options.insecure) this.status.notify(this.options.insecure);
     else {
       this.replica.migrate();

@@ -38,4 +38,7 @@ function asVarveError(error, code, detail) {
 /** Whether it is a source that the gateway refuses to read, and not this client, nor for now. */
 const refusesSource = (error) => error?.code === 'PERMISSION_DENIED' || error?.status === 400;
 
-export { invalid, closedError, plainError, asVarveError, refusesSource };
+/** A rejection handler that runs the fallback if the store is full. */
+const ifFull = (fallback) => (error) => (error.code === 'QUOTA_EXCEEDED' ? fallback() : Promise.reject(error));
+
+export { ifFull, invalid, closedError, plainError, asVarveError, refusesSource };

@@ -17,6 +17,19 @@ const copySources = (now, before, changed) =>
   new Map([...now].map(([source, keys]) => [source, (changed?.has(source) === false && before.get(source)) || new Map(keys)]));
 
 /**
+ * Another tab can close the client at any time, and an exception in `subscribe` would unmount the application.
+ * @param {() => any} open
+ */
+function unlessClosed(open) {
+  try {
+    return open();
+  } catch (/** @type {any} */ error) {
+    if (error.code !== 'CLOSED') throw error;
+    return undefined;
+  }
+}
+
+/**
  * A source or list as React's external store. It is open only while React is subscribed, so a render that is thrown
  * away opens nothing.
  * @param {() => any} open returns undefined if there is no `varve`
@@ -43,7 +56,8 @@ function storeOf(open, initial, copy) {
     snapshot: () => snapshot,
     /** @param {() => void} tell */
     subscribe(tell) {
-      const opened = (view = open());
+      const opened = (view = unlessClosed(open));
+      if (opened === undefined) return subscribeToNothing();
       let [state, isReady] = [initial, false];
       /** @type {Set<string> | undefined} since the last copy; undefined: anything may have */
       let changed;
@@ -145,7 +159,8 @@ export function useGrants(varve) {
     let last = NO_GRANTS;
     /** @param {() => void} tell */
     const subscribe = (tell) => {
-      const grants = varve.grants();
+      const grants = unlessClosed(varve.grants);
+      if (grants === undefined) return subscribeToNothing();
       const update = () => {
         last = { state: grants.state, error: grants.error, ready: true };
         tell();

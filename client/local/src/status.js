@@ -69,11 +69,11 @@ class Status {
   });
 
   #compute() {
-    const { outbox: { counts }, options: { insecure }, appends, sync, subscriptions, verdicts, keep, grants, connection } = this.#client;
+    const { outbox: { counts }, options: { insecure }, appends, sync, subscriptions, verdicts, keep, grants, login, connection } = this.#client;
     const readError = [...subscriptions.all, verdicts, keep].find(({ error }) => error)?.error;
     // A released gateway answers 404, and syncs all the same.
     const grantsError = grants.isFollowed && grants.error?.status !== 404 ? grants.error : undefined;
-    const error = plainError(insecure ?? appends.error ?? sync.state.error ?? readError ?? this.#report ?? grantsError);
+    const error = plainError(insecure ?? login.error ?? appends.error ?? sync.state.error ?? readError ?? this.#report ?? grantsError);
     const isBusy = counts.pending + counts.void > 0 || !sync.state.started || !sync.state.idle || sync.state.error !== undefined;
     let state = 'online';
     if (insecure) state = 'insecure-context';

@@ -157,7 +157,7 @@ describe('each view equals the model', { concurrency: 8 }, () => {
   for (const seed of (process.env.VARVE_SEEDS ?? '1,2,3,4,5,6').split(',')) test(`VARVE_SEEDS=${seed}`, () => run(library, Number(seed)));
 
   for (const [bug, right, wrong, message] of [
-    ['a view omits sent events', '...outbox.all, ...stored.sent', '...outbox.all', /^opened offline/],
+    ['a view omits sent events', 'addAll(stored.sent)', 'addAll([])', /^opened offline/],
     ['an append shows late', 'drafts: ready?.map(', 'drafts: ready?.slice(1).map(', /^inside append/],
   ]) {
     test(`but not if ${bug}`, async () => {

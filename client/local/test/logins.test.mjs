@@ -33,3 +33,15 @@ for (const [problem, old] of Object.entries({ 'has expired': login(-1, 'p/'), 'i
     assert.deepEqual([gateway.head, second.status.leader], [1, true]);
   });
 }
+
+scenario("a sign-out empties the other tabs' views, and shows in their status", async (gateway, open) => {
+  gateway.append({ source: 's', ...EVENT });
+  const tab = browserOf(memoryStore());
+  const [first, second] = [await open('a', tab()), await open('a', tab())];
+  const [source, seen] = [first.source('s'), {}];
+  await source.ready;
+  source.onChange(({ state }) => (seen.size = state.size));
+  first.onStatus(({ error }) => (seen.code = error?.code));
+  await second.signOut();
+  await eventually('both listeners are called', () => seen.size === 0 && seen.code === 'SIGNED_OUT');
+});

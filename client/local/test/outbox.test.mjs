@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { MemoryBackend } from '../src/store/memory-store.js';
-import { customStore, memoryStore } from '../target/varve-local.js';
+import { customStore, memoryStore, VarveError } from '../target/varve-local.js';
 import { eventually } from './fake-gateway.mjs';
 import { OFFLINE, scenario } from './scenario.mjs';
 
@@ -100,6 +100,38 @@ scenario('an undecided whenRejected does not hold up signOut', async (gateway, o
   await eventually('it is rejected', () => varve.status.rejected === 1);
   await varve.signOut({ discardUnsent: true });
   assert.equal(gateway.tokens.size, 0);
+});
+
+/** A store that accepts only deletions while `isFull` holds for its tables. */
+function storeWithQuota(isFull) {
+  const backend = new MemoryBackend();
+  backend.commit = async (writes) => {
+    if (isFull((name) => backend.table(name).records.size) && writes.some((write) => write.length > 3)) throw new VarveError('QUOTA_EXCEEDED', 'full');
+  };
+  return customStore(() => backend);
+}
+
+scenario('a full store opens, and sending frees it', async (gateway, open) => {
+  let isFull = false;
+  const options = { store: storeWithQuota(() => isFull), token: () => `e30.${btoa('{"sub":"user"}')}.x` };
+  const first = await open('a', options);
+  await eventually('online', () => first.status.state === 'online');
+  first.simulateOffline(true);
+  await Promise.all([first.append([set('s', 1)]), first.intend({ type: 'T', data: 2 })]);
+  isFull = true;
+  await assert.rejects(first.append([set('s', 3)]), { code: 'QUOTA_EXCEEDED' });
+  await first.close();
+  await (await open('a', options)).drained();
+  assert.deepEqual([committed(gateway), (await options.store.load()).entries], [[1, 2], []]);
+});
+
+scenario('online, the replica makes space for an append', async (gateway, open) => {
+  gateway.append(set('kept/1', 1));
+  const varve = await open('a', { keep: ['kept/'], store: storeWithQuota((size) => size('rows') + size('entries') > 1) });
+  await eventually('online', () => varve.status.state === 'online');
+  await varve.append([set('s', 2)]);
+  await varve.drained();
+  assert.deepEqual(committed(gateway), [1, 2]);
 });
 
 scenario('uploading reads each buffered event a few times', async (gateway, open) => {

@@ -111,6 +111,16 @@ rendering('an append renders before its event handler returns, as a controlled i
   assert.equal(element.textContent, 'true ab');
 });
 
+rendering('hooks are empty after a sign-out, and can still mount', async ({ varve, render, shows }) => {
+  await varve.append([{ source: 's', type: 'T', key: 'k' }]);
+  render(() => `${useSource(varve, 's').state.size}`);
+  await shows('1');
+  await varve.signOut({ discardUnsent: true });
+  await shows('0');
+  render(() => `${useList(varve, 's').ready} ${usePrefixes(varve).length}`);
+  await shows('false 0');
+});
+
 rendering('hooks follow shares and rejections', async ({ gateway, varve, render, shows }) => {
   gateway.granted = [];
   render(() => `${usePrefixes(varve, 'p/').map(({ prefix }) => prefix)} ${useRejected(varve).length}`);

@@ -96,20 +96,34 @@ scenario('a list across kept shares follows them, without an error', async (gate
   await shows('p/1/a');
 });
 
-scenario('kept prefixes request nothing while offline', async (gateway, open) => {
+for (const missed of [10, 30_000]) {
+  scenario(`many kept prefixes fetch ${missed} missed events ${missed > 10 ? 'in pages' : 'through one stream'}`, async (gateway, open) => {
+    gateway.granted = [];
+    gateway.setShares(...Array.from({ length: 20 }, (_, n) => `p/${n}/`));
+    const first = await open('a', { keep: 'all' });
+    await online(first);
+    await first.close();
+    for (let position = 1; position <= missed; position++) gateway.events.push({ position, ...set(`p/${position % 10}/a`, position) });
+    gateway.requests = [];
+    const second = await open('a', { keep: 'all' });
+    await online(second);
+    second.simulateOffline(true);
+    assert.equal((await firstState(second.source('p/0/a'))).get('k').data, missed);
+    assert.equal(gateway.requests.some(({ path, parameters }) => path === '/v1/events' && parameters.prefix), missed > 10);
+  });
+}
+
+scenario('kept prefixes wait while a few of them retry, and need no stream', async (gateway, open, root) => {
   gateway.granted = [];
   gateway.setShares(...Array.from({ length: 50 }, (_, n) => `p/${n}/`));
-  const first = await open('a', { keep: 'all' });
-  await online(first);
-  await first.close();
-  Object.assign(gateway, { requests: [], fault: ({ path }) => !path.includes('identity') && 'cut-before' });
-  const second = await open('a', { keep: 'all' });
-  await eventually('offline', () => second.status.state === 'offline');
-  gateway.requests = [];
-  await eventually('ten retries', () => gateway.requests.filter(({ path }) => path === '/v1/origin').length >= 10);
-  assert.ok(gateway.requests.filter(({ parameters }) => parameters.prefix).length <= 3, 'only those in flight');
-  gateway.fault = () => null;
-  await online(second);
+  gateway.append(set('p/9/a', 'last'));
+  gateway.fault = ({ path }) => /latest|stream/.test(path) && 'cut-before';
+  await open('a', { keep: 'all' });
+  const requested = () => gateway.requests.filter(({ path }) => path === '/v1/latest').map(({ parameters }) => parameters.under);
+  await eventually('50 requests', () => requested().length >= 50);
+  assert.ok(new Set(requested()).size < 10);
+  gateway.fault = ({ path }) => path === '/v1/stream' && 'cut-before';
+  await stored(root, /"last"/);
 });
 
 scenario('a list that was closed while it was saved writes nothing into a restored log', async (gateway, open) => {

@@ -16,11 +16,7 @@ export function storeContract(test, place) {
   const event = (key, position, more = {}) => ({ source: 's', type: 'T', key, position, ...more });
   const L = 'log-1';
   const S = new Scope('s');
-  const snapshot = async (store, scope, asOf, events) => {
-    const writer = store.replica.snapshot(L, scope);
-    await writer.add(events);
-    await writer.finish(asOf);
-  };
+  const snapshot = (store, scope, asOf, events) => store.replica.save(L, scope, asOf, events);
   const stateOf = async (store, scope = S) => {
     const { position, rows } = await store.replica.read(scope);
     return [Math.max(position, -1), rows];
@@ -239,7 +235,7 @@ export function storeContract(test, place) {
     await snapshot(store, S, 2, []);
     await retire(store, 6);
     equal([(await store.load()).entries, await kept()], [[], [[1, 2], [1, 2]]]);
-    await store.replica.apply(L, [{ scope: S, from: 2, to: 4, events: [] }]);
+    await store.replica.apply(L, [{ scope: S, from: 2, to: 4, events: [event('k1', 3)] }]);
     await store.reducers.save(L, S, 'sum', { position: 6, state: 3 });
     equal(await kept(), [[2], []]);
   });

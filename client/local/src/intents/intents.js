@@ -192,7 +192,7 @@ class Intents {
       this.#unsaved = this.#unsaved.slice(changes.length);
       this.#sinceAsked?.push(() => applyIntentChanges(this.#records, changes));
       this.#host.tab.post({ t: 'intents', changes });
-      if (changes.some(([, fields]) => fields?.body === null)) await this.#host.store.scrub();
+      if (changes.some(([, fields]) => fields?.body === null)) this.#host.store.scrubSoon();
     };
     this.#saving = this.#saving.then(save, save);
     return this.#saving;

@@ -1,4 +1,5 @@
 // @ts-check
+import { ifFull } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { Scope } from '../replica/scope.js';
 import { Wakeup } from '../waiting.js';
@@ -80,7 +81,7 @@ class Verdicts {
       const isOfOtherLog = (this.#intents.records.get(id)?.log ?? log) !== log;
       return [id, { log, position: known.get(seq), ...(isOfOtherLog && { seenAt: null }) }];
     }));
-    await this.#intents.saved();
+    await this.#intents.saved().catch(ifFull(() => {}));
   }
 
   /**

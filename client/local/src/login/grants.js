@@ -124,6 +124,7 @@ class Grants {
     if (first.includes('')) return;
     // Another tab may have an older login, so only the leader deletes.
     const { leads } = sync;
+    if (leads) replica.migrate();
     if (leads) await replica.flush(({ scope }) => !isUnder(first, scope.name));
     const stored = leads ? (await store.replica.coverage([new Scope('', true)])).scopes : [];
     const suspects = [...stored, ...views.all.filter(({ hasLogState }) => hasLogState).map(({ scope }) => scope)].filter(({ name }) => !isUnder(first, name));

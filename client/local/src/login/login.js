@@ -20,6 +20,8 @@ class Login {
   /** @type {unknown} the last token that the gateway did not accept */
   #invalid;
   #offeredAt = 0;
+  /** @type {VarveError | undefined} why this tab was closed */
+  error;
 
   /** @param {Client} client */
   constructor(client) {
@@ -42,8 +44,15 @@ class Login {
   /** @param {VarveError} error */
   #closeWith(error) {
     if (this.#client.isClosing) return;
-    this.#client.close();
+    this.error = error;
+    this.#client.status.changed();
+    this.#close();
     this.#client.status.notify(error);
+  }
+
+  #close() {
+    for (const view of this.#client.views.all) view.clear();
+    return this.#client.close();
   }
 
   /** @param {{code: string} | null | undefined} error of the leader's push or stream */
@@ -86,7 +95,7 @@ class Login {
     if (pending + rejected > 0 && !discardUnsent) throw unsentError(pending + rejected);
     client.tab.post({ t: 'signed-out' });
     // Close first, or a request in flight would sign in again.
-    await client.close();
+    await this.#close();
     await client.gateway.signOut();
     await client.options.onSignOut?.(discardUnsent);
   }

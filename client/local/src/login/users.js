@@ -122,6 +122,8 @@ class Users {
     // An earlier release did not note whose the store is.
     const unlisted = login !== undefined && !known.some((user) => isOurs(user) || user.slot === '');
     const taken = unlisted && (await this.#root.buffer()).logIdentity !== null && (await isAnothers());
+    const listed = known.find((user) => isOurs(user) && user.login !== undefined && (label === undefined || user.label === label));
+    if (listed !== undefined) return listed;
     const own = `user-${uuid()}`;
     const all = await this.#root.setUsers((users) => {
       const found = users.find(isOurs);

@@ -1,5 +1,5 @@
 // @ts-check
-import { asVarveError, invalid, VarveError } from '../errors.js';
+import { asVarveError, ifFull, invalid, VarveError } from '../errors.js';
 import { eventBody, name } from '../events/event-body.js';
 import { parseEvents, seenEvent } from '../events/numbers.js';
 import { intentBody } from '../intents/intent-body.js';
@@ -7,7 +7,7 @@ import { LIMITS } from '../limits.js';
 import { asUnit, pushedBytes } from './entries.js';
 import { FIRST_DRAFT_ORDER } from './own-event.js';
 /** @import { Client } from '../client.js' */
-/** @import { NewEntry } from './entries.js' */
+/** @import { Entry, NewEntry } from './entries.js' */
 /** @import { Own } from './own-event.js' */
 
 /**
@@ -125,10 +125,13 @@ class Appends {
     const { store, tab, status, options: { places, users } } = this.#client;
     const read = await Promise.all(units.map(({ entries }) => entries.catch(() => [])));
     const gateways = places.mark;
+    /** @type {Entry[]} */
     let entries;
     try {
       if (users?.followsToken) await users.confirm();
-      entries = await store.append(read.flat().map((entry) => ({ ...entry, ...(gateways && { gateways }) })));
+      const append = () => store.append(read.flat().map((entry) => ({ ...entry, ...(gateways && { gateways }) })));
+      // Own work cannot be downloaded again. Offline, neither can the replica.
+      entries = await append().catch(ifFull(() => (status.isOffline ? append() : store.replica.clear().then(append))));
     } catch (cause) {
       this.#removeDrafts(units);
       const error = (this.error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored'));

@@ -1,5 +1,5 @@
 // @ts-check
-import { isUnder, rowKey } from '../replica/scope.js';
+import { rowKey } from '../replica/scope.js';
 import { afterPush, committedAt, supersedes } from './entries.js';
 import { ownEntry, sameEvent } from './own-event.js';
 /** @import { Client } from '../client.js' */
@@ -43,7 +43,6 @@ class Outbox {
     tab.on('marked', ({ bufferId, marks }) => {
       if (bufferId === this.bufferId) for (const [seq, fields] of marks) this.#applyMark(seq, fields);
     });
-    tab.on('withdrawn', ({ readable }) => this.retired(this.all.filter(({ entry }) => entry.state === 'landed' && !entry.intent && !isUnder(readable, entry.source))));
     tab.on('reset', () => this.reload());
     tab.on('reload', ({ unlanded }) => {
       if (unlanded) this.#lastPush = undefined;

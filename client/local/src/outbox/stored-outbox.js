@@ -1,4 +1,5 @@
 // @ts-check
+import { ifFull } from '../errors.js';
 import { changedIntent, intentRecord } from '../intents/intent-record.js';
 import { uuid } from '../login/identity.js';
 import { rowKey } from '../replica/scope.js';
@@ -157,19 +158,21 @@ class StoredOutbox {
       const before = buffer.sent ?? buffer.nextSeq - 1;
       if (buffer.sent !== Math.max(seq, before)) tx.put('meta', 'buffer', { ...buffer, sent: Math.max(seq, before) });
       return before;
-    });
+    }).catch(ifFull(() => seq));
   }
 
   /** @type {(bufferId: string, through: number, positions: [number, number][], head: number, acknowledged?: Acknowledged) => Promise<unknown>} */
   landed(bufferId, through, positions, head, acknowledged) {
     const known = new Map(positions);
-    return this.#inBuffer(bufferId, 'cache', (tx) => visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
+    const record = (isFull = false) => this.#inBuffer(bufferId, 'cache', (tx) => visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
       if (entry.seq > through) return false;
       const pushed = afterPush(entry, known, head);
-      if (entry.state === 'void') tx.delete('entries', seqKey(entry.seq));
-      else if (pushed !== entry) putEntry(tx, pushed);
+      if (entry.state === 'void' || (isFull && pushed.state === 'landed')) tx.delete('entries', seqKey(entry.seq));
+      else if (pushed !== entry && !isFull) putEntry(tx, pushed);
       return entry.seq < through;
     }));
+    // Sending must free a full store, which can only delete.
+    return record().catch(ifFull(() => record(true)));
   }
 
   /**

@@ -8,7 +8,10 @@ import { isUnder, outermost, Scope } from './scope.js';
 /** @import { Client } from '../client.js' */
 /** @import { VarveError } from '../errors.js' */
 /** @import { Expired, Sink } from '../sync/subscription.js' */
+/** @import { Coverage } from './coverage.js' */
 
+/** More prefixes than this catch up through one stream, which is not compressed, instead of a request each. */
+const MAX_PAGED_PREFIXES = 10;
 const OLDEST_SCAN_INTERVAL_MS = 3_600_000;
 
 /**
@@ -29,21 +32,22 @@ class KeptPrefix {
   /**
    * @param {Client} client
    * @param {string} prefix
+   * @param {boolean} viaStream whether the stream brings what it has missed
    */
-  constructor(client, prefix) {
+  constructor(client, prefix, viaStream) {
     this.#client = client;
     this.#backoff = client.connection.backoff();
     this.scope = new Scope(prefix, true);
     this.subscription = new Subscription(client, this);
-    this.#resume();
+    this.#resume(viaStream);
   }
 
-  async #resume() {
-    const { replica, store, status } = this.#client;
+  async #resume(viaStream = false) {
+    const { replica, keep, status } = this.#client;
     const resume = this.subscription.pause();
     await replica.settled(this.scope);
     try {
-      resume((await store.replica.coverage([])).of(this.scope));
+      resume((await keep.coverage()).of(this.scope), 0, viaStream);
     } catch (error) {
       this.subscription.error = plainError(error);
       status.changed();
@@ -82,6 +86,7 @@ class KeptPrefix {
   /** @type {Sink['apply']} */
   apply(events, from, to) {
     this.#client.replica.append(this, from, to, events);
+    if (this.subscription.isLive) this.#client.keep.streamed(events.length);
   }
 
   /** @param {Expired[]} expired */
@@ -110,6 +115,9 @@ class Keep {
   #client;
   /** @type {Map<string, KeptPrefix>} */
   #kept = new Map();
+  /** @type {Promise<Coverage> | undefined} */
+  #reading;
+  #backlog = 0;
   /** @type {VarveError | undefined} */
   error;
 
@@ -127,6 +135,22 @@ class Keep {
   /** Whether the prefixes to sync are still unknown. */
   get isWaiting() {
     return this.prefixes.length > 0 && !this.#client.grants.hasAnswer;
+  }
+
+  /** One read for all prefixes that start together. */
+  coverage() {
+    return (this.#reading ??= this.#client.store.replica.coverage([]).finally(() => (this.#reading = undefined)));
+  }
+
+  /**
+   * Switches to pages if the stream's backlog is long: it has no backpressure, and holds up the open views.
+   * @param {number} count of events
+   */
+  streamed(count) {
+    this.#backlog = this.#client.sync.state.idle ? 0 : this.#backlog + count;
+    if (this.#backlog < LIMITS.listReplay) return;
+    this.#backlog = 0;
+    this.#client.subscriptions.catchUp([...this.#kept.values()].map(({ subscription }) => subscription));
   }
 
   /**
@@ -157,7 +181,7 @@ class Keep {
       kept.close();
       this.#kept.delete(id);
     }
-    for (const id of wanted) getOrCreate(this.#kept, id, () => new KeptPrefix(this.#client, Scope.of(id).name));
+    for (const id of wanted) getOrCreate(this.#kept, id, () => new KeptPrefix(this.#client, Scope.of(id).name, sync.leads && wanted.size > MAX_PAGED_PREFIXES));
     status.changed();
   }
 }

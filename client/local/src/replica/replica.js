@@ -1,5 +1,6 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
+import { ifFull } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { TaskQueue } from '../task-queue.js';
 import { isUnder } from './scope.js';
@@ -33,7 +34,8 @@ class Replica {
   #timer;
   /** @type {any} */
   #idleTimer;
-  #migrated = Promise.resolve();
+  /** @type {Promise<void> | undefined} */
+  #migrated;
 
   /** @param {Client} client */
   constructor(client) {
@@ -41,17 +43,21 @@ class Replica {
     for (const type of ['reset', 'rebase']) client.tab.on(type, () => this.#pending.clear());
     client.tab.on('withdrawn', ({ readable }) => {
       for (const writer of this.#pending.keys()) if (!isUnder(readable, writer.scope.name)) this.cancel(writer);
+      const committed = client.outbox.all.filter(({ entry }) => entry.state === 'landed' && !isUnder(readable, entry.source));
+      client.outbox.retired(committed);
+      this.run(() => client.store.replica.retire(committed, () => false));
     });
   }
 
-  /** Runs at every start, because a released tab may have written caches since the last. */
+  /** Runs at every start and before a withdrawal, because a released tab may have written caches since. */
   migrate() {
     const { store } = this.#client;
-    this.#migrated = this.run(async () => {
+    const migrated = this.run(async () => {
       let count = 0;
       while (await store.replica.migrateCache()) count++;
-      if (count > 0) await store.scrub();
+      if (count > 0) store.scrubSoon();
     });
+    this.#migrated ??= migrated;
   }
 
   /**
@@ -120,9 +126,9 @@ class Replica {
       if (signal.aborted) return;
       // An entry whose copy is about to arrive stays in the outbox, from where it can be resent after a restore.
       const committed = outbox.counts.landed === 0 ? [] : outbox.all.filter((own) => own.entry.state === 'landed' && !subscriptions.awaits(own));
-      await this.#write([...this.#pending].filter(([writer, write]) => isDue(writer, write)));
+      await this.#write([...this.#pending].filter(([writer, write]) => isDue(writer, write))).catch((error) => this.#client.status.storeFailed(error));
       if (committed.length === 0) return;
-      await store.replica.retire(committed, (source) => !grants.isWriteOnly(source));
+      await store.replica.retire(committed, (source) => !grants.isWriteOnly(source)).catch(ifFull(() => store.replica.retire(committed, () => false)));
       outbox.retired(committed);
     });
   }

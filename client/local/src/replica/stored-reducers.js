@@ -107,8 +107,8 @@ class StoredReducers {
 
   /** @type {(source: string, position: number) => Promise<void>} */
   async reset(source, position) {
-    if (await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position))) await this.#store.scrub();
+    if (await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position))) this.#store.scrubSoon();
   }
 }
 
-export { putReduced, resetReducers, keepForReducers, StoredReducers };
+export { resetReducers, keepForReducers, StoredReducers };

@@ -1,11 +1,12 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
 import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
+import { LIMITS } from '../limits.js';
 import { committedAt } from '../outbox/entries.js';
 import { deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from '../store/tables.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
 import { isUnder, rowKey, Scope } from './scope.js';
-import { keepForReducers, putReduced, resetReducers } from './stored-reducers.js';
+import { keepForReducers, resetReducers } from './stored-reducers.js';
 /** @import { Entry } from '../outbox/entries.js' */
 /** @import { OwnEntry } from '../outbox/own-event.js' */
 /** @import { Store } from '../store/store.js' */
@@ -39,8 +40,14 @@ const mergeRows = async (tx, coverage, events) => {
   return rows.some(Boolean);
 };
 
-/** @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope) => Promise<boolean>} */
-const dropCoveredSent = (tx, coverage, scope) => deleteRecords(tx, 'sent', scope.rowPrefix, (entry) => committedAt(entry) <= coverage.at(entry));
+/**
+ * By key, because the other sent events may be photos.
+ * @type {(tx: StoreTransaction, events: any[], position: number) => Promise<unknown>}
+ */
+const dropSentOf = (tx, events, position) => Promise.all(events.map(async (event) => {
+  const entry = await tx.get('sent', rowKey(event));
+  if (entry && (committedAt(entry) <= position || (event.bufferId === entry.bufferId && event.clientSeq >= entry.seq))) tx.delete('sent', rowKey(event));
+}));
 
 /**
  * Resolves with whether it deleted anything.
@@ -52,17 +59,6 @@ const applyNotice = async (tx, { source, data, position }) => {
   // A sent event has no version, and maybe only a bound on its position.
   const hadSent = await deleteRecords(tx, 'sent', `${source}\0`, (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })));
   return (await resetReducers(tx, source, position)) || hadRows || hadSent;
-};
-
-/**
- * Deletes the rows that a snapshot lacks, and marks its scope as complete. Resolves with whether it deleted any.
- * @type {(tx: StoreTransaction, coverage: Coverage, scope: Scope, asOf: number, positions: Set<number>) => Promise<boolean>}
- */
-const completeSnapshot = async (tx, coverage, scope, asOf, positions) => {
-  const deleted = await deleteRecords(tx, 'rows', scope.rowPrefix, (row) => scope.selects(row) && row.position <= asOf && !positions.has(row.position));
-  coverage.advance(scope, asOf);
-  coverage.save(tx);
-  return (await dropCoveredSent(tx, coverage, scope)) || deleted;
 };
 
 /**
@@ -130,12 +126,12 @@ class StoredReplica {
           hasErased = true;
         }
         coverage.advance(scope, to);
-        if (hasSent) await dropCoveredSent(tx, coverage, scope);
+        if (hasSent) await dropSentOf(tx, events, to);
       }
       coverage.save(tx);
       return gaps;
     });
-    if (hasErased) await this.#store.scrub();
+    if (hasErased) this.#store.scrubSoon();
     return skipped ?? [];
   }
 
@@ -171,23 +167,43 @@ class StoredReplica {
       }),
       /** @param {number} asOf */
       finish: async (asOf) => {
-        const isComplete = await step((tx, coverage) => completeSnapshot(tx, coverage, scope, asOf, positions));
-        if (hasRemoved) await this.#store.scrub();
+        const isComplete = await step(async (tx, coverage) => {
+          let deleted = await deleteRecords(tx, 'rows', scope.rowPrefix, (row) => scope.selects(row) && row.position <= asOf && !positions.has(row.position));
+          coverage.advance(scope, asOf);
+          coverage.save(tx);
+          await forEachRecord(tx, 'sent', scope.rowPrefix, (entry, key) => {
+            if (committedAt(entry) > coverage.at(entry)) return;
+            tx.delete('sent', key);
+            deleted ||= !positions.has(entry.position);
+          });
+          return deleted;
+        });
+        if (hasRemoved) this.#store.scrubSoon();
         return isComplete;
       },
     };
   }
 
+  /**
+   * Writes a snapshot that is in memory.
+   * @type {(logIdentity: string | null, scope: Scope, asOf: number, rows: any[]) => Promise<boolean>}
+   */
+  async save(logIdentity, scope, asOf, rows) {
+    const snapshot = this.snapshot(logIdentity, scope);
+    for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return false;
+    return snapshot.finish(asOf);
+  }
+
   /** @type {(logIdentity: string | null, notices: any[]) => Promise<void>} */
   async erase(logIdentity, notices) {
     const deleted = await this.inLog(logIdentity, (tx) => Promise.all(notices.map((notice) => applyNotice(tx, notice))));
-    if (deleted?.includes(true)) await this.#store.scrub();
+    if (deleted?.includes(true)) this.#store.scrubSoon();
   }
 
   /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */
   async dropExpired(logIdentity, expired) {
     const deleted = await this.inLog(logIdentity, (tx) => Promise.all(expired.map((gone) => deleteRecords(tx, 'rows', `${gone.source}\0`, isRemovedBy(gone)))));
-    if (deleted?.includes(true)) await this.#store.scrub();
+    if (deleted?.includes(true)) this.#store.scrubSoon();
   }
 
   /**
@@ -203,6 +219,7 @@ class StoredReplica {
         tx.delete('entries', seqKey(own.entry.seq));
         if (isShown(own.entry.source)) getOrCreate(bySource, own.entry.source, () => []).push(own);
       }
+      if (bySource.size === 0) return;
       const coverage = await Coverage.read(tx, [...bySource.keys()].map((source) => new Scope(source)));
       await Promise.all([...bySource].map(async ([source, all]) => {
         const ahead = new Map(all.filter(({ event, at }) => event.key !== undefined && at > coverage.at(event)).map((own) => [rowKey(own.event), own]));
@@ -235,7 +252,7 @@ class StoredReplica {
       }
       coverage.save(tx);
     });
-    await this.#store.scrub();
+    this.#store.scrubSoon();
   }
 
   /** @returns {Promise<void>} */
@@ -247,23 +264,17 @@ class StoredReplica {
    * Moves one cache of a released client into the replica. Resolves with false if there is none.
    * @returns {Promise<boolean>}
    */
-  migrateCache() {
-    return this.#store.transaction('cache', async (tx) => {
-      /** @type {[string, ReleasedCache][]} */
-      const [found] = await tx.scan('released', '', undefined, 1);
-      if (found === undefined) return false;
-      const [key, cache] = found;
-      tx.delete('released', key);
-      if (cache.logIdentity !== (await tx.get('meta', 'buffer')).logIdentity) return true;
-      const scope = Scope.of(cache.source);
-      if (cache.events === undefined) await putReduced(tx, scope, cache.name, { firstVersion: 1, ...cache });
-      else {
-        const [coverage, events] = [await Coverage.read(tx, [scope]), scope.isList ? cache.events.map(({ event }) => event) : cache.events];
-        await mergeRows(tx, coverage, events);
-        await completeSnapshot(tx, coverage, scope, cache.position, new Set(events.map(({ position }) => position)));
-      }
-      return true;
-    });
+  async migrateCache() {
+    /** @type {[string, ReleasedCache][]} */
+    const [found] = await this.#store.transaction('read', (tx) => tx.scan('released', '', undefined, 1));
+    if (found === undefined) return false;
+    const [key, cache] = found;
+    const { logIdentity, events, position } = cache;
+    const scope = Scope.of(cache.source);
+    if (events === undefined) await this.#store.reducers.save(logIdentity, scope, cache.name, { firstVersion: 1, ...cache });
+    else await this.save(logIdentity, scope, position, scope.isList ? events.map(({ event }) => event) : events);
+    await this.#store.transaction('cache', async (tx) => tx.delete('released', key));
+    return true;
   }
 }
 

@@ -198,9 +198,10 @@ class FileBackend extends MemoryBackend {
   settings = {
     get: (name) => this.#json(SETTING_FILES[name]),
     change: (name, change) => this.queue.run(async () => {
-      const value = change(await this.settings.get(name));
+      const before = await this.settings.get(name);
+      const value = change(before);
       if (value === undefined) await this.#node.fsp.rm(this.#node.path.join(this.#dir, SETTING_FILES[name]), { force: true });
-      else await this.#replace(SETTING_FILES[name], JSON.stringify(value));
+      else if (JSON.stringify(value) !== JSON.stringify(before)) await this.#replace(SETTING_FILES[name], JSON.stringify(value));
       return value;
     }),
   };

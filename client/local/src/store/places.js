@@ -34,7 +34,7 @@ class Places {
       this.#unsure = this.#number < 0 && log === null && !isNew;
       if (this.#unsure || isNew) this.#number = Math.max(this.#number, 0);
       if (this.#number < 0) this.#number = all.length;
-      return this.#unsure ? all : this.#with(all, { logIdentity: log, ...all[this.#number], gateways: this.#gateways });
+      return this.#unsure ? all : this.#with(all, { ...(all[this.#number] ?? { logIdentity: log }), gateways: this.#gateways });
     });
     return this.#opened(this.#number);
   }

@@ -17,12 +17,21 @@ import { TABLES } from './tables.js';
  * @typedef {{jwk: any, privateKey: any}} KeyPair
  */
 
+/** The next scrub waits this many times as long as the last one took. */
+const SCRUB_DELAY_FACTOR = 20;
+const MAX_SCRUB_DELAY_MS = 30_000;
+
 /** One database of a device: an outbox, a replica and a key pair, over any transactional key-value backend. */
 class Store extends StoredOutbox {
   #connect;
   #name;
   /** @type {Backend | undefined} */
   #backend;
+  /** @type {any} */
+  #scrubTimer;
+  #scrubDelayMs = 0;
+  /** @type {(error: unknown) => void} */
+  onScrubError = () => {};
   replica = new StoredReplica(this);
   reducers = new StoredReducers(this);
 
@@ -54,6 +63,7 @@ class Store extends StoredOutbox {
   async close() {
     const backend = this.#backend;
     this.#backend = undefined;
+    if (this.#scrubTimer) await this.#scrub(backend);
     await backend?.close();
   }
 
@@ -65,9 +75,25 @@ class Store extends StoredOutbox {
     });
   }
 
-  /** Removes the traces of deleted records from the disk. */
-  async scrub() {
-    await this.#backend?.scrub?.();
+  /** Removes the traces of deleted records from the disk, in the background: that rewrites a file. */
+  scrubSoon() {
+    if (this.#backend?.scrub === undefined) return;
+    this.#scrubTimer ??= setTimeout(() => this.#scrub(), this.#scrubDelayMs);
+    this.#scrubTimer.unref?.();
+  }
+
+  async #scrub(backend = this.#backend) {
+    clearTimeout(this.#scrubTimer);
+    this.#scrubTimer = undefined;
+    const start = Date.now();
+    try {
+      await backend?.scrub?.();
+      this.#scrubDelayMs = Math.min(MAX_SCRUB_DELAY_MS, SCRUB_DELAY_FACTOR * (Date.now() - start));
+    } catch (error) {
+      this.#scrubDelayMs = MAX_SCRUB_DELAY_MS;
+      this.scrubSoon();
+      this.onScrubError(error);
+    }
   }
 
   /**
@@ -96,7 +122,7 @@ class Store extends StoredOutbox {
         if (users && !settings) tx.put('meta', 'users', users);
       });
       for (const name of ['keys', 'places', 'users']) await settings?.change(name, () => (name === 'users' ? users : undefined));
-      await this.scrub();
+      await this.#backend?.scrub?.();
       if (!users) await this.#backend?.destroy?.();
     } finally {
       await this.close();
@@ -149,8 +175,10 @@ class Store extends StoredOutbox {
   /** @type {Settings['change']} */
   #changeSetting(name, change) {
     return this.#backend?.settings?.change(name, change) ?? this.transaction('write', async (tx) => {
-      const value = change(await tx.get('meta', name));
-      tx.put('meta', name, value);
+      const before = await tx.get('meta', name);
+      const value = change(before);
+      // A full store must still open.
+      if (JSON.stringify(value) !== JSON.stringify(before)) tx.put('meta', name, value);
       return value;
     });
   }

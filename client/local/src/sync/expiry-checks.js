@@ -50,6 +50,7 @@ class ExpiryChecks {
 
   /** @param {AbortSignal} signal */
   async #check(signal) {
+    if (this.#subscription.isBackground && this.#host.status.isOffline) return;
     if (signal.aborted || !this.#host.connection.mayPull || this.#subscription.position < 0) return;
     const { scope, oldestPosition } = this.#sink;
     if (oldestPosition === Infinity) return;

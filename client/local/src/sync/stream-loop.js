@@ -61,7 +61,7 @@ class StreamLoop {
 
   /** Whether what is open is being followed. */
   get isIdle() {
-    return this.#connection === null ? this.#wanted().sources.length === 0 : this.#connection.open;
+    return this.#connection === null ? this.#wanted().sources.length === 0 : this.#connection.caughtUp && !this.#connection.isOutdated;
   }
 
   get isOpen() {
@@ -76,7 +76,9 @@ class StreamLoop {
   #changed() {
     // A scope within a streamed list joins at once.
     const wanted = this.#wanted();
-    if (this.#serves(wanted, this.#recent[0]?.from)) {
+    const serves = this.#serves(wanted, this.#recent[0]?.from);
+    if (this.#connection !== null) this.#connection.isOutdated = !serves;
+    if (serves) {
       this.#streaming = wanted.sources;
       if (wanted.after < this.#cursor) this.#deliver({ ...this.#recent.at(-1), from: wanted.after, events: this.#recent.flatMap(({ events }) => events) });
     }
@@ -152,7 +154,7 @@ class StreamLoop {
   async #follow(sources, signal) {
     const abort = new AbortController();
     const limit = deadline(Infinity, signal, this.#host.connection.signal, abort.signal);
-    const connection = (this.#connection = { abort, open: false, silent: false });
+    const connection = (this.#connection = { abort, open: false, caughtUp: false, silent: false });
     const { connection: { logIdentity }, timing } = this.#host;
     let watchdog;
     let end = null;
@@ -226,12 +228,20 @@ class StreamLoop {
     const { verdicts, intents } = this.#host;
     if (intents.records.has(chunk.lastDecidedFor) && this.#streaming.includes(verdicts.source)) return;
     const { events, to, caughtUp } = chunk.drain();
+    if (caughtUp) this.#caughtUp(this.#connection);
     if (to === 0) return;
     const from = this.#cursor;
     this.#cursor = Math.max(this.#cursor, to);
     const pulled = { logIdentity, from, to: this.#cursor, events, caughtUp, at: Date.now() };
     this.#recent = [...this.#recent.slice(-LIMITS.recentChunks).filter(({ at }) => pulled.at - at < LIMITS.recentMs), pulled];
     this.#deliver(pulled);
+  }
+
+  async #caughtUp(connection) {
+    await null; // until the chunk is delivered
+    if (this.#host.keep.prefixes.length > 0) await this.#host.replica.flush(({ isBackground }, { isUrgent }) => isBackground && isUrgent);
+    connection.caughtUp = true;
+    this.#host.status.changed();
   }
 
   #deliver(pulled) {

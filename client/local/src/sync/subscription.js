@@ -1,5 +1,5 @@
 // @ts-check
-import { plainError } from '../errors.js';
+import { plainError, refusesSource } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { decidedFor } from '../intents/intent-record.js';
 import { LIMITS } from '../limits.js';
@@ -86,10 +86,11 @@ class Subscription {
     this.#client.subscriptions.announce();
   }
 
-  /** Offline, one failing request is enough: there may be hundreds of kept prefixes. */
+  /** There may be hundreds of kept prefixes, so they wait while one of them retries. */
   get #mayRead() {
-    const { connection, status } = this.#client;
-    return !this.#isPaused && !this.isPassive && connection.mayPull && !(this.isBackground && status.isOffline);
+    const { connection, subscriptions } = this.#client;
+    const waits = this.isBackground && !this.error && subscriptions.all.some(({ isBackground, error }) => isBackground && error && !refusesSource(error));
+    return !this.#isPaused && !this.isPassive && connection.mayPull && !waits;
   }
 
   get loaded() {
@@ -112,13 +113,17 @@ class Subscription {
     this.#isPaused = true;
     this.#load = undefined;
     this.caughtUp = false;
-    return (/** @type {number} */ position, head = 0) => {
+    return (/** @type {number} */ position, head = 0, viaStream = false) => {
       if (epoch !== this.#epoch) return;
       this.#isPaused = false;
       this.position = position;
       this.#head = Math.max(this.#head, head);
       this.wake();
-      this.catchUp();
+      if (!viaStream || !this.isLive) return void this.catchUp();
+      // From here on, the stream's state says whether it is current.
+      this.caughtUp = true;
+      this.#client.subscriptions.announce();
+      this.expiry.checkNow();
     };
   }
 
@@ -184,6 +189,7 @@ class Subscription {
       try {
         const hasRead = await (this.isBackground ? subscriptions.background.run(read) : read());
         if (!hasRead || !isCurrent()) continue;
+        if (this.error && this.isBackground) connection.retryReads();
         this.error = undefined;
         this.caughtUp = this.position >= this.#head;
         this.#sink.changed();
@@ -209,10 +215,11 @@ class Subscription {
       return false;
     }
     if (mayBeTooLarge(error)) this.#pageEvents = Math.ceil(this.#pageEvents / 2);
-    else this.#load = undefined;
-    const isNew = this.error?.code !== error.code;
+    else if (error.code !== 'QUOTA_EXCEEDED') this.#load = undefined;
+    const isNew = (this.isBackground ? subscriptions.all : [this]).every((other) => other.error?.code !== error.code);
     this.error = plainError(error);
     if (isNew) status.notify(error);
+    if (this.isBackground && refusesSource(error)) for (const other of subscriptions.all) if (!other.error) other.wake();
     if (isNew && error.code === 'PERMISSION_DENIED') login.denied();
     this.#sink.changed();
     subscriptions.announce();

@@ -44,6 +44,7 @@ class Subscriptions {
   /** @param {Subscription} subscription */
   delete(subscription) {
     this.#all.delete(subscription);
+    if (subscription.isBackground && subscription.error) this.#client.connection.retryReads();
     this.#client.replica.flushSoon();
     this.announce();
   }

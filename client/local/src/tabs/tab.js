@@ -122,12 +122,16 @@ class Tab {
    * @param {number} atMostEveryMs
    */
   #awake(atMostEveryMs) {
-    const { connection, outbox, subscriptions } = this.#client;
+    const { connection, outbox, subscriptions, views } = this.#client;
     this.#sleep.reset();
     connection.renew(atMostEveryMs);
     this.post({ t: 'awake', atMostEveryMs });
     this.post({ t: 'hi' });
     outbox.reload();
+    for (const view of views.all.filter(({ subscription }) => subscription.isPassive)) {
+      view.invalidate();
+      view.reread();
+    }
     // A kept prefix notices a gap in the stream by itself, without a request for each.
     subscriptions.catchUp(subscriptions.all.filter(({ isBackground }) => !isBackground));
   }

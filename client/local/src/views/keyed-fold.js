@@ -80,6 +80,10 @@ class KeyedFold {
     this.#show(source, event.key);
   }
 
+  get hasChanged() {
+    return this.#changed.size > 0;
+  }
+
   takeChanged() {
     const changed = this.#changed;
     this.#changed = new Set();

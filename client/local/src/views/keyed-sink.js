@@ -119,14 +119,17 @@ class KeyedSink {
       const { shownAt, isLoaded, isInstalling } = this.#view;
       if (!isLoaded || isInstalling) return undefined;
       const { logIdentity } = connection;
-      const [rows, snapshot] = [this.fold.rows(this.scope), store.replica.snapshot(logIdentity, this.scope)];
+      const rows = this.fold.rows(this.scope);
       this.#isAhead = false;
       return async () => {
-        for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!this.#view.isLoaded || !(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return this.writeFailed();
-        if (await snapshot.finish(shownAt)) replica.stored(this, logIdentity, { to: shownAt });
+        if (this.#view.isLoaded && (await store.replica.save(logIdentity, this.scope, shownAt, rows))) replica.stored(this, logIdentity, { to: shownAt });
         else this.writeFailed();
       };
     }, isUrgent);
+  }
+
+  clear() {
+    Array.from(this.fold.replace([]));
   }
 
   get oldestPosition() {

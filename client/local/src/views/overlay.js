@@ -65,6 +65,12 @@ class Overlay {
     this.updateIntents();
   }
 
+  clear() {
+    for (const id of this.#own.keys()) this.set(id);
+    for (const own of this.#intents.values()) this.#fold?.replaceOwn(own, undefined);
+    this.#fold = undefined;
+  }
+
   dropCommitted() {
     for (const { id, event } of this.committed) if (!event.pending) this.set(id);
   }

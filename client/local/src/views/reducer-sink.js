@@ -43,7 +43,7 @@ class ReducerSink {
   async read() {
     const { replica, store } = this.#client;
     const { cacheAs, initial } = this.#options;
-    if (cacheAs === undefined) return { logIdentity: null, position: NOT_LOADED, sent: [], install: () => this.#install(initial, null) };
+    if (cacheAs === undefined) return { logIdentity: null, position: NOT_LOADED, sent: [], install: () => this.clear() };
     await replica.settled(this.scope);
     const { logIdentity, position, state, firstVersion = null, sent } = await store.reducers.read(this.scope, cacheAs);
     return { logIdentity, position, sent: sent.map((entry) => ownEntry(this.#client, entry)), install: () => this.#install(position < 0 ? initial : state, firstVersion) };
@@ -111,6 +111,10 @@ class ReducerSink {
 
   /** Each write is the whole state. */
   writeFailed() {}
+
+  clear() {
+    this.#install(this.#options.initial, null);
+  }
 
   get oldestPosition() {
     return this.#firstVersion === null || this.#options.holdsEvents === false ? Infinity : 1;

@@ -62,7 +62,7 @@ class View {
     this.sink = createSink(this);
     /** @type {Overlay} */
     this.overlay = new Overlay(client, scope, this.sink.fold, (event) => this.positionOf(event));
-    this.overlay.addAll([...client.outbox.all, ...client.appends.drafts]);
+    for (const own of [client.outbox.all, client.appends.drafts]) this.overlay.addAll(own);
     /** @type {Subscription} */
     this.subscription = new Subscription(client, this.sink);
     this.subscription.setPassive(client.keep.spans(scope));
@@ -92,7 +92,8 @@ class View {
       const stored = await this.sink.read(this.#hasStarted);
       if (stored.position >= 0 && stored.logIdentity !== connection.logIdentity) return;
       if (Math.max(stored.position, NOT_LOADED) >= this.shownAt) await this.#install(stored);
-      this.overlay.addAll([...outbox.all, ...stored.sent]);
+      if (this.#hasStarted) this.overlay.addAll(outbox.all);
+      this.overlay.addAll(stored.sent);
     }).catch((error) => status.storeFailed(error));
     this.#hasStarted = true;
     resume(this.shownAt, this.isLoaded ? 0 : this.coverage.head);
@@ -107,14 +108,15 @@ class View {
     const { sink, subscription } = this;
     const part = subscription.isLive ? undefined : this.scope.intersect(scope);
     if (part === undefined || !(sink instanceof KeyedSink)) return;
-    if (!this.isLoaded && part.id === this.scope.id) return this.reread();
+    if (!this.isLoaded && part.id === this.scope.id) return this.#installs.hasWaiting ? undefined : this.reread();
     // Its own snapshot may be older, and would undo this.
     if (subscription.isLoading) return;
     const invalidations = this.#invalidations;
-    this.#following++;
+    const isNews = change.events?.length !== 0;
+    if (isNews) this.#following++;
     await this.#installs.run(() => sink.follow(part, change, () => invalidations === this.#invalidations)).catch((error) => this.#client.status.storeFailed(error));
-    this.#following--;
-    this.changed();
+    if (isNews && --this.#following === 0) this.changed();
+    else if (sink.fold.hasChanged) this.changed();
   }
 
   /**
@@ -154,6 +156,15 @@ class View {
     this.coverage = new Coverage();
     this.overlay.dropCommitted();
     this.#client.replica.cancel(this.sink);
+  }
+
+  /** Empties the view before it is closed, because its user has left. */
+  clear() {
+    this.subscription.pause();
+    this.invalidate();
+    this.overlay.clear();
+    this.sink.clear();
+    this.#notify();
   }
 
   intentsChanged() {
