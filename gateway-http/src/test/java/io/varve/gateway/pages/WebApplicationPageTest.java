@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.varve.client.SchemaMode;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.ClientKey;
@@ -24,12 +25,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.openqa.selenium.WindowType;
 
 /**
  * Serves the application of docs/web-application.md as it stands there, from another origin than
@@ -45,6 +48,61 @@ class WebApplicationPageTest {
 
   @Test
   void somebodySignsInWritesSignsOutAndFindsTheListAgain() throws Exception {
+    signedIn(
+        (browser, varve) -> {
+          add(browser, "Milk");
+          awaitText(browser, "#list", "Milk");
+          awaitText(browser, "#status", "online");
+          browser.driver().findElement(By.id("sign-out")).click();
+
+          signIn(browser);
+          awaitText(browser, "#list", "Milk");
+          assertThat(letIn).as("one key before signing out, another after").hasSize(2);
+          assertThat(letIn).doesNotHaveDuplicates();
+        });
+  }
+
+  @Test
+  void signOutAsksBeforeDiscardingARejectedItem() throws Exception {
+    signedIn(
+        (browser, varve) -> {
+          varve.client().schemas().setMode(SchemaMode.CLOSED);
+          add(browser, "Tea");
+          awaitText(browser, "#status", "rejected");
+
+          browser.driver().findElement(By.id("sign-out")).click();
+          browser.driver().switchTo().alert().dismiss();
+          awaitText(browser, "#list", "Tea");
+          browser.driver().findElement(By.id("sign-out")).click();
+          browser.driver().switchTo().alert().accept();
+
+          signIn(browser);
+          awaitText(browser, "#status", "online");
+          awaitText(browser, "#list", "");
+        });
+  }
+
+  @Test
+  void pageShowsAFailureAndFollowsASignOutInAnotherTab() throws Exception {
+    signedIn(
+        (browser, varve) -> {
+          add(browser, "x".repeat(513));
+          browser.await(
+              () -> "the key's limit",
+              () -> browser.driver().findElement(By.id("problem")).getText().contains("512"));
+
+          String first = browser.driver().getWindowHandle();
+          String address = browser.run("return location.href").toString();
+          browser.driver().switchTo().newWindow(WindowType.TAB).get(address);
+          awaitText(browser, "#status", "online");
+          browser.driver().findElement(By.id("sign-out")).click();
+
+          browser.driver().switchTo().window(first);
+          signIn(browser);
+        });
+  }
+
+  private void signedIn(BiConsumer<Browser, EmbeddedVarve> scenario) throws Exception {
     Browser.require();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -61,19 +119,15 @@ class WebApplicationPageTest {
       browser.driver().get(application + "/index.html");
 
       signIn(browser);
-      browser.driver().findElement(By.name("item")).sendKeys("Milk");
-      browser.driver().findElement(By.cssSelector("#add button")).click();
-      awaitText(browser, "#list", "Milk");
-      awaitText(browser, "#status", "online");
-      browser.driver().findElement(By.id("sign-out")).click();
-
-      signIn(browser);
-      awaitText(browser, "#list", "Milk");
-      assertThat(letIn).as("one key before signing out, another after").hasSize(2);
-      assertThat(letIn).doesNotHaveDuplicates();
+      scenario.accept(browser, varve);
     } finally {
       server.stop(0);
     }
+  }
+
+  private static void add(Browser browser, String item) {
+    browser.run("document.querySelector('#add').item.value = args[0]", item);
+    browser.driver().findElement(By.cssSelector("#add button")).click();
   }
 
   private static void signIn(Browser browser) {

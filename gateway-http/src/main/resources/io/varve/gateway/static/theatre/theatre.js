@@ -57,8 +57,10 @@ async function start() {
     if (leaving || !intents.some(({ type, state }) => type === 'ErasureWanted' && state === 'accepted')) return;
     leaving = true;
     localStorage.removeItem(NAME);
-    await varve.signOut({ discardUnsent: true });
-    location.reload();
+    await varve.signOut({ discardUnsent: true }).then(
+      () => location.reload(),
+      (error) => showProblem(error.message),
+    );
   }
 
   seats.onChange(show);
