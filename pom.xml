@@ -107,6 +107,7 @@
 
     <!-- The tags of the tests that run; each other tier has a profile below. See docs/testing.md. -->
     <varve.test.tags>!(integration | system | faults | kubernetes | lint) | smoke</varve.test.tags>
+    <varve.browser.engines>chromium,webkit</varve.browser.engines>
     <!--
       How many test classes of a module run at the same time. They share one JVM, because each further one would load and
       compile the same classes again.
@@ -689,6 +690,7 @@
               <varve.version>${project.version}</varve.version>
               <varve.test.logs>${varve.test.logs}</varve.test.logs>
               <varve.python.newest>${varve.python.newest}</varve.python.newest>
+              <varve.browser.engines>${varve.browser.engines}</varve.browser.engines>
             </systemPropertyVariables>
             <properties>
               <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
@@ -816,6 +818,7 @@
       <id>sample</id>
       <properties>
         <varve.test.tags>sample</varve.test.tags>
+        <varve.browser.engines>chromium</varve.browser.engines>
         <varve.test.timeout>10 m</varve.test.timeout>
         <!-- Only the system tier needs a second Python. -->
         <varve.python.newest>/usr/bin/python3</varve.python.newest>
@@ -969,7 +972,8 @@
                     <artifact>::pom</artifact>
                     <artifact>net.jqwik:jqwik</artifact>
                     <artifact>:*spring-boot-starter*</artifact>
-                    <!-- Loaded at run time: by JDBC, JUnit, gRPC and s3proxy. -->
+                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy and the tests' Browser. -->
+                    <artifact>:selenium-chrome-driver</artifact>
                     <artifact>:mariadb-java-client</artifact>
                     <artifact>:postgresql</artifact>
                     <artifact>:varve-test-logging</artifact>

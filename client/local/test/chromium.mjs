@@ -1,4 +1,4 @@
-// TEST CODE: node chromium.mjs [chromium]. Runs browser/page.mjs in headless Chromium, once on a secure page and once on
+// TEST CODE: node chromium.mjs [chromium | webkit]. Runs browser/page.mjs in that browser, once on a secure page and once on
 // one that is not, against the fake gateway. Exits 0 only if all of it held; 77 if there is no such browser.
 import assert from 'node:assert/strict';
 import { pageFiles, STORED } from './released-fixtures.mjs';
@@ -24,7 +24,8 @@ try {
   const secure = await run('localhost');
   assert.deepEqual(secure.lines, ['ok 17 tests of the store', 'ok 3 freezes, 3 entries', 'ok the first release', 'ok three tabs, one buffer', 'ok another tab takes over', 'ok offline in all tabs', 'ok intents in all tabs', 'ok a list in another tab', 'ok beside an earlier release', 'END']);
   assert.deepEqual(secure.gateway.events.flatMap((e) => e.clientSeq ?? []), [1, 2, 3, 4, 5, ...Array.from({ length: 126 }, (_, i) => i + 1)]);
-  const insecure = await run('varve.test');
+  // Browsers do not count this form of the loopback address as a secure context.
+  const insecure = await run('[::ffff:127.0.0.1]');
   assert.deepEqual(insecure.lines, ['ok insecure-context INSECURE_CONTEXT INSECURE_CONTEXT true', 'END']);
   for (const { commit, prefix, prepare, check } of STORED) {
     const { database, log, state } = JSON.parse(file(`released/${commit}/${prefix}indexed-db.json`));

@@ -2,10 +2,11 @@ package io.varve.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.gateway.pages.Browser;
+import io.varve.gateway.pages.InEachBrowser;
 import io.varve.testing.Checkout;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
-import io.varve.testing.Programs;
 import io.varve.testing.StartsFirst;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the tests of {@code varve-local.js} under Node.js and in Chromium. */
+/** Runs the tests of {@code varve-local.js} under Node.js and in browsers. */
 @StartsFirst
 @Tag("system")
 class VarveLocalJsTest {
@@ -51,10 +52,9 @@ class VarveLocalJsTest {
         .doesNotContain("\n# pass 0\n");
   }
 
-  @Test
-  void theTestsInChromiumPass() throws IOException, InterruptedException {
-    ProgramRun run =
-        ProgramRun.of(TESTS, LIMIT, "node", "chromium.mjs", Programs.find("chromium").toString());
+  @InEachBrowser
+  void browserTestsPass(Browser.Engine engine) throws IOException, InterruptedException {
+    ProgramRun run = ProgramRun.of(TESTS, LIMIT, "node", "chromium.mjs", engine.toString());
 
     assertThat(run.exit()).as(run.output()).isZero();
   }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,28 +28,61 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
+import org.openqa.selenium.remote.RemoteWebDriver;
 
 /**
- * One headless Chromium with a profile of its own: Debian's {@code chromium} and {@code
- * chromium-driver}, driven by Selenium.
+ * One headless Chromium or WebKit with a profile of its own, driven by Selenium. Only Chromium
+ * supports {@link #cdp}, {@link #look}, {@link #network} and {@link #kill}.
  *
- * <p>{@code -Dvarve.browser} and {@code -Dvarve.browser.driver} name other executables. For one
- * thread.
+ * <p>{@code -Dvarve.browser} and {@code -Dvarve.browser.driver} name other Chromium executables.
+ * For one thread.
  */
 public final class Browser implements AutoCloseable {
 
   /** How long a page may take to get anywhere: the machine is slow and shared. */
   public static final Duration TIMEOUT = Eventually.TIMEOUT;
 
+  /** A script that returns all keys and values in the origin's IndexedDB, as text. */
+  public static final String ALL_OF_INDEXED_DB =
+      """
+      const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+      let text = '';
+      for (const { name } of await indexedDB.databases()) {
+        const database = await done(indexedDB.open(name));
+        for (const name of database.objectStoreNames) {
+          const store = () => database.transaction(name).objectStore(name);
+          text += JSON.stringify([await done(store().getAllKeys()), await done(store().getAll())]);
+        }
+        database.close();
+      }
+      return text;
+      """;
+
   private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
-  private final ChromeDriver driver;
+  private final RemoteWebDriver driver;
   private final Path profile;
   private boolean killed;
 
-  private Browser(ChromeDriver driver, Path profile) {
+  private Browser(RemoteWebDriver driver, Path profile) {
     this.driver = driver;
     this.profile = profile;
+  }
+
+  /** WebKit is Safari's engine. */
+  public enum Engine {
+    CHROMIUM,
+    WEBKIT;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  static Stream<Engine> engines() {
+    String names = System.getProperty("varve.browser.engines", "chromium,webkit");
+    return Stream.of(names.toUpperCase(Locale.ROOT).split(",")).map(Engine::valueOf);
   }
 
   /**
@@ -88,8 +122,16 @@ public final class Browser implements AutoCloseable {
             + " -Dvarve.browser and -Dvarve.browser.driver");
   }
 
+  /** Starts a desktop browser on a profile, which survives a restart. */
+  public static Browser open(Engine engine, Path profile) {
+    if (engine == Engine.CHROMIUM) {
+      return open(profile, Look.desktop());
+    }
+    return new Browser(WebKitDriver.start(profile.toAbsolutePath()), profile);
+  }
+
   /**
-   * Starts a browser on a profile; the same profile again is the same browser again.
+   * Starts Chromium on a profile; the same profile again is the same browser again.
    *
    * @param profile the directory of its profile
    * @param look its window
@@ -142,7 +184,7 @@ public final class Browser implements AutoCloseable {
   }
 
   /** The driver, for what this class has no word for. */
-  public ChromeDriver driver() {
+  public RemoteWebDriver driver() {
     return driver;
   }
 
@@ -172,14 +214,19 @@ public final class Browser implements AutoCloseable {
    * site, the network there, and nothing in the console.
    */
   public void forget(URI site) {
-    List<String> tabs = List.copyOf(driver.getWindowHandles());
-    tabs.stream().skip(1).forEach(tab -> driver.switchTo().window(tab).close());
-    driver.switchTo().window(tabs.get(0));
+    closeTabs();
     network(true);
-    driver.get("about:blank");
     look(Look.desktop());
     cdp("Storage.clearDataForOrigin", Map.of("origin", site.toString(), "storageTypes", "all"));
     log();
+  }
+
+  /** Leaves one empty tab. */
+  public void closeTabs() {
+    List<String> tabs = List.copyOf(driver.getWindowHandles());
+    tabs.stream().skip(1).forEach(tab -> driver.switchTo().window(tab).close());
+    driver.switchTo().window(tabs.get(0));
+    driver.get("about:blank");
   }
 
   /** Takes the network from the current tab, or gives it back. */
@@ -193,7 +240,7 @@ public final class Browser implements AutoCloseable {
 
   /** Sends a command of the browser's debugging protocol to the current tab. */
   public Map<String, Object> cdp(String command, Map<String, Object> parameters) {
-    return driver.executeCdpCommand(command, parameters);
+    return ((ChromeDriver) driver).executeCdpCommand(command, parameters);
   }
 
   /**
@@ -259,6 +306,9 @@ public final class Browser implements AutoCloseable {
     if (killed) {
       return List.of();
     }
+    if (driver instanceof WebKitDriver webKit) {
+      return webKit.console();
+    }
     return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
         .map(entry -> entry.getLevel() + " " + entry.getMessage())
         .toList();
@@ -295,7 +345,7 @@ public final class Browser implements AutoCloseable {
   }
 
   // One that has ended stays listed, as a zombie, until its parent asks; some parents never do.
-  private static boolean runs(ProcessHandle process) {
+  static boolean runs(ProcessHandle process) {
     try {
       String stat = Files.readString(Path.of("/proc", process.pid() + "", "stat"), ISO_8859_1);
       return stat.charAt(stat.lastIndexOf(')') + 2) != 'Z';

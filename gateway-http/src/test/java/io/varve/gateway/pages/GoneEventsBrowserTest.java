@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser drops what was erased, and loads again what it has missed. */
@@ -24,21 +23,6 @@ class GoneEventsBrowserTest {
       window.source = varve.source(args[0]);
       window.folded = varve.source(args[1], { initial: '', reduce: (state, event) => state + event.data + ' ', cacheAs: 'v1' });
       await Promise.all([source.ready, folded.ready]);
-      """;
-
-  private static final String ALL_OF_INDEXED_DB =
-      """
-      const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-      let text = '';
-      for (const { name } of await indexedDB.databases()) {
-        const database = await done(indexedDB.open(name));
-        for (const name of database.objectStoreNames) {
-          const store = () => database.transaction(name).objectStore(name);
-          text += JSON.stringify([await done(store().getAllKeys()), await done(store().getAll())]);
-        }
-        database.close();
-      }
-      return text;
       """;
 
   @TempDir Path directory;
@@ -60,10 +44,10 @@ class GoneEventsBrowserTest {
     site.log().erasures().erase(new Erasures.Selection.Positions(List.of(positions)), "asked");
   }
 
-  @Test
-  void nothingOfAnErasedEventStaysInIndexedDb() {
+  @InEachBrowser
+  void nothingOfAnErasedEventStaysInIndexedDb(Browser.Engine engine) {
     try (GatewaySite site = new GatewaySite(directory);
-        Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {
+        Browser browser = Browser.open(engine, directory.resolve("profile"))) {
       Runnable open =
           () -> {
             browser.driver().get(site.uri() + "/openapi.json");
@@ -80,7 +64,7 @@ class GoneEventsBrowserTest {
       long own = site.events(SOURCE).get(2).position();
       await(
           browser,
-          ALL_OF_INDEXED_DB,
+          Browser.ALL_OF_INDEXED_DB,
           text ->
               Stream.of("key-live", "data-live", "folded-live", "data-own")
                   .allMatch(text::contains));
@@ -89,7 +73,7 @@ class GoneEventsBrowserTest {
       awaitStates(browser, "key-away", "folded-away stays ");
       await(
           browser,
-          ALL_OF_INDEXED_DB,
+          Browser.ALL_OF_INDEXED_DB,
           text ->
               !text.contains("-live")
                   && !text.contains("-own")
@@ -101,7 +85,10 @@ class GoneEventsBrowserTest {
       site.append(SOURCE, "later", "1");
       open.run();
       awaitStates(browser, "later", "stays ");
-      await(browser, ALL_OF_INDEXED_DB, text -> !text.contains("-away") && text.contains("later"));
+      await(
+          browser,
+          Browser.ALL_OF_INDEXED_DB,
+          text -> !text.contains("-away") && text.contains("later"));
 
       browser.run("await varve.close();");
       site.append(SOURCE, "missed", "1");

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser follows a list, and has its intents decided by a handler. */
@@ -77,11 +76,11 @@ class ListsAndIntentsBrowserTest {
         () -> value.equals(browser.run("return " + expression)));
   }
 
-  @Test
+  @InEachBrowser
   @SuppressWarnings("try") // A consumer works for as long as it is open.
-  void wishesMadeOfflineAreDecidedAndShowInAList() {
+  void wishesMadeOfflineAreDecidedAndShowInAList(Browser.Engine engine) {
     try (GatewaySite site = new GatewaySite(directory);
-        Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {
+        Browser browser = Browser.open(engine, directory.resolve("profile"))) {
       Consumer<String> reload =
           network -> {
             browser.driver().get(site.uri() + "/openapi.json");

@@ -12,7 +12,6 @@ import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code varve.grants()} and shared projects in a browser, against a real gateway. */
@@ -54,13 +53,13 @@ class SharesBrowserTest {
         () -> Boolean.TRUE.equals(browser.run("return " + condition)));
   }
 
-  @Test
-  void tabsFollow200SharedProjectsAndSurviveAWithdrawal() {
+  @InEachBrowser
+  void tabsFollow200SharedProjectsAndSurviveAWithdrawal(Browser.Engine engine) {
     try (TestCluster node = TestCluster.whole(directory.resolve("node"), 1).start().awaitReady();
         VarveClient log =
             VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
         Gateway gateway = ConsoleGateways.keys(node, directory.resolve("keys.json"), 0);
-        Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {
+        Browser browser = Browser.open(engine, directory.resolve("profile"))) {
       browser.driver().get(gateway.uri().resolve("/openapi.json").toString());
       Share.Holder device = Share.withClient((String) browser.run(OPEN));
       await(browser, "allHaveShares(0) && projects[0].error?.code === 'PERMISSION_DENIED'");

@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 
 /**
- * Tabs of one Chromium as they are: frozen, standing still with a dialogue, put aside in the
+ * Tabs of one browser as they are: frozen, standing still with a dialogue, put aside in the
  * back/forward cache, with a database connection that the browser closed, with one cookie.
  */
 @Tag("system")
@@ -48,22 +49,16 @@ class TabsTest {
       await source.ready;
       """;
 
-  @TempDir static Path profile;
-  private static Browser browser;
+  private static final Map<Browser.Engine, Browser> BROWSERS = new EnumMap<>(Browser.Engine.class);
 
+  @TempDir static Path profiles;
   @TempDir Path directory;
+  private Browser browser;
   private GatewaySite site;
 
-  @BeforeAll
-  static void startBrowser() {
-    browser = Browser.open(profile, Browser.Look.desktop());
-  }
-
   @AfterAll
-  static void stopBrowser() {
-    if (browser != null) {
-      browser.close();
-    }
+  static void stopBrowsers() {
+    BROWSERS.values().forEach(Browser::close);
   }
 
   @BeforeEach
@@ -74,7 +69,9 @@ class TabsTest {
   @AfterEach
   void stopSite() {
     try {
-      browser.forget(site.uri());
+      // The next site has another port, so it shares only cookies with this one.
+      browser.driver().manage().deleteAllCookies();
+      browser.closeTabs();
     } finally {
       site.close();
     }
@@ -82,6 +79,7 @@ class TabsTest {
 
   @Test
   void aTabThatWasFrozenShowsAtOnceWhatItMissed() throws InterruptedException {
+    use(Browser.Engine.CHROMIUM);
     open(false);
     awaitStream();
 
@@ -95,6 +93,7 @@ class TabsTest {
 
   @Test
   void anotherTabSendsWhileTheLeaderIsFrozenDuringAnAppend() {
+    use(Browser.Engine.CHROMIUM);
     String first = open(false);
     awaitLeading(true);
     String second = openAnother(false);
@@ -117,8 +116,9 @@ class TabsTest {
     assertThat(browser.run("return errors.join()")).isEqualTo("");
   }
 
-  @Test
-  void anotherTabGoesOnWhileTheLeadingOneShowsADialogue() {
+  @InEachBrowser
+  void anotherTabGoesOnWhileTheLeadingOneShowsADialogue(Browser.Engine engine) {
+    use(engine);
     String first = open(false);
     awaitLeading(true);
     String second = openAnother(false);
@@ -146,8 +146,10 @@ class TabsTest {
     awaitAtOnce("after");
   }
 
-  @Test
-  void aPageFromTheBackForwardCacheShowsAtOnceWhatItMissed() throws InterruptedException {
+  @InEachBrowser
+  void aPageFromTheBackForwardCacheShowsAtOnceWhatItMissed(Browser.Engine engine)
+      throws InterruptedException {
+    use(engine);
     open(false);
     awaitStream();
     browser.driver().executeScript("window.kept = true");
@@ -166,8 +168,31 @@ class TabsTest {
     awaitAtOnce("own");
   }
 
-  @Test
-  void aDatabaseConnectionThatTheBrowserClosedIsOpenedAgain() {
+  @InEachBrowser
+  void linkedPageSyncsWhileTheFirstIsInTheBackForwardCache(Browser.Engine engine) {
+    use(engine);
+    open(false);
+    awaitStream();
+    browser.run(
+        """
+        addEventListener('pagehide', ({ persisted }) => (sessionStorage.cached = persisted));
+        document.body.innerHTML = '<a href="?second">next</a>';
+        """);
+
+    browser.driver().findElement(By.linkText("next")).click();
+    browser.await(
+        () -> "the first page to be cached",
+        () -> browser.run("return sessionStorage.cached").equals("true"));
+    browser.run(OPEN, SOURCE, false);
+
+    append("second");
+    awaitAtOnce("second");
+    awaitLeading(true);
+  }
+
+  @InEachBrowser
+  void aDatabaseConnectionThatTheBrowserClosedIsOpenedAgain(Browser.Engine engine) {
+    use(engine);
     open(false);
 
     browser.run("databases.forEach((database) => database.close());");
@@ -187,8 +212,9 @@ class TabsTest {
     assertThat(browser.run("return errors.join()")).isEqualTo("");
   }
 
-  @Test
-  void twoTabsWithACookieBothGoOn() {
+  @InEachBrowser
+  void twoTabsWithACookieBothGoOn(Browser.Engine engine) {
+    use(engine);
     String first = open(true);
     String second = openAnother(true);
 
@@ -205,8 +231,9 @@ class TabsTest {
     awaitAtOnce("first");
   }
 
-  @Test
-  void whoSignsOutIsGoneFromAllTabs() {
+  @InEachBrowser
+  void whoSignsOutIsGoneFromAllTabs(Browser.Engine engine) {
+    use(engine);
     String first = open(true);
     String second = openAnother(true);
     Object client = browser.run("return varve.clientId");
@@ -225,6 +252,10 @@ class TabsTest {
     open(true);
     assertThat(browser.run("return varve.clientId")).isNotEqualTo(client);
     awaitAtOnce("one");
+  }
+
+  private void use(Browser.Engine engine) {
+    browser = BROWSERS.computeIfAbsent(engine, e -> Browser.open(e, profiles.resolve(e.name())));
   }
 
   private String open(boolean cookie) {
