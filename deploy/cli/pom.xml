@@ -174,6 +174,19 @@
           <artifactId>varve-test-support</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- Browsers for the field example. -->
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-gateway-http</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.seleniumhq.selenium</groupId>
+          <artifactId>selenium-chrome-driver</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

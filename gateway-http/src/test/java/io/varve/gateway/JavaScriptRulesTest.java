@@ -81,6 +81,16 @@ class JavaScriptRulesTest {
     assertThat(said(client, "tsc", "--project", benchmarks, "--typeRoots", types)).isEmpty();
   }
 
+  @Test
+  void fieldExamplePassesItsLinters(@TempDir Path copy) throws IOException, InterruptedException {
+    TypeScriptPackage.build(copy);
+
+    ProgramRun lint =
+        ProgramRun.of(TypeScriptPackage.copyFieldExample(copy), LIMIT, "npm", "run", "lint");
+
+    assertThat(lint.exit()).as(lint.output()).isZero();
+  }
+
   private String said(Path in, String program, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();

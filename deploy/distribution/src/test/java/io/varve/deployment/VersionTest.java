@@ -32,6 +32,7 @@ class VersionTest {
       k8s/chart/Chart.yaml;                   appVersion: "(.*)"
       deploy/Dockerfile;                      image.version="(.*)"
       deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-)([\\d.]*\\d)
+      docs/examples/field/package-lock.json;  varve-\\w+",\\s+"version": "(.*)"
       docs/examples/spring-boot/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
       docs/java-service.md;                   (?:Version |varve-bom\\D{1,40})(\\d[\\w.-]+)
       docs/theatre.md;                        varve-client-(.*).tgz

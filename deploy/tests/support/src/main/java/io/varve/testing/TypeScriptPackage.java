@@ -26,15 +26,7 @@ public final class TypeScriptPackage {
    */
   public static Path copy(Path into) throws IOException, InterruptedException {
     NodePackages.requireNode();
-    for (String source : SOURCES) {
-      try (Stream<Path> files = Files.walk(Checkout.file(source))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          Path copy = into.resolve(Checkout.ROOT.relativize(file));
-          Files.createDirectories(copy.getParent());
-          Files.copy(file, copy);
-        }
-      }
-    }
+    copyAll(SOURCES, into);
     NodePackages.install(Checkout.file(HOME), into.resolve(HOME));
     return into.resolve(HOME);
   }
@@ -49,5 +41,29 @@ public final class TypeScriptPackage {
     Path copy = copy(into);
     Programs.run(List.of("npm", "--prefix", copy.toString(), "run", "build"));
     return copy;
+  }
+
+  /**
+   * Adds the field example and {@code varve-local} to a directory that has this package.
+   *
+   * @return the example's directory
+   */
+  public static Path copyFieldExample(Path into) throws IOException, InterruptedException {
+    String example = "docs/examples/field";
+    copyAll(List.of(example + "/src", example + "/dev", "package.json", "client/local/src"), into);
+    NodePackages.install(Checkout.file(example), into.resolve(example));
+    return into.resolve(example);
+  }
+
+  private static void copyAll(List<String> sources, Path into) throws IOException {
+    for (String source : sources) {
+      try (Stream<Path> files = Files.walk(Checkout.file(source))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Path copy = into.resolve(Checkout.ROOT.relativize(file));
+          Files.createDirectories(copy.getParent());
+          Files.copy(file, copy);
+        }
+      }
+    }
   }
 }
