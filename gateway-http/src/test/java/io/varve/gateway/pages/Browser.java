@@ -20,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.openqa.selenium.NoSuchFrameException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.ScriptTimeoutException;
 import org.openqa.selenium.WebDriverException;
@@ -254,7 +255,7 @@ public final class Browser implements AutoCloseable {
             + " (async () => {"
             + body
             + "})().then((value) => done({ value: value ?? null }),"
-            + " (error) => done({ error: String(error?.stack ?? error) }));";
+            + " (error) => done({ error: `${error} ${error?.stack}` }));";
     Map<?, ?> answer =
         (Map<?, ?>)
             Objects.requireNonNull(
@@ -296,6 +297,13 @@ public final class Browser implements AutoCloseable {
             // ChromeDriver says this at once if the page goes while a script runs. A script that
             // really takes too long has used up the patience, so the wait still fails.
             return false;
+          } catch (WebDriverException e) {
+            // WebKit's driver reports it this way.
+            if (String.valueOf(e.getMessage()).contains("before the unload event")
+                || e instanceof NoSuchFrameException) {
+              return false;
+            }
+            throw e;
           }
         },
         () -> what.get() + "; the page says: " + log());

@@ -116,9 +116,10 @@ class TabsTest {
     assertThat(browser.run("return errors.join()")).isEqualTo("");
   }
 
-  @InEachBrowser
-  void anotherTabGoesOnWhileTheLeadingOneShowsADialogue(Browser.Engine engine) {
-    use(engine);
+  /** WebKit's driver hangs when it switches to a tab that shows a dialog. */
+  @Test
+  void anotherTabGoesOnWhileTheLeadingOneShowsADialogue() {
+    use(Browser.Engine.CHROMIUM);
     String first = open(false);
     awaitLeading(true);
     String second = openAnother(false);
@@ -173,21 +174,34 @@ class TabsTest {
     use(engine);
     open(false);
     awaitStream();
+
+    followLinkAndSync();
+
+    assertThat(browser.run("return sessionStorage.cached")).isEqualTo("true");
+  }
+
+  @InEachBrowser
+  void linkedPageSyncsIfTheFirstWasCreatingTheDatabase(Browser.Engine engine) {
+    use(engine);
+    browser.driver().get(site.uri() + "/openapi.json");
+    // Endless reads keep the upgrade transaction open.
     browser.run(
         """
-        addEventListener('pagehide', ({ persisted }) => (sessionStorage.cached = persisted));
-        document.body.innerHTML = '<a href="?second">next</a>';
+        const { openVarve } = await import('/varve-local.js');
+        const create = IDBDatabase.prototype.createObjectStore;
+        await new Promise((upgrading) => {
+          IDBDatabase.prototype.createObjectStore = function (...parameters) {
+            const store = create.apply(this, parameters);
+            const read = () => (store.count().onsuccess = read);
+            read();
+            upgrading();
+            return store;
+          };
+          openVarve();
+        });
         """);
 
-    browser.driver().findElement(By.linkText("next")).click();
-    browser.await(
-        () -> "the first page to be cached",
-        () -> browser.run("return sessionStorage.cached").equals("true"));
-    browser.run(OPEN, SOURCE, false);
-
-    append("second");
-    awaitAtOnce("second");
-    awaitLeading(true);
+    followLinkAndSync();
   }
 
   @InEachBrowser
@@ -252,6 +266,23 @@ class TabsTest {
     open(true);
     assertThat(browser.run("return varve.clientId")).isNotEqualTo(client);
     awaitAtOnce("one");
+  }
+
+  private void followLinkAndSync() {
+    browser.run(
+        """
+        addEventListener('pagehide', ({ persisted }) => (sessionStorage.cached = persisted));
+        document.body.innerHTML = '<a href="?second">next</a>';
+        """);
+
+    browser.driver().findElement(By.linkText("next")).click();
+    browser.await(
+        () -> "the second page", () -> browser.run("return location.search").equals("?second"));
+    browser.run(OPEN, SOURCE, false);
+
+    append("second");
+    awaitAtOnce("second");
+    awaitLeading(true);
   }
 
   private void use(Browser.Engine engine) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.openqa.selenium.ImmutableCapabilities;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
 /** A session of Debian's {@code webkit2gtk-driver}, on a virtual display of its own. */
@@ -75,6 +76,15 @@ final class WebKitDriver extends RemoteWebDriver {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** WebKit waits for the next frame, which an idle page never paints. */
+  @Override
+  public <X> X getScreenshotAs(OutputType<X> type) {
+    executeScript("window.repaint = document.body.animate({ opacity: [1, 0.999] }, 60000)");
+    X screenshot = super.getScreenshotAs(type);
+    executeScript("repaint.cancel()");
+    return screenshot;
   }
 
   @Override
