@@ -38,8 +38,8 @@ class IndexedDbBackend {
   #instance;
   /** @type {VarveError | undefined} */
   #lost;
-  /** @type {Set<IDBTransaction>} */
-  #transactions = new Set();
+  /** @type {Map<IDBTransaction, () => void>} with what to call once it is aborted */
+  #transactions = new Map();
   #suspensions = 0;
   /** @type {Promise<unknown> | undefined} while the page is suspended */
   #resumed;
@@ -58,8 +58,10 @@ class IndexedDbBackend {
   #suspend(target, resumeEvent) {
     this.#suspensions++;
     this.#resumed = new Promise((resolve) => target.addEventListener(resumeEvent, resolve, { once: true })).then(() => (this.#resumed = undefined));
-    this.#transactions.forEach(abortTransaction);
-    this.#disconnect();
+    // Once the connection is closed, WebKit may not report how its transactions ended.
+    const aborted = [...this.#transactions].filter(([tx]) => abortTransaction(tx));
+    for (const [, onAborted] of aborted) onAborted();
+    if (aborted.length === this.#transactions.size) this.#disconnect();
   }
 
   async #connect() {
@@ -67,7 +69,7 @@ class IndexedDbBackend {
     request.onupgradeneeded = () => {
       const tx = /** @type {IDBTransaction} */ (request.transaction);
       if (this.#resumed) return tx.abort();
-      this.#transactions.add(tx);
+      this.#transactions.set(tx, () => {});
       tx.oncomplete = tx.onabort = () => this.#transactions.delete(tx);
       if (this.#instance === undefined) return createObjectStores(request.result);
       this.#lose('it was deleted: reload the page');
@@ -122,7 +124,7 @@ class IndexedDbBackend {
       const [db, suspensions] = [this.#db, this.#suspensions];
       try {
         if (this.#lost) throw this.#lost;
-        if (db) return await this.#attempt(db, mode, work);
+        if (db && !this.#resumed) return await this.#attempt(db, mode, work);
         await (this.#resumed ?? (this.#connecting ??= this.#connect().finally(() => (this.#connecting = undefined))));
       } catch (/** @type {any} */ error) {
         if (this.#lost) throw this.#lost;
@@ -139,8 +141,8 @@ class IndexedDbBackend {
   #attempt(db, mode, work) {
     const tx = db.transaction(OBJECT_STORES, mode === 'read' ? 'readonly' : 'readwrite', { durability: mode === 'write' ? 'strict' : 'relaxed' });
     const tables = new IndexedDbTables(tx);
-    this.#transactions.add(tx);
     return new Promise((resolve, reject) => {
+      this.#transactions.set(tx, reject);
       const working = Promise.all([this.#checkInstance(tables), work(tables)]);
       tx.oncomplete = () => resolve(working.then(([instance, result]) => {
         this.#instance = instance;

@@ -133,7 +133,7 @@ class MixedTabsTest {
     browser.run(
         """
         const tab = await openTab(current);
-        addEventListener('freeze', () => tab.append(unit('late')).catch(({ code }) => (window.code = code)));
+        document.addEventListener('freeze', () => tab.append(unit('late')).catch(({ code }) => (window.code = code)));
         """);
     String frozen = browser.driver().getWindowHandle();
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "frozen"));
