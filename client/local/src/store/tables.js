@@ -5,7 +5,8 @@
 const REPLICA_TABLES = ['rows', 'scopes', 'sent', 'reducers', 'reducerData', 'released'];
 const TABLES = ['meta', 'entries', 'intents', ...REPLICA_TABLES];
 
-const SCAN_ROWS = 500;
+/** Chromium reads larger pages more slowly. */
+const SCAN_ROWS = 250;
 
 /**
  * A key that sorts like the number.
