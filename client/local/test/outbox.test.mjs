@@ -131,7 +131,7 @@ scenario('online, the replica makes space for an append', async (gateway, open) 
   await eventually('online', () => varve.status.state === 'online');
   await varve.append([set('s', 2)]);
   await varve.drained();
-  assert.deepEqual(committed(gateway), [1, 2]);
+  assert.deepEqual([committed(gateway), varve.status.error.code], [[1, 2], 'QUOTA_EXCEEDED']);
 });
 
 scenario('uploading reads each buffered event a few times', async (gateway, open) => {

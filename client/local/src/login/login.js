@@ -51,8 +51,9 @@ class Login {
   }
 
   #close() {
+    const closing = this.#client.close();
     for (const view of this.#client.views.all) view.clear();
-    return this.#client.close();
+    return closing;
   }
 
   /** @param {{code: string} | null | undefined} error of the leader's push or stream */

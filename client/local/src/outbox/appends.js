@@ -113,6 +113,14 @@ class Appends {
     }
   }
 
+  /** Own work cannot be downloaded again. Offline, neither can the replica. */
+  async #makeSpace() {
+    const { store, status } = this.#client;
+    if (status.isOffline) return;
+    await store.replica.clear();
+    status.report(new VarveError('QUOTA_EXCEEDED', 'the store is full, so the replica was dropped: data may be missing offline'));
+  }
+
   async #storeAll() {
     await null; // so that the appends of one turn share a transaction
     while (this.#queue.length > 0) await this.#store(this.#queue.splice(0, LIMITS.appendTogether));
@@ -130,8 +138,7 @@ class Appends {
     try {
       if (users?.followsToken) await users.confirm();
       const append = () => store.append(read.flat().map((entry) => ({ ...entry, ...(gateways && { gateways }) })));
-      // Own work cannot be downloaded again. Offline, neither can the replica.
-      entries = await append().catch(ifFull(() => (status.isOffline ? append() : store.replica.clear().then(append))));
+      entries = await append().catch(ifFull(() => this.#makeSpace().then(append)));
     } catch (cause) {
       this.#removeDrafts(units);
       const error = (this.error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored'));

@@ -89,8 +89,9 @@ class View {
     const resume = this.subscription.pause();
     await this.#installs.run(async () => {
       if (this.subscription.isClosed) return;
+      const invalidations = this.#invalidations;
       const stored = await this.sink.read(this.#hasStarted);
-      if (stored.position >= 0 && stored.logIdentity !== connection.logIdentity) return;
+      if (invalidations !== this.#invalidations || (stored.position >= 0 && stored.logIdentity !== connection.logIdentity)) return;
       if (Math.max(stored.position, NOT_LOADED) >= this.shownAt) await this.#install(stored);
       if (this.#hasStarted) this.overlay.addAll(outbox.all);
       this.overlay.addAll(stored.sent);
@@ -115,8 +116,8 @@ class View {
     const isNews = change.events?.length !== 0;
     if (isNews) this.#following++;
     await this.#installs.run(() => sink.follow(part, change, () => invalidations === this.#invalidations)).catch((error) => this.#client.status.storeFailed(error));
-    if (isNews && --this.#following === 0) this.changed();
-    else if (sink.fold.hasChanged) this.changed();
+    if (isNews) this.#following--;
+    if ((isNews && this.#following === 0) || sink.fold.hasChanged) this.changed();
   }
 
   /**
@@ -158,13 +159,13 @@ class View {
     this.#client.replica.cancel(this.sink);
   }
 
-  /** Empties the view before it is closed, because its user has left. */
+  /** Empties and closes the view, because its user has left. */
   clear() {
-    this.subscription.pause();
     this.invalidate();
     this.overlay.clear();
     this.sink.clear();
-    this.#notify();
+    this.close();
+    this.#emit();
   }
 
   intentsChanged() {
@@ -209,12 +210,15 @@ class View {
   }
 
   #notify = coalesced(() => {
-    if (this.subscription.isClosed || this.isInstalling) return;
+    if (!this.subscription.isClosed && !this.isInstalling) this.#emit();
+  });
+
+  #emit() {
     this.notifyImmediately();
     const change = this.#change(this.#changed);
     this.#changed = undefined;
     this.#listeners.emit(change);
-  });
+  }
 
   /** @param {Set<string> | undefined} changed */
   #change(changed) {
