@@ -63,7 +63,7 @@ class Store extends StoredOutbox {
   async close() {
     const backend = this.#backend;
     this.#backend = undefined;
-    if (this.#scrubTimer) await this.#scrub(backend);
+    if (this.#scrubTimer) await this.scrub(backend);
     await backend?.close();
   }
 
@@ -78,11 +78,11 @@ class Store extends StoredOutbox {
   /** Removes the traces of deleted records from the disk, in the background: that rewrites a file. */
   scrubSoon() {
     if (this.#backend?.scrub === undefined) return;
-    this.#scrubTimer ??= setTimeout(() => this.#scrub(), this.#scrubDelayMs);
+    this.#scrubTimer ??= setTimeout(() => this.scrub(), this.#scrubDelayMs);
     this.#scrubTimer.unref?.();
   }
 
-  async #scrub(backend = this.#backend) {
+  async scrub(backend = this.#backend) {
     clearTimeout(this.#scrubTimer);
     this.#scrubTimer = undefined;
     const start = Date.now();
