@@ -217,8 +217,9 @@ public final class Machines implements AutoCloseable {
   @Override
   public void close() {
     addresses.keySet().forEach(machine -> say("netns", "del", namespace(machine)));
-    // Deleting the bridge's namespace also removes this process's veth end.
-    Said unused = say("netns", "del", network);
+    // The kernel destroys a namespace's links later, and the next instance reuses this one's name.
+    Said unused = say("link", "del", name);
+    unused = say("netns", "del", network);
   }
 
   private static String ip(String... arguments) {
