@@ -86,9 +86,12 @@ public final class ServedLogs implements AutoCloseable {
                         log -> {
                           exchange.context().setAttr(CHOSEN, log);
                           return shares.authorize(
-                              exchange.caller(),
+                              exchange::caller,
                               log,
-                              caller -> endpoint.answer(exchange.as(caller)));
+                              caller -> {
+                                Access.requireLog(caller, log.name());
+                                return endpoint.answer(exchange.as(caller));
+                              });
                         }));
   }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,28 +87,26 @@ public final class ShareCache {
    * Runs an action for a caller with its shares. If that is denied, checks the log, and runs it
    * again if they have changed. If they cannot be checked, the action gets only the grants, and
    * that failure replaces any denial.
+   *
+   * @param caller asked again for the second run, because the first may have reauthenticated
    */
   public <T> CompletableFuture<T> authorize(
-      Caller caller, Cluster log, Function<Caller, CompletableFuture<T>> action) {
-    CompletableFuture<Caller> recent = withShares(caller, log, false);
+      Supplier<Caller> caller, Cluster log, Function<Caller, CompletableFuture<T>> action) {
+    CompletableFuture<Caller> recent = withShares(caller.get(), log, false);
     return recent
-        .exceptionally(failure -> caller)
+        .exceptionally(failure -> caller.get())
         .thenCompose(action)
         .exceptionallyCompose(
             failure ->
                 isDenial(failure)
-                    ? recent.thenCompose(denied -> retryIfChanged(denied, log, action, failure))
+                    ? recent
+                        .thenCompose(denied -> withShares(caller.get(), log, true))
+                        .thenCompose(
+                            current ->
+                                current.equals(recent.join())
+                                    ? CompletableFuture.failedFuture(failure)
+                                    : action.apply(current))
                     : CompletableFuture.failedFuture(failure));
-  }
-
-  private <T> CompletableFuture<T> retryIfChanged(
-      Caller denied, Cluster log, Function<Caller, CompletableFuture<T>> action, Throwable denial) {
-    return withShares(denied, log, true)
-        .thenCompose(
-            current ->
-                current.equals(denied)
-                    ? CompletableFuture.failedFuture(denial)
-                    : action.apply(current));
   }
 
   public static boolean isDenial(Throwable failure) {

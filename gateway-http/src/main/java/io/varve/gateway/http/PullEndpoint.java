@@ -144,14 +144,7 @@ final class PullEndpoint implements Endpoint {
         waited ->
             waited.matched()
                 ? readIfStillAllowed(
-                        exchange, client, query.continuedAfter(empty.next(), waited.position()))
-                    // A denial would be retried with the caller's former grants. Its next request
-                    // gets it.
-                    .exceptionallyCompose(
-                        failure ->
-                            ShareCache.isDenial(failure)
-                                ? CompletableFuture.completedFuture(empty)
-                                : CompletableFuture.failedFuture(failure))
+                    exchange, client, query.continuedAfter(empty.next(), waited.position()))
                 : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
   }
 
@@ -165,6 +158,8 @@ final class PullEndpoint implements Endpoint {
           authorize(caller, query);
           return reading.run(() -> Page.read(client, query));
         };
-    return exchange.reauthenticate().thenCompose(caller -> shares.authorize(caller, log, read));
+    return exchange
+        .reauthenticate()
+        .thenCompose(caller -> shares.authorize(() -> caller, log, read));
   }
 }

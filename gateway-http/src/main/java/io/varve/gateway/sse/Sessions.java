@@ -104,7 +104,7 @@ final class Sessions {
       var unused =
           shares
               .authorize(
-                  caller, stream.history().log(), withShares -> authorize(stream, withShares))
+                  () -> caller, stream.history().log(), withShares -> authorize(stream, withShares))
               .thenAccept(stream::reportGrants)
               .exceptionally(
                   failure -> {

@@ -67,9 +67,9 @@ public final class Exchange {
         () -> new IllegalStateException("the caller has not been authenticated"));
   }
 
-  /** Checks the request's credentials again, after a long wait. */
+  /** Checks the request's credentials again after a long wait, and replaces the caller. */
   public CompletableFuture<Caller> reauthenticate() {
-    return authenticator.authenticate(headers());
+    return authenticator.authenticate(headers()).thenApply(current -> as(current).caller());
   }
 
   /** Checks the request's credentials again, against the newest grants. */

@@ -70,7 +70,9 @@ class ShareCacheTest {
             () ->
                 cache
                     .authorize(
-                        CALLER, log, any -> CompletableFuture.failedFuture(Access.denied("", "")))
+                        () -> CALLER,
+                        log,
+                        any -> CompletableFuture.failedFuture(Access.denied("", "")))
                     .join())
         .hasCauseInstanceOf(UnavailableException.class);
   }

@@ -213,7 +213,7 @@ class SharesGatewayTest {
     append(log, user.withdraw(project));
     Eventually.holds(() -> read(project) == 403);
     log.append(NewEvent.builder(project, "Set").build()).orThrow();
-    assertThat(poll.join().json().required("events")).isEmpty();
+    assertThat(poll.join().status()).isEqualTo(403);
   }
 
   @Test
@@ -227,7 +227,7 @@ class SharesGatewayTest {
     append(log, user.read(project));
     log.append(NewEvent.builder("public/" + project, "Set").build()).orThrow();
 
-    assertThat(poll.join().json().required("events")).isEmpty();
+    assertThat(poll.join().status()).isEqualTo(403);
   }
 
   @Test
