@@ -57,6 +57,11 @@ class Status {
     this.#client.tab.publish({ t: 'report', error: plainError(error) });
   }
 
+  /** @param {string} dropped what the log has too */
+  reportFull(dropped) {
+    this.report(new VarveError('QUOTA_EXCEEDED', `the store is full, and has dropped ${dropped}: data may be missing offline`));
+  }
+
   changed = coalesced(() => {
     const { sync, views, signal } = this.#client;
     if (!signal.aborted) sync.refresh();

@@ -158,7 +158,7 @@ describe('each view equals the model', { concurrency: 8 }, () => {
 
   for (const [bug, right, wrong, message] of [
     ['a view omits sent events', 'addAll(stored.sent)', 'addAll([])', /^opened offline/],
-    ['an append shows late', 'drafts: ready?.map(', 'drafts: ready?.slice(1).map(', /^inside append/],
+    ['an append shows late', 'drafts: ready?.', 'drafts: ready?.slice(1).', /^inside append/],
   ]) {
     test(`but not if ${bug}`, async () => {
       const source = Buffer.from(String(file('../target/varve-local.js')).replace(right, wrong));

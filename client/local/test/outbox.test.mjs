@@ -85,6 +85,17 @@ scenario('a unit waits for the intent that may share one of its sources', async 
   assert.deepEqual(committed(gateway).slice(-2), [1, 2]);
 });
 
+scenario('a denial does not reject the events behind an intent, which may share their source', async (gateway, open) => {
+  gateway.granted = ['own'];
+  const varve = await open('a');
+  await Promise.all([varve.append([set('p/1', 'early')]), varve.intend({ type: 'Join' }), varve.append([set('own', 1), set('p/1', 2)])]);
+  await eventually('the intent commits', () => gateway.undecided.length === 1);
+  gateway.setShares('p/');
+  gateway.decide(gateway.undecided[0], []);
+  await eventually('all are sent', () => varve.status.pending === 0);
+  assert.deepEqual([committed(gateway).slice(-2), varve.rejected().map(({ event }) => event.data)], [[1, 2], ['early']]);
+});
+
 scenario("a withdrawn project's sources are rejected together", async (gateway, open) => {
   gateway.granted = ['own'];
   const varve = await open('a');
@@ -121,8 +132,10 @@ scenario('a full store opens, and sending frees it', async (gateway, open) => {
   isFull = true;
   await assert.rejects(first.append([set('s', 3)]), { code: 'QUOTA_EXCEEDED' });
   await first.close();
-  await (await open('a', options)).drained();
+  const second = await open('a', options);
+  await second.drained();
   assert.deepEqual([committed(gateway), (await options.store.load()).entries], [[1, 2], []]);
+  assert.match(second.status.error.detail, /dropped sent events/);
 });
 
 scenario('online, the replica makes space for an append', async (gateway, open) => {

@@ -55,6 +55,26 @@ scenario('a kept prefix follows erasure, expiry and a restore', async (gateway, 
   assert.deepEqual([...(await firstState(varve.list('job/'))).keys()], ['job/0', 'job/9']);
 });
 
+scenario('reducers without a stored state show sent events offline, until they expire', async (gateway, open, root) => {
+  const all = { reduce: (items, { data }) => [...items, data], initial: [] };
+  const first = await open('a', { keep: ['kept/'] });
+  const opened = first.source('opened', all);
+  await opened.ready;
+  await first.append([{ source: 'opened', type: 'Added', data: 'keyless' }, set('opened', 'keyed'), set('kept/1', 'pulled'), set('unopened', 'sent')]);
+  await first.drained();
+  await eventually('the copies arrive', () => opened.position >= 2);
+  await stored(root, /"position":3,"source"/);
+  await first.close();
+  const offline = await open('a', OFFLINE);
+  const states = await Promise.all(['opened', 'kept/1', 'unopened'].map((source) => firstState(offline.source(source, all))));
+  assert.deepEqual(states, [['keyless', 'keyed'], ['pulled'], ['sent']]);
+  await offline.close();
+
+  gateway.expire(1);
+  assert.deepEqual(await firstState((await open('a')).source('opened', all)), ['keyed']);
+  await stored(root, /^(?!.*keyless).*keyed/s);
+});
+
 scenario('an erasure that only a reducer sees removes the sent event too', async (gateway, open, root) => {
   const first = await open('a');
   await first.append([set('s', 'secret'), set('s', 'stays', 'other')]);

@@ -25,8 +25,7 @@ function checkIntentMetadata(metadata) {
 }
 
 /**
- * Checks what `intend()` was given. Returns the JSON to push, and what the device keeps beside it; that has its id once
- * the JSON is there. Nothing is awaited, so intents and events keep the order of the calls.
+ * Checks what `intend()` was given. Returns the JSON to push, and what the device keeps beside it.
  * @param {string} source the client's source of intents
  * @param {any} wish
  * @param {any} limits of the log
@@ -39,16 +38,12 @@ function intentBody(source, wish, limits) {
   if (wish.key !== undefined && wish.source === undefined) throw invalid('key', 'key says where in a source the intent shows, so it needs source');
   if (wish.metadata !== undefined) checkIntentMetadata(wish.metadata);
   /** @type {import('./intent-record.js').IntentSeed} */
-  const seed = { id: '', created: Date.now() };
+  const seed = { id: uuid(), created: Date.now() };
   if (wish.source !== undefined) seed.source = name(wish.source, 'source', limits);
   if (wish.key !== undefined) seed.key = name(wish.key, 'key', limits);
   if (wish.buildsOn !== undefined) seed.buildsOn = parentId(wish.buildsOn);
-  const json = eventBody(source, { type: wish.type, data: wish.data, metadata: { ...wish.metadata, buildsOn: seed.buildsOn } }, limits);
-  const body = Promise.all([json, uuid()]).then(([text, id]) => {
-    seed.id = id;
-    return `${text.slice(0, -1)},"id":"${id}"}`;
-  });
-  return { seed, body };
+  const event = { id: seed.id, type: wish.type, data: wish.data, metadata: { ...wish.metadata, buildsOn: seed.buildsOn } };
+  return { seed, body: eventBody(source, event, limits) };
 }
 
 export { intentBody };

@@ -2,6 +2,7 @@
 import { bytesOf, utf8Decoder } from '../encoding.js';
 import { VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
+import { withTimeout } from '../waiting.js';
 import { uuid } from './identity.js';
 /** @import { Store } from '../store/store.js' */
 
@@ -144,13 +145,9 @@ class Users {
       this.#asking = undefined;
       this.#hangs = false;
     });
-    let timer;
-    const late = new Promise((resolve) => (timer = setTimeout(() => resolve(void (this.#hangs = true)), ms)));
-    try {
-      return /** @type {string | undefined} */ (await Promise.race([this.#asking, late]));
-    } finally {
-      clearTimeout(timer);
-    }
+    const answer = await withTimeout(this.#asking.then((login) => ({ login })), ms);
+    if (answer === undefined) this.#hangs = true;
+    return answer?.login;
   }
 
   /** The current token, for the gateway. Rejects with OTHER_USER if it is not that of the store's user. */

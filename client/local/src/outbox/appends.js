@@ -86,7 +86,7 @@ class Appends {
     return new Promise((resolve, reject) => {
       entries.catch(reject);
       this.#unstored += items.length;
-      this.#queue.push({ entries, size: items.length, drafts: ready?.map(({ body }) => this.#showDraft(body)) ?? [], resolve, reject });
+      this.#queue.push({ entries, size: items.length, drafts: ready?.filter(({ intent }) => !intent).map(({ body }) => this.#showDraft(body)) ?? [], resolve, reject });
       this.storing ??= this.#storeAll();
       views.notifyImmediately();
     });
@@ -118,7 +118,7 @@ class Appends {
     const { store, status } = this.#client;
     if (status.isOffline) return;
     await store.replica.clear();
-    status.report(new VarveError('QUOTA_EXCEEDED', 'the store is full, so the replica was dropped: data may be missing offline'));
+    status.reportFull('the replica');
   }
 
   async #storeAll() {

@@ -71,6 +71,9 @@ function unitsOf(entries) {
   return [...units.values()];
 }
 
+/** @param {Entry[]} run */
+const pendingUnits = (run) => unitsOf(run.filter(({ state }) => state === 'pending'));
+
 /**
  * False if a released tab has rejected, discarded or retried only part of the unit.
  * @param {Entry[]} members
@@ -90,4 +93,4 @@ const asUnit = (entries) => {
  */
 const pushedBytes = (body) => utf8Length(body) + 40;
 
-export { afterPush, asUnsent, movable, committedAt, supersedes, unitsOf, isWholeUnit, asUnit, pushedBytes };
+export { afterPush, asUnsent, movable, committedAt, supersedes, unitsOf, pendingUnits, isWholeUnit, asUnit, pushedBytes };

@@ -11,7 +11,7 @@ import { committedAt } from './entries.js';
  * @property {number} order
  * @property {any} event as applications see it
  * @property {number} at the position from which a state includes it
- * @property {Entry} [entry] absent for an intent, and until it is stored
+ * @property {Entry} [entry] absent for an intent, a row of the replica, and until it is stored
  *
  * @typedef {Own & {entry: Entry}} OwnEntry
  */
@@ -31,6 +31,9 @@ const ownEntry = (client, entry) => {
   else if (entry.exact) event.position = entry.position;
   return { id: `${bufferId} ${seq}`, order: orderOf(client, event), event: Object.freeze(seenEvent(event)), at: committedAt(entry), entry };
 };
+
+/** @type {(client: Client, row: any) => Own} */
+const ownRow = (client, row) => ({ id: `${row.bufferId} ${row.clientSeq}`, order: orderOf(client, row), event: seenEvent(row), at: row.position });
 
 /**
  * Whether an event of the log is this own one. Its origin alone does not prove that: a copy of the store may have used the
@@ -52,4 +55,4 @@ const replaceInOrder = (list, before, after) => {
   return Math.min(from, to);
 };
 
-export { FIRST_DRAFT_ORDER, orderOf, ownEntry, sameEvent, replaceInOrder };
+export { FIRST_DRAFT_ORDER, orderOf, ownEntry, ownRow, sameEvent, replaceInOrder };

@@ -161,7 +161,10 @@ class StoredOutbox {
     }).catch(ifFull(() => seq));
   }
 
-  /** @type {(bufferId: string, through: number, positions: [number, number][], head: number, acknowledged?: Acknowledged) => Promise<unknown>} */
+  /**
+   * Resolves with false if the store is full, so that the committed entries were deleted.
+   * @type {(bufferId: string, through: number, positions: [number, number][], head: number, acknowledged?: Acknowledged) => Promise<boolean>}
+   */
   landed(bufferId, through, positions, head, acknowledged) {
     const known = new Map(positions);
     const record = (isFull = false) => this.#inBuffer(bufferId, 'cache', (tx) => visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
@@ -172,7 +175,7 @@ class StoredOutbox {
       return entry.seq < through;
     }));
     // Sending must free a full store, which can only delete.
-    return record().catch(ifFull(() => record(true)));
+    return record().then(() => true, ifFull(() => record(true).then(() => false)));
   }
 
   /**

@@ -122,13 +122,16 @@ class Replica {
   /** @param {(writer: Writer, write: PendingWrite) => boolean} isDue */
   flush(isDue = () => true) {
     return this.run(async () => {
-      const { outbox, subscriptions, store, grants, signal } = this.#client;
+      const { outbox, subscriptions, store, grants, signal, status } = this.#client;
       if (signal.aborted) return;
       // An entry whose copy is about to arrive stays in the outbox, from where it can be resent after a restore.
       const committed = outbox.counts.landed === 0 ? [] : outbox.all.filter((own) => own.entry.state === 'landed' && !subscriptions.awaits(own));
-      await this.#write([...this.#pending].filter(([writer, write]) => isDue(writer, write))).catch((error) => this.#client.status.storeFailed(error));
+      await this.#write([...this.#pending].filter(([writer, write]) => isDue(writer, write))).catch((error) => status.storeFailed(error));
       if (committed.length === 0) return;
-      await store.replica.retire(committed, (source) => !grants.isWriteOnly(source)).catch(ifFull(() => store.replica.retire(committed, () => false)));
+      await store.replica.retire(committed, (source) => !grants.isWriteOnly(source)).catch(ifFull(() => {
+        status.reportFull('sent events');
+        return store.replica.retire(committed, () => false);
+      }));
       outbox.retired(committed);
     });
   }

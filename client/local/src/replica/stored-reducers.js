@@ -13,6 +13,9 @@ import { Coverage, NOT_LOADED } from './coverage.js';
 /** Bounds the own events that wait for one reducer, which may never be opened again. */
 const MAX_UNREDUCED_CHARACTERS = 16 * 1024 * 1024;
 
+/** The name of all reducers without `cacheAs`, for which only own events are stored. */
+const UNCACHED = '_varve/uncached';
+
 /** @type {(scope: Scope, cacheAs: string) => string} */
 const reducerKey = (scope, cacheAs) => `${scope.name}\0${scope.keyPrefix}\0${encodeURIComponent(cacheAs)}\0`;
 
@@ -105,10 +108,19 @@ class StoredReducers {
     return this.#store.replica.inLog(logIdentity, (tx) => putReduced(tx, scope, cacheAs, { ...reduced, state }));
   }
 
+  /**
+   * Drops the own events of reducers without `cacheAs` before the first position that the log still has.
+   * @type {(scope: Scope, first: number) => Promise<void>}
+   */
+  async dropExpired(scope, first) {
+    const drop = (/** @type {StoreTransaction} */ tx) => deleteRecords(tx, 'reducerData', reducerKey(scope, UNCACHED), (entry) => committedAt(entry) < first);
+    if (await this.#store.transaction('cache', drop)) this.#store.scrubSoon();
+  }
+
   /** @type {(source: string, position: number) => Promise<void>} */
   async reset(source, position) {
     if (await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position))) this.#store.scrubSoon();
   }
 }
 
-export { resetReducers, keepForReducers, StoredReducers };
+export { UNCACHED, resetReducers, keepForReducers, StoredReducers };

@@ -1,20 +1,17 @@
 import { utf8Length } from '../encoding.js';
 import { asVarveError, plainError, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { writablePrefixes } from '../login/grants.js';
-import { isWholeUnit, unitsOf } from '../outbox/entries.js';
-import { isUnder } from '../replica/scope.js';
+import { isWholeUnit, pendingUnits, unitsOf } from '../outbox/entries.js';
 import { Wakeup } from '../waiting.js';
 import { Pace } from './pace.js';
+import { firstUndecidedIntent, isPrematureDenial, rejectRefused } from './refusals.js';
 
 /** Refused because of what is in the run; without a number, a smaller run finds out which event it is. */
 const REFUSED_RUN = new Set(['INVALID_ARGUMENT', 'PAYLOAD_TOO_LARGE', 'HTTP_413', 'ORIGIN_DIVERGED']);
 const NOT_OF_AN_EVENT = new Set(['clientId', 'bufferId', 'logIdentity', 'log']);
 
-const UNGRANTED = { code: 'PERMISSION_DENIED', status: 403, detail: 'this client has no grant or share to append to its source' };
 const SPLIT_UNIT = { code: 'INVALID_ARGUMENT', detail: 'a tab of an earlier release has rejected or discarded part of its unit' };
 
-const pendingUnits = (run) => unitsOf(run.filter(({ state }) => state === 'pending'));
 const unitAt = (run, seq) => unitsOf(run).find((unit) => unit.some((entry) => entry.seq === seq));
 
 /** Drains the buffer in order. Whatever the outcome of a push, sending the run again is safe. */
@@ -136,8 +133,6 @@ class PushLoop {
     const refused = this.#refusal?.seq;
     const batch = refused === undefined ? run : run.filter((entry) => entry.seq < refused);
     if (batch.length > 0) {
-      // The gateway defers a denial until earlier intents are decided, but only for the first event of a run.
-      if (this.#refusal?.problem.code === 'PERMISSION_DENIED' && this.#host.intents.records.size > 0) this.#refusal = null;
       await this.#push(bufferId, batch);
       return true;
     }
@@ -162,8 +157,7 @@ class PushLoop {
 
   async #reject(bufferId, batch, { seq, source, problem }) {
     this.#refusal = null;
-    const isDenied = problem.code === 'PERMISSION_DENIED';
-    if (isDenied) await this.#host.login.offerLead(this.#signal);
+    if (problem.code === 'PERMISSION_DENIED') await this.#host.login.offerLead(this.#signal);
     const { landedThrough, head } = await this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId, clientId: this.#host.clientId } });
     if (this.#signal.aborted) return;
     if (landedThrough >= seq) {
@@ -171,26 +165,12 @@ class PushLoop {
       await this.#acknowledge(bufferId, unitAt(batch, seq).at(-1).seq, [], head);
       return;
     }
-    // A right is for sources: the others of the run would be refused one by one.
-    const ofSource = isDenied && !problem.field?.endsWith('.type');
-    const refused = pendingUnits(batch).filter((unit) => unit.some((entry) => entry.seq === seq || (ofSource && entry.source === source)));
-    if (refused.length > 0) await this.#host.rejections.reject(refused, problem);
-    // So would the other sources of a withdrawn project, unless a verdict may yet share them.
-    const rest = pendingUnits(batch).filter((unit) => !refused.flat().includes(unit[0]));
-    if (!ofSource || rest.length === 0 || this.#awaitsVerdict(batch.at(-1))) return;
-    const { grants, rejections } = this.#host;
-    const writable = await grants.fetch().then(() => writablePrefixes(grants.state), () => ['']);
-    const denied = rest.filter((unit) => unit.some((entry) => !entry.intent && !isUnder(writable, entry.source)));
-    if (denied.length > 0 && !this.#signal.aborted) await rejections.reject(denied, UNGRANTED);
-  }
-
-  #awaitsVerdict({ bufferId, seq }) {
-    return [...this.#host.intents.records.values()].some((intent) => intent.state === 'pending' && (intent.bufferId === bufferId ? intent.seq < seq : intent.position !== undefined));
+    await rejectRefused(this.#host, batch, { seq, source, problem }, this.#signal);
   }
 
   /** Everything of the buffer up to that number has landed. */
   async #acknowledge(bufferId, through, positions, head) {
-    await this.#host.store.landed(bufferId, through, positions, head, this.#acknowledged);
+    if (!(await this.#host.store.landed(bufferId, through, positions, head, this.#acknowledged))) this.#host.status.reportFull('sent events');
     this.#acknowledged = { bufferId, through };
     this.#host.tab.publish({ t: 'landed', bufferId, through, positions, head });
   }
@@ -214,7 +194,7 @@ class PushLoop {
     const events = batch.map(({ seq, state, body }) =>
       state !== 'pending' ? `{"clientSeq":${seq},"void":true}` : `{"clientSeq":${seq},${body.slice(1)}`,
     );
-    const mayBeShared = batch[0].unit !== undefined && this.#awaitsVerdict(batch[0]);
+    const undecided = firstUndecidedIntent(this.#host, batch);
     const envelope = JSON.stringify({ logIdentity, clientId, bufferId });
     try {
       const body = `${envelope.slice(0, -1)},"events":[${events.join(',')}]}`;
@@ -223,8 +203,9 @@ class PushLoop {
         await this.#rotate(bufferId, Math.max(sent, batch[0].seq - 1), `the log had number ${reply.uncomparedThrough} of this buffer before it was sent: the store was copied, or restored from a backup`);
       } else await this.#landed(bufferId, reply, batch);
     } catch (error) {
-      // The gateway defers a denial only for the first event of a run, and a unit cannot be cut there.
-      if (mayBeShared && error.code === 'PERMISSION_DENIED' && error.clientSeq < batch[0].seq + batch[0].unit.size) {
+      if (isPrematureDenial(error, batch, undecided)) {
+        const before = batch.slice(0, batch.indexOf(unitAt(batch, error.clientSeq)[0]));
+        if (before.length > 0) return this.#push(bufferId, before);
         throw new VarveError('UNAVAILABLE', `a unit waits for the verdict on an earlier intent: ${error.detail}`, { retryAfterMs: 1000 });
       }
       if (!(await this.#settle(bufferId, batch, error))) throw error;

@@ -1,8 +1,8 @@
 // @ts-check
 import { seenEvent } from '../events/numbers.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
-import { ownEntry } from '../outbox/own-event.js';
-import { NOT_LOADED } from '../replica/coverage.js';
+import { ownEntry, ownRow } from '../outbox/own-event.js';
+import { UNCACHED } from '../replica/stored-reducers.js';
 import { ReducerFold } from './reducer-fold.js';
 /** @import { Client } from '../client.js' */
 /** @import { Scope } from '../replica/scope.js' */
@@ -42,11 +42,18 @@ class ReducerSink {
   /** @returns {Promise<StoredState>} */
   async read() {
     const { replica, store } = this.#client;
-    const { cacheAs, initial } = this.#options;
-    if (cacheAs === undefined) return { logIdentity: null, position: NOT_LOADED, sent: [], install: () => this.clear() };
+    const { cacheAs = UNCACHED, initial } = this.#options;
     await replica.settled(this.scope);
     const { logIdentity, position, state, firstVersion = null, sent } = await store.reducers.read(this.scope, cacheAs);
-    return { logIdentity, position, sent: sent.map((entry) => ownEntry(this.#client, entry)), install: () => this.#install(position < 0 ? initial : state, firstVersion) };
+    const own = [...sent.map((entry) => ownEntry(this.#client, entry)), ...(position < 0 ? await this.#ownInReplica() : [])];
+    return { logIdentity, position, sent: own, install: () => this.#install(position < 0 ? initial : state, firstVersion) };
+  }
+
+  /** For a reducer that was first opened after these events were sent. */
+  async #ownInReplica() {
+    const client = this.#client;
+    const { rows, sent } = await client.store.replica.read(this.scope);
+    return [...rows.filter(({ clientId, clientSeq }) => clientId === client.clientId && clientSeq).map((row) => ownRow(client, row)), ...sent.map((entry) => ownEntry(client, entry))];
   }
 
   /** @type {(state: unknown, firstVersion: number | null) => void} */
@@ -59,17 +66,20 @@ class ReducerSink {
   /** @type {Sink['beginLoad']} */
   beginLoad() {
     let state = this.#options.initial;
-    /** @type {number | undefined} */
-    let firstVersion;
+    /** @type {{version: number, position: number} | undefined} */
+    let first;
     if (this.#view.isLoaded) this.#discardStored();
     return {
       add: (events) => {
         state = this.fold.reduce(state, events.map(seenEvent));
-        firstVersion ??= events[0]?.version;
+        first ??= events[0];
       },
       finish: async (position, isCurrent) => {
-        await this.#view.loaded(position, isCurrent, () => this.#install(state, firstVersion ?? null));
-        if (isCurrent()) this.#save(true);
+        await this.#view.loaded(position, isCurrent, () => this.#install(state, first?.version ?? null));
+        if (!isCurrent()) return;
+        this.#save(true);
+        const { replica, store } = this.#client;
+        if (first?.version !== 1) replica.run(() => store.reducers.dropExpired(this.scope, first?.position ?? position + 1));
       },
     };
   }
