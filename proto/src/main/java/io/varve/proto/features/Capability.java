@@ -33,7 +33,8 @@ public enum Capability {
 
   TIMERS(6, "timers"),
 
-  SHARES(7, "shares");
+  SHARES(7, "shares"),
+  GROUP_FILTERS(7, "changing a group's filter");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;
