@@ -24,4 +24,12 @@ public @interface EventType {
    * io.varve.client.serialization.EventTypes.Builder#upcast}).
    */
   int generation() default 1;
+
+  /**
+   * Other names under which this type is stored. Once the class is registered, their events are
+   * decoded as this type, with the same generation numbers. New events always get {@link #value}.
+   *
+   * @see io.varve.client.serialization.EventTypes#withFormerNames
+   */
+  String[] formerly() default {};
 }

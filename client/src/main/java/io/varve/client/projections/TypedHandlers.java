@@ -71,13 +71,13 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
   private final EventCodec codec;
   private final Map<Class<?>, InTransaction<Object, T>> handlers;
   private final Set<String> types;
-  private final Optional<TransactionalHandler<? super T>> otherwise;
+  private final UnhandledEvents<T> unhandled;
 
   private TypedHandlers(Builder<T> builder) {
     this.codec = builder.codec;
     this.handlers = Map.copyOf(builder.handlers);
     this.types = new TreeSet<>(builder.types);
-    this.otherwise = builder.otherwise;
+    this.unhandled = new UnhandledEvents<>(codec, builder.defers, builder.otherwise);
   }
 
   /** Returns a builder with no handlers. */
@@ -112,15 +112,13 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     // Types without a handler are not decoded, so they need not be readable.
     if (types.contains(event.type())) {
       Optional<Object> value =
-          otherwise.isEmpty() ? codec.value(event) : codec.decode(event).as(Object.class);
+          unhandled.hasFallback() ? codec.decode(event).as(Object.class) : codec.value(event);
       if (value.isPresent()) {
         handlerOf(value.get()).handle(value.get(), event, transaction);
         return;
       }
     }
-    if (otherwise.isPresent()) {
-      otherwise.get().handle(event, transaction);
-    }
+    unhandled.handle(event, transaction);
   }
 
   /** A serializer or an upcaster may give a subclass of the class that was registered. */
@@ -144,6 +142,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     private final Map<Class<?>, InTransaction<Object, T>> handlers = new LinkedHashMap<>();
     private final Set<String> types = new TreeSet<>();
     private Optional<TransactionalHandler<? super T>> otherwise = Optional.empty();
+    private boolean defers;
 
     private Builder(EventCodec codec) {
       this.codec = Objects.requireNonNull(codec, "codec");
@@ -187,7 +186,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
       if (handlers.putIfAbsent(type, cast) != null) {
         throw new IllegalArgumentException(type.getName() + " has two handlers: remove one");
       }
-      types.add(id.name());
+      types.addAll(codec.types().storedNames(id.name()));
       return this;
     }
 
@@ -197,6 +196,17 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
      */
     public Builder<T> otherwise(TransactionalHandler<? super T> handler) {
       this.otherwise = Optional.of(handler);
+      return this;
+    }
+
+    /**
+     * Leaves events of unregistered types and newer generations to a newer instance of the program:
+     * the handler throws {@link NewerEventException} for them, even if {@link #otherwise} is set.
+     * System events and {@linkplain io.varve.client.serialization.EventTypes#ignoring ignored
+     * types} are skipped.
+     */
+    public Builder<T> deferUnknownTypes() {
+      this.defers = true;
       return this;
     }
 

@@ -211,14 +211,25 @@ public final class EventCodec {
     return Optional.of(((DecodedEvent.Known) decoded).value());
   }
 
+  /**
+   * Checks that an event's type is registered, and that its generation is not too new to decode.
+   * Does not read the payload.
+   *
+   * @throws NewerEventException if only a newer program can know the event
+   * @throws IllegalArgumentException if the event's generation is malformed
+   */
+  public void requireKnown(Event event) {
+    if (!types.knows(event.type()) || (isNewer(event) && ownReader(event).isEmpty())) {
+      throw new NewerEventException(event, generation(event), types.newest(event.type()));
+    }
+  }
+
   private void requireMayStayRaw(DecodedEvent.Unknown unknown) {
     Event event = unknown.event();
     if (!types.knows(event.type()) || ownReader(event).isPresent()) {
       return;
     }
-    if (isNewer(event)) {
-      throw new NewerEventException(event, generation(event), types.newest(event.type()));
-    }
+    requireKnown(event);
     if (!lenient) {
       String why =
           switch (unknown.reason()) {
@@ -271,7 +282,7 @@ public final class EventCodec {
     if (isBareTombstone(event)) {
       return new DecodedEvent.Unknown(event, DecodedEvent.Reason.TOMBSTONE);
     }
-    EventTypeId id = new EventTypeId(event.type(), generation(event));
+    EventTypeId id = new EventTypeId(types.currentName(event.type()), generation(event));
     // Check the generation first: another generation may also use another content type.
     Optional<Class<?>> type = types.classOf(id);
     if (type.isEmpty()) {

@@ -1,14 +1,19 @@
 package io.varve.client.serialization;
 
 import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.FilterItem;
 import io.varve.client.commands.EventType;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -34,6 +39,11 @@ public final class EventTypes {
   private final Map<String, OwnReader> newer;
   private final Map<String, OwnReader> others;
 
+  /** Maps each former name to the current one. */
+  private final Map<String, String> renamed;
+
+  private final Set<String> ignored;
+
   /** The annotated event types of unregistered classes. */
   private final ClassValue<EventTypeId> annotated =
       new ClassValue<>() {
@@ -43,6 +53,9 @@ public final class EventTypes {
           Class<?> registered = classes.get(id);
           if (registered != null) {
             throw taken(id, registered, type);
+          }
+          if (renamed.containsKey(id.name())) {
+            throw stillInUse(id.name());
           }
           return id;
         }
@@ -80,6 +93,19 @@ public final class EventTypes {
     this.newest = Map.copyOf(newest);
     this.newer = Map.copyOf(builder.newer);
     this.others = Map.copyOf(builder.others);
+    this.renamed = new TreeMap<>(builder.renamed);
+    this.ignored = Set.of();
+  }
+
+  private EventTypes(EventTypes types, Set<String> ignored) {
+    this.classes = types.classes;
+    this.ids = types.ids;
+    this.upcasters = types.upcasters;
+    this.newest = types.newest;
+    this.newer = types.newer;
+    this.others = types.others;
+    this.renamed = types.renamed;
+    this.ignored = Set.copyOf(ignored);
   }
 
   /** Returns an empty registry, which is enough for writing events but not for decoding them. */
@@ -101,7 +127,71 @@ public final class EventTypes {
     return new Builder();
   }
 
-  /** Returns the registered type names, sorted. */
+  /**
+   * Returns a copy that also declares these types as irrelevant to this program. Typed handlers of
+   * projections and consumers skip their events, even when they defer unknown types.
+   *
+   * @throws IllegalArgumentException if a name belongs to a registered type
+   */
+  public EventTypes ignoring(String... names) {
+    Set<String> all = new HashSet<>(ignored);
+    for (String name : names) {
+      if (knows(name)) {
+        throw new IllegalArgumentException(
+            "event type '" + name + "' is registered, so it cannot be ignored");
+      }
+      all.add(name);
+    }
+    return new EventTypes(this, all);
+  }
+
+  /** Whether this type was declared with {@link #ignoring}. */
+  public boolean ignores(String name) {
+    return ignored.contains(name);
+  }
+
+  /** Returns the current name for a former name, and any other name unchanged. */
+  public String currentName(String name) {
+    return renamed.getOrDefault(name, name);
+  }
+
+  /**
+   * Returns a filter that selects or excludes each of its types under the current name and all
+   * {@linkplain EventType#formerly former names}. They count towards the filter's limits.
+   */
+  public Filter withFormerNames(Filter filter) {
+    return new Filter(
+        filter.anyOf().stream().map(this::withFormerNames).toList(),
+        filter.exceptTypes().map(this::withFormerNames),
+        filter.sourcePrefixes());
+  }
+
+  private FilterItem withFormerNames(FilterItem item) {
+    return new FilterItem(
+        item.source(),
+        item.sourceType(),
+        item.streamType(),
+        item.streamId(),
+        withFormerNames(item.types()),
+        item.tags());
+  }
+
+  private List<String> withFormerNames(List<String> names) {
+    return Stream.concat(names.stream(), names.stream().flatMap(name -> storedNames(name).stream()))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns a type's current name followed by its former names, given any of them. */
+  public List<String> storedNames(String name) {
+    String current = currentName(name);
+    return Stream.concat(
+            Stream.of(current),
+            renamed.keySet().stream().filter(former -> currentName(former).equals(current)))
+        .toList();
+  }
+
+  /** Returns the current names of the registered types, sorted. */
   public Set<String> names() {
     return new TreeSet<>(newest.keySet());
   }
@@ -122,24 +212,24 @@ public final class EventTypes {
     return Optional.ofNullable(classes.get(id));
   }
 
-  /** Whether any generation of this event type is registered. */
+  /** Whether this is the current or a former name of a registered event type. */
   public boolean knows(String name) {
-    return newest.containsKey(name);
+    return newest.containsKey(currentName(name));
   }
 
   /** The newest registered generation of an event type; 0 = none is. */
   int newest(String name) {
-    return newest.getOrDefault(name, 0);
+    return newest.getOrDefault(currentName(name), 0);
   }
 
   /** See {@link Builder#readNewer}. */
   Optional<NewerReader<Object>> readerOfNewer(String name) {
-    return Optional.ofNullable(newer.get(name)).map(OwnReader::reader);
+    return Optional.ofNullable(newer.get(currentName(name))).map(OwnReader::reader);
   }
 
   /** See {@link Builder#readOthers}. */
   Optional<NewerReader<Object>> readerOfOthers(String name) {
-    return Optional.ofNullable(others.get(name)).map(OwnReader::reader);
+    return Optional.ofNullable(others.get(currentName(name))).map(OwnReader::reader);
   }
 
   /** Whether the class or a permitted subclass has an {@link EventType} with this name. */
@@ -148,7 +238,9 @@ public final class EventTypes {
       return Stream.of(type.getPermittedSubclasses())
           .anyMatch(permitted -> isNamed(permitted, name));
     }
-    return type.isAnnotationPresent(EventType.class) && declared(type).name().equals(name);
+    EventType annotation = type.getAnnotation(EventType.class);
+    return annotation != null
+        && (declared(type).name().equals(name) || List.of(annotation.formerly()).contains(name));
   }
 
   /** Converts a value to the newest registered generation. */
@@ -207,6 +299,15 @@ public final class EventTypes {
             + ": give one of them another name or another generation");
   }
 
+  private IllegalArgumentException stillInUse(String former) {
+    return new IllegalArgumentException(
+        "'"
+            + former
+            + "' is a former name of event type '"
+            + currentName(former)
+            + "', but a class still has it: give all generations the current name");
+  }
+
   /** Builds {@link EventTypes}. Not thread-safe. */
   public static final class Builder {
     private final Map<EventTypeId, Class<?>> classes = new LinkedHashMap<>();
@@ -214,6 +315,7 @@ public final class EventTypes {
     private final Map<EventTypeId, Upcaster> upcasters = new HashMap<>();
     private final Map<String, OwnReader> newer = new HashMap<>();
     private final Map<String, OwnReader> others = new HashMap<>();
+    private final Map<String, String> renamed = new HashMap<>();
 
     private Builder() {}
 
@@ -230,6 +332,7 @@ public final class EventTypes {
           add(type.getPermittedSubclasses());
         } else {
           add(type, declared(type));
+          formerly(type, type.getAnnotation(EventType.class).formerly());
         }
       }
       return this;
@@ -259,6 +362,26 @@ public final class EventTypes {
       if (before != null && !before.equals(id)) {
         throw new IllegalArgumentException(
             type.getName() + " is registered as " + before + " and as " + id + ": choose one");
+      }
+      return this;
+    }
+
+    /**
+     * Adds former names to a class's event type, as {@link EventType#formerly} does.
+     *
+     * @throws IllegalArgumentException if a name is empty, or a former name of another type
+     */
+    public Builder formerly(Class<?> type, String... names) {
+      String current = idOf(type).name();
+      for (String former : names) {
+        if (former.isEmpty()) {
+          throw new IllegalArgumentException(type.getName() + " has an empty former name");
+        }
+        String other = renamed.putIfAbsent(former, current);
+        if (other != null && !other.equals(current)) {
+          throw new IllegalArgumentException(
+              "'" + former + "' is a former name of both '" + other + "' and '" + current + "'");
+        }
       }
       return this;
     }
@@ -353,13 +476,16 @@ public final class EventTypes {
     /**
      * Builds the registry.
      *
-     * @throws IllegalArgumentException if an older generation lacks an upcaster, or a custom reader
-     *     does not produce the newest generation
+     * @throws IllegalArgumentException if an older generation lacks an upcaster, a class has a
+     *     former name as its name, or a custom reader does not produce the newest generation
      */
     public EventTypes build() {
       EventTypes types = new EventTypes(this);
       for (Map.Entry<EventTypeId, Class<?>> entry : classes.entrySet()) {
         EventTypeId id = entry.getKey();
+        if (renamed.containsKey(id.name())) {
+          throw types.stillInUse(id.name());
+        }
         int newest = types.newest.getOrDefault(id.name(), id.generation());
         if (id.generation() < newest && !upcasters.containsKey(id)) {
           throw new IllegalArgumentException(

@@ -6,6 +6,8 @@ import io.varve.client.Event;
  * An event has a newer generation than any that this program has registered for its type. Skipping
  * it would give wrong decisions or state, so processing stops. Deploy the newer program, or
  * register a reader with {@link EventTypes.Builder#readNewer}.
+ *
+ * <p>Handlers that defer unknown types also throw it for a type that is not registered at all.
  */
 public final class NewerEventException extends EventSerializationException {
   private static final long serialVersionUID = 1L;
@@ -31,10 +33,12 @@ public final class NewerEventException extends EventSerializationException {
             + event.source()
             + "', version "
             + event.version()
-            + "), and the newest that this program knows is "
-            + newestKnown
-            + ": deploy the program that knows it, or register a handler for newer events with"
-            + " EventTypes.Builder.readNewer",
+            + (newestKnown == 0
+                ? "), and this program does not know the type: deploy the program that knows it, or declare it with EventTypes.ignoring"
+                : "), and the newest that this program knows is "
+                    + newestKnown
+                    + ": deploy the program that knows it, or register a handler for newer events with"
+                    + " EventTypes.Builder.readNewer"),
         null);
     this.type = event.type();
     this.generation = generation;
@@ -55,7 +59,10 @@ public final class NewerEventException extends EventSerializationException {
     return generation;
   }
 
-  /** The newest generation of the event's type that this program has registered. */
+  /**
+   * The newest generation of the event's type that this program has registered; 0 = the type is
+   * unknown.
+   */
   public int newestKnown() {
     return newestKnown;
   }
@@ -67,7 +74,7 @@ public final class NewerEventException extends EventSerializationException {
 
   /**
    * Whether the event came from a local buffer or a logged-in user of a gateway. Those can claim
-   * any generation, so there may be no newer program.
+   * any type or generation, so there may be no newer program.
    */
   public boolean fromDevice() {
     return fromDevice;

@@ -1,0 +1,72 @@
+package io.varve.client.projections;
+
+import io.varve.client.Event;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.text.Printable;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides what happens to events that have no typed handler. Thread-safe. */
+final class UnhandledEvents<T> implements TransactionalHandler<T> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TypedHandlers.class);
+
+  /** Bounds memory and logging, since devices can invent types. */
+  private static final int MAX_LOGGED_TYPES = 1_000;
+
+  private final EventCodec codec;
+  private final boolean defers;
+  private final Optional<TransactionalHandler<? super T>> otherwise;
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+  UnhandledEvents(
+      EventCodec codec, boolean defers, Optional<TransactionalHandler<? super T>> otherwise) {
+    this.codec = codec;
+    this.defers = defers;
+    this.otherwise = otherwise;
+  }
+
+  boolean hasFallback() {
+    return otherwise.isPresent();
+  }
+
+  @Override
+  public void handle(Event event, T transaction) throws Exception {
+    if (codec.types().ignores(event.type()) || (defers && isSystem(event))) {
+      return;
+    }
+    if (defers) {
+      codec.requireKnown(event);
+    }
+    if (otherwise.isPresent()) {
+      otherwise.get().handle(event, transaction);
+    } else if (!isSystem(event) && logged.size() < MAX_LOGGED_TYPES && logged.add(event.type())) {
+      logSkipped(event);
+    }
+  }
+
+  private void logSkipped(Event event) {
+    String type = Printable.line(event.type());
+    if (codec.types().knows(event.type())) {
+      LOG.info(
+          "skipping unhandled events of type '{}', first at position {}", type, event.position());
+    } else {
+      LOG.warn(
+          "skipping events of unknown type '{}', first at position {}: use deferUnknownTypes() to"
+              + " leave them to a newer instance, or declare the type with EventTypes.ignoring",
+          type,
+          event.position());
+    }
+  }
+
+  private static boolean isSystem(Event event) {
+    return SystemType.isSystem(event.type())
+        || SystemSource.isReserved(event.source())
+        || Projection.isReserved(event);
+  }
+}
