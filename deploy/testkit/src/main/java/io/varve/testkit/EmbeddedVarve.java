@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -75,10 +77,10 @@ public final class EmbeddedVarve implements AutoCloseable {
 
   private EmbeddedVarve(Path directory, NodeConfig config) {
     this.directory = directory;
-    InstantSource clock = () -> Instant.now().plus(clockOffset);
+
     this.config =
         config.withPipeline(
-            given -> given.withClocksAndSalts(clock, given.nanoTime(), given.saltSeeds()));
+            given -> given.withClocksAndSalts(clock(), given.nanoTime(), given.saltSeeds()));
     this.node = VarveNode.start(this.config, this::halt);
   }
 
@@ -210,6 +212,14 @@ public final class EmbeddedVarve implements AutoCloseable {
                     logs.list("", "", Integer.MAX_VALUE).stream().map(logs::reader))
                 .flatMap(log -> log.timerState().stream())
                 .allMatch(timers -> timers.next().dueMicros() > micros));
+  }
+
+  /**
+   * Returns the node's clock, in UTC, for the code under test. It follows {@link #advanceClock}.
+   */
+  public Clock clock() {
+    InstantSource source = () -> Instant.now().plus(clockOffset);
+    return source.withZone(ZoneOffset.UTC);
   }
 
   /** Stops the node and deletes its data. Idempotent. */

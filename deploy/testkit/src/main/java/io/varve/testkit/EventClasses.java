@@ -8,6 +8,7 @@ import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -58,6 +59,8 @@ final class EventClasses {
   private static void add(Object named, Set<Class<?>> to) {
     if (named instanceof EventForEventSourceId event) {
       add(event.event(), to);
+    } else if (named instanceof EventWith with) {
+      add(with.event(), to);
     } else if (named instanceof Timer timer) {
       timer.event().ifPresent(event -> add(event, to));
     } else if (named.getClass().isAnnotationPresent(Command.class)) {

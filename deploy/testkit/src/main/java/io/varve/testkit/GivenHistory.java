@@ -10,6 +10,7 @@ import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventWith;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class GivenHistory {
           throw new AssertionError(when + ": the command " + what + " did not append: " + result);
         }
       } else {
-        append(source(what), what);
+        append(source(EventWith.of(what).event()), what);
       }
     } catch (RuntimeException e) {
       throw new AssertionError(when + ": " + what + " cannot be appended: " + e.getMessage(), e);

@@ -1,6 +1,8 @@
 package io.varve.testkit;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.AppendRequest;
+import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
@@ -13,11 +15,15 @@ import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.Rejection;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventWith;
 import io.varve.sources.SystemSource;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.opentest4j.AssertionFailedError;
 
 /**
@@ -53,7 +59,7 @@ public final class Outcome {
    * compared with {@code equals}.
    *
    * @param expected event objects; wrap one in {@link EventForEventSourceId} to compare its source
-   *     too
+   *     too, or in {@link EventWith} for its key, tags and metadata
    * @return the raw events, for checking their labels
    */
   public List<Event> thenEvents(Object... expected) {
@@ -63,8 +69,10 @@ public final class Outcome {
     EventCodec codec = classes.with(wanted).codec();
     List<Object> found = new ArrayList<>();
     for (int i = 0; i < landed.size(); i++) {
-      boolean withSource = i < expected.length && expected[i] instanceof EventForEventSourceId;
-      found.add(withSource ? sourced(landed.get(i), codec) : value(landed.get(i), codec));
+      found.add(
+          i < expected.length
+              ? inFormOf(expected[i], landed.get(i), codec)
+              : value(landed.get(i), codec));
     }
     List<Object> comparable = wanted.stream().map(Outcome::comparable).toList();
     if (!found.equals(comparable)) {
@@ -96,7 +104,10 @@ public final class Outcome {
                   one ->
                       like.event().orElse(null) instanceof NewEvent
                           ? one
-                          : value(one.recordedAt(0, 0, Instant.EPOCH), codec));
+                          : inFormOf(
+                              like.event().orElse(one),
+                              one.recordedAt(0, 0, Instant.EPOCH),
+                              codec));
       found.add(
           new Timer(
               like.source().isEmpty() ? "" : timer.source(),
@@ -230,8 +241,33 @@ public final class Outcome {
         : expected;
   }
 
-  private static Object sourced(Event event, EventCodec codec) {
-    return new Sourced(event.source(), value(event, codec));
+  /** Returns those parts of an event that the expectation compares. */
+  private static Object inFormOf(Object expected, Event event, EventCodec codec) {
+    if (expected instanceof EventForEventSourceId sourced) {
+      return new Sourced(event.source(), inFormOf(sourced.event(), event, codec));
+    }
+    if (!(expected instanceof EventWith with)) {
+      return value(event, codec);
+    }
+    // Encoding adds the class's generation and declared tags.
+    NewEvent encoded = codec.encode(event.source(), with).build();
+    Map<String, String> metadata = metadata(event.metadata());
+    return new EventWith(
+        value(event, codec),
+        event.key(),
+        event.tombstone(),
+        Set.copyOf(event.tags()).equals(Set.copyOf(encoded.tags())) ? with.tags() : event.tags(),
+        metadata.equals(metadata(encoded.metadata())) ? with.metadata() : metadata);
+  }
+
+  private static Map<String, String> metadata(Bytes json) {
+    try {
+      return json.isEmpty()
+          ? Map.of()
+          : new ObjectMapper().readerForMapOf(String.class).readValue(json.toByteArray());
+    } catch (IOException e) {
+      throw new AssertionError("the metadata is not that of an EventWith: " + json.toUtf8(), e);
+    }
   }
 
   /** Returns the decoded object, or the type and payload if the class is unknown. */

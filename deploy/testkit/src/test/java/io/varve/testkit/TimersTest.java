@@ -24,11 +24,14 @@ import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.Command;
+import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
 import io.varve.testing.Eventually;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -360,5 +363,44 @@ class TimersTest {
     Timer handle() {
       return Timer.after(HOUR, "t", new Reminded("now"));
     }
+  }
+
+  @Command
+  record RemindTwice(EventSourceId source, EventWith reminder) {
+    List<Object> handle() {
+      return List.of(reminder, Timer.after(HOUR, "t", reminder));
+    }
+  }
+
+  @Test
+  void specificationComparesKeyTagsAndMetadata() {
+    EventWith reminder = EventWith.of(new Reminded("now")).key("k").tags("a").metadata("m", "1");
+    EventSourceId source = EventSourceId.of("s");
+    Outcome outcome = Specification.with(log).given().when(new RemindTwice(source, reminder));
+
+    outcome.thenTimers(Timer.after(HOUR, "t", reminder)).thenEvents(reminder);
+    outcome
+        .thenTimers(Timer.after(HOUR, "t", reminder.event()))
+        .thenEvents(EventForEventSourceId.of(source, reminder));
+    for (EventWith other :
+        List.of(
+            reminder.key("x"),
+            reminder.removing("k"),
+            reminder.tags("b"),
+            reminder.metadata("m", "2"))) {
+      assertThatThrownBy(() -> outcome.thenTimers(Timer.after(HOUR, "t", other)))
+          .hasMessageContaining("expected the timers");
+      assertThatThrownBy(() -> outcome.thenEvents(other))
+          .hasMessageContaining("expected the events");
+    }
+  }
+
+  @Test
+  void clockFollowsTheNode() {
+    Clock clock = node.clock();
+    Instant before = clock.instant();
+    node.advanceClock(HOUR);
+    assertThat(log.append(event("s")).orThrow().recorded())
+        .isBetween(before.plus(HOUR), clock.instant());
   }
 }

@@ -65,6 +65,9 @@ class TimersDocTest {
   @EventType
   record Renewed(int month) {}
 
+  @EventType
+  record Cancelled() {}
+
   record NotOpen() implements Rejection {}
 
   // snippet: order
@@ -98,7 +101,11 @@ class TimersDocTest {
   // snippet: renewal
   @Command
   record Renew(EventSourceId order, Instant start, int month) {
-    Object handle() {
+    Object handle(Decision decision) {
+      if (decision.fold(
+          order, false, (was, event) -> was || event.as(Cancelled.class).isPresent())) {
+        return List.of();
+      }
       Instant next = start.atZone(ZoneOffset.UTC).plusMonths(month + 1).toInstant();
       return List.of(
           new Renewed(month), Timer.at(next, "renewal", new RenewalDue(start, month + 1)));
@@ -114,7 +121,8 @@ class TimersDocTest {
           PaymentTimedOut.class,
           StockReleased.class,
           RenewalDue.class,
-          Renewed.class);
+          Renewed.class,
+          Cancelled.class);
 
   private final EventSourceId order = EventSourceId.of("order-7");
 
@@ -220,6 +228,28 @@ class TimersDocTest {
             "Renewed",
             "RenewalDue",
             "Renewed");
+  }
+
+  @Command
+  record Cancel(EventSourceId order) {
+    Object handle() {
+      return List.of(new Cancelled(), Timer.cancel("renewal"));
+    }
+  }
+
+  @Test
+  void cancellationStopsARenewalThatHasAlreadyFired(EmbeddedVarve node) {
+    VarveClient varve = node.client();
+    commands(varve).execute(new Renew(order, node.clock().instant(), 0));
+    node.advanceClock(Duration.ofDays(31));
+    commands(varve).execute(new Cancel(order));
+    try (GroupConsumer saga = saga(varve)) {
+      AwaitGroup.done(varve, "saga");
+      assertThat(saga.done()).isNotDone();
+    }
+    node.advanceClock(Duration.ofDays(31));
+
+    assertThat(history(varve)).containsExactly("Renewed", "RenewalDue", "Cancelled");
   }
 
   @Test
