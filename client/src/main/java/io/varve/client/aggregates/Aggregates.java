@@ -4,10 +4,12 @@ import io.varve.client.AppendId;
 import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.ConflictException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
 import io.varve.client.NewEvent;
+import io.varve.client.Reaction;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.Share;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +57,7 @@ public final class Aggregates<S> {
   private final StateCache<S> cache;
   private final Optional<SnapshotStore<S>> snapshots;
   private final int snapshotEvery;
-  private final boolean appliesUnknown;
+  private final EventFold<S> fold;
 
   private Aggregates(Builder<S> builder) {
     this.client = builder.client;
@@ -64,7 +67,7 @@ public final class Aggregates<S> {
     this.cache = new StateCache<S>(builder.cacheSize).forLog(client.logName());
     this.snapshots = builder.snapshots.map(store -> store.forLog(client.logName()).orElse(store));
     this.snapshotEvery = builder.snapshotEvery;
-    this.appliesUnknown = appliesUnknown(aggregate);
+    this.fold = new EventFold<>(aggregate, codec, builder.deferUnknownTypes);
   }
 
   private Aggregates(Aggregates<S> shared, String log) {
@@ -84,20 +87,7 @@ public final class Aggregates<S> {
                                 store.getClass().getName()
                                     + " would mix the snapshots of different logs: override its forLog")));
     this.snapshotEvery = shared.snapshotEvery;
-    this.appliesUnknown = shared.appliesUnknown;
-  }
-
-  /** Whether the aggregate overrides {@link Aggregate#applyUnknown}. */
-  private static boolean appliesUnknown(Aggregate<?> aggregate) {
-    try {
-      return aggregate
-              .getClass()
-              .getMethod("applyUnknown", Object.class, Event.class)
-              .getDeclaringClass()
-          != Aggregate.class;
-    } catch (NoSuchMethodException cannotHappen) {
-      throw new IllegalStateException(cannotHappen);
-    }
+    this.fold = shared.fold;
   }
 
   /** Creates an instance for the client's log with the builder's defaults. */
@@ -127,6 +117,11 @@ public final class Aggregates<S> {
     return log.equals(client.logName()) ? this : new Aggregates<>(this, log);
   }
 
+  /** The client of the log that holds the aggregates. */
+  public VarveClient client() {
+    return client;
+  }
+
   /**
    * Loads a source's state, including every append acknowledged before this call.
    *
@@ -137,6 +132,43 @@ public final class Aggregates<S> {
    */
   public AggregateState<S> load(String source) {
     return caughtUp(Objects.requireNonNull(source, "source")).state();
+  }
+
+  /**
+   * Loads the state that a source had at a position of the log, inclusive. It folds from the first
+   * event, without the cache or snapshots, and fails as {@link #load} does.
+   *
+   * @param position 0 or more; one beyond the head gives the current state
+   * @throws EventsGoneException if events up to the position, or directly after it, have expired,
+   *     or one up to it is erased, unless the aggregate overrides {@link Aggregate#applyGone}
+   */
+  public AggregateState<S> loadAsOf(String source, long position) {
+    if (position < 0) {
+      throw new IllegalArgumentException("position must not be negative: " + position);
+    }
+    return loadUntil(source, event -> event.position() > position);
+  }
+
+  /** Like {@link #loadAsOf(String, long)}, with the events recorded at or before a time. */
+  public AggregateState<S> loadAsOf(String source, Instant time) {
+    Objects.requireNonNull(time, "time");
+    return loadUntil(source, event -> event.recorded().isAfter(time));
+  }
+
+  private AggregateState<S> loadUntil(String source, Predicate<Event> isLater) {
+    AggregateState<S> loaded = nothing(source).state();
+    try (EventStream events = read(source, 1)) {
+      for (Event event : events) {
+        // A gap marker does not say when its first event was appended.
+        if (!event.isMissing() && isLater.test(event)) {
+          break;
+        }
+        loaded =
+            new AggregateState<>(
+                source, fold.apply(loaded.state(), event), event.version(), event.position());
+      }
+    }
+    return loaded;
   }
 
   /**
@@ -169,7 +201,7 @@ public final class Aggregates<S> {
    * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
    */
   public UpdateResult<S> update(String source, Function<? super S, ? extends Iterable<?>> decide) {
-    return update(source, Optional.empty(), decide);
+    return update(source, Optional.empty(), Optional.empty(), decide);
   }
 
   /**
@@ -183,7 +215,7 @@ public final class Aggregates<S> {
   public UpdateResult<S> update(
       String source, AppendId appendId, Function<? super S, ? extends Iterable<?>> decide) {
     try {
-      return update(source, Optional.of(appendId), decide);
+      return update(source, Optional.of(appendId), Optional.empty(), decide);
     } catch (AppendIdReusedException concurrentRetry) {
       return replayed(source, appendId).orElseThrow(() -> concurrentRetry);
     }
@@ -192,6 +224,7 @@ public final class Aggregates<S> {
   private UpdateResult<S> update(
       String source,
       Optional<AppendId> appendId,
+      Optional<Reaction> reaction,
       Function<? super S, ? extends Iterable<?>> decide) {
     Objects.requireNonNull(decide, "decide");
     Optional<StateCache.Entry<S>> cached = cache.get(source, client.logIdentity());
@@ -218,7 +251,8 @@ public final class Aggregates<S> {
         decided.get().timers().forEach(request::timer);
         decided.get().shares().forEach(request::share);
         appendId.ifPresent(request::appendId);
-        AppendResult result = client.append(request.build());
+        AppendRequest append = request.build();
+        AppendResult result = client.append(reaction.map(append::reactingTo).orElse(append));
         if (result instanceof AppendResult.Appended appended) {
           return new UpdateResult.Updated<>(
               landed(entry, decided.get(), appended), appended, attempt);
@@ -234,6 +268,37 @@ public final class Aggregates<S> {
       entry = caughtUp(source);
       asked = true;
     }
+  }
+
+  /**
+   * Like {@link #update(String, Function)}, as the reaction to a delivered event: it commits once,
+   * however often the event is delivered. A group's handler calls {@code Delivered.update} instead.
+   *
+   * @return empty if there was nothing to append. If a reaction had already committed, the result
+   *     is {@link AppendResult.Appended#doneBefore}, even if {@code decide} now throws
+   * @throws ConflictException if every attempt conflicted
+   */
+  public Optional<AppendResult.Appended> react(
+      Reaction reaction, String source, Function<? super S, ? extends Iterable<?>> decide) {
+    UpdateResult<S> result;
+    try {
+      result = update(source, Optional.empty(), Optional.of(reaction), decide);
+    } catch (RuntimeException failure) {
+      // The cause may be this reaction's own events from an earlier delivery, or the event's
+      // erasure.
+      AppendResult.Appended probe =
+          client.append(AppendRequest.of(List.of(), List.of()).reactingTo(reaction)).orThrow();
+      if (!probe.doneBefore()) {
+        throw failure;
+      }
+      return Optional.of(probe);
+    }
+    if (result instanceof UpdateResult.Conflict<S> conflict) {
+      throw new ConflictException(new AppendResult.Conflict(conflict.failed()));
+    }
+    return result instanceof UpdateResult.Updated<S> updated
+        ? Optional.of(updated.appended())
+        : Optional.empty();
   }
 
   private Optional<UpdateResult<S>> replayed(String source, AppendId appendId) {
@@ -279,17 +344,19 @@ public final class Aggregates<S> {
           continue;
         }
         if (event instanceof Timer timer) {
-          timers.add(timer.encoded(before.source(), this::encode));
+          timers.add(timer);
           continue;
         }
         NewEvent encoded = encode(before.source(), Objects.requireNonNull(event, "event"));
         events.add(encoded);
-        if (!appliesUnknown && !codec.types().knows(encoded.type())) {
-          requireIgnored(state, EventWith.of(event).event());
-        }
+        fold.checkEvent(state, encoded.type(), event);
         // Fold before appending: an event that cannot be folded would make its source unloadable.
-        state = fold(state, encoded.recordedAt(0, before.version() + events.size(), Instant.now()));
+        state =
+            fold.apply(
+                state, encoded.recordedAt(0, before.version() + events.size(), Instant.now()));
       }
+      S after = state;
+      timers.replaceAll(timer -> encodeTimer(before.source(), after, timer));
     } catch (RuntimeException refused) {
       if (asked) {
         throw refused;
@@ -300,35 +367,34 @@ public final class Aggregates<S> {
         .filter(one -> asked || !one.isEmpty());
   }
 
-  private NewEvent encode(String source, Object event) {
-    return codec.encode(source, event).sourceType(aggregate.sourceType()).build();
+  private Timer encodeTimer(String source, S state, Timer timer) {
+    Timer encoded = timer.encoded(source, this::encode);
+    encoded
+        .newEvent()
+        .filter(event -> event.source().equals(source))
+        .ifPresent(event -> fold.checkTimerEvent(state, event.type(), timer.event().orElseThrow()));
+    return encoded;
   }
 
-  /** Loading skips events of unregistered classes, so they must not change the state. */
-  private void requireIgnored(S state, Object event) {
-    if (!Objects.equals(aggregate.apply(state, event), state)) {
-      throw new IllegalArgumentException(
-          event.getClass().getName()
-              + " changes the aggregate's state, but is not registered, and would be left out when"
-              + " the source is loaded: add it to the EventTypes");
-    }
+  private NewEvent encode(String source, Object event) {
+    return codec.encode(source, event).sourceType(aggregate.sourceType()).build();
   }
 
   /** The expected version held, so exactly these events follow the state. */
   private AggregateState<S> landed(
       StateCache.Entry<S> before, Decided<S> decided, AppendResult.Appended appended) {
-    if (decided.events().isEmpty()) {
+    if (decided.events().isEmpty() || appended.doneBefore()) {
       return before.state();
     }
     String source = before.state().source();
     S state = decided.after();
-    if (appliesUnknown) {
+    if (fold.appliesUnknown()) {
       // Fold again: raw events expose their position and time, which were unknown before.
       state = before.state().state();
       long position = appended.firstPosition();
       long version = before.state().version();
       for (NewEvent event : decided.events()) {
-        state = fold(state, event.recordedAt(position++, ++version, appended.recorded()));
+        state = fold.apply(state, event.recordedAt(position++, ++version, appended.recorded()));
       }
     }
     AggregateState<S> after =
@@ -336,21 +402,12 @@ public final class Aggregates<S> {
     return keep(after, before.snapshotVersion()).state();
   }
 
-  private S fold(S state, Event event) {
-    if (event.isErased() || event.isMissing()) {
-      return aggregate.applyGone(state, event);
-    }
-    if (event.isErasureNotice()) {
-      return state;
-    }
-    Optional<Object> value =
-        appliesUnknown ? codec.decode(event).as(Object.class) : codec.value(event);
-    return value.isPresent()
-        ? aggregate.apply(state, value.get())
-        : aggregate.applyUnknown(state, event);
-  }
-
   // ---- reading ----
+
+  private EventStream read(String source, long fromVersion) {
+    return client.read(
+        ReadOptions.builder().source(source).fromVersion(fromVersion).tellMissing().build());
+  }
 
   private StateCache.Entry<S> caughtUp(String source) {
     return caughtUp(
@@ -364,9 +421,7 @@ public final class Aggregates<S> {
     long version = start.version();
     long position = start.position();
     boolean metErasure = false;
-    ReadOptions rest =
-        ReadOptions.builder().source(source).fromVersion(version + 1).tellMissing().build();
-    try (EventStream stream = client.read(rest)) {
+    try (EventStream stream = read(source, version + 1)) {
       for (Iterator<Event> events = stream.iterator(); events.hasNext(); ) {
         Event event = events.next();
         if (!metErasure && isErasure(event)) {
@@ -386,7 +441,7 @@ public final class Aggregates<S> {
               snapshot.state().version() > start.version() ? snapshot : nothing(source));
         }
         try {
-          state = fold(state, event);
+          state = fold.apply(state, event);
         } catch (EventsGoneException gap) {
           if (!metErasure && mayHaveSnapshot(source) && hasErasure(events)) {
             forget(source);
@@ -435,9 +490,7 @@ public final class Aggregates<S> {
     }
     try {
       UUID identity = client.logIdentity().orElseGet(() -> client.head().logIdentity());
-      return snapshots
-          .get()
-          .load(source)
+      return loadSnapshot(source)
           .filter(snapshot -> snapshot.logIdentity().equals(identity))
           .filter(snapshot -> snapshot.foldVersion() == aggregate.foldVersion())
           .map(
@@ -456,6 +509,25 @@ public final class Aggregates<S> {
           Printable.line(source),
           e);
       return nothing;
+    }
+  }
+
+  private Optional<Snapshot<S>> loadSnapshot(String source) throws Exception {
+    try {
+      return snapshots.orElseThrow().load(source);
+    } catch (IncompleteSnapshotException incomplete) {
+      boolean expired;
+      try (EventStream events = read(source, 1)) {
+        expired = events.stream().anyMatch(Event::isMissing);
+      }
+      LOG.warn(
+          "Source '{}': {}; {}",
+          Printable.line(source),
+          incomplete.getMessage(),
+          expired
+              ? "using null or default values, because events have expired"
+              : "folding all of its events");
+      return expired ? Optional.of(incomplete.snapshot()) : Optional.empty();
     }
   }
 
@@ -499,6 +571,7 @@ public final class Aggregates<S> {
     private int cacheSize = 1_000;
     private Optional<SnapshotStore<S>> snapshots = Optional.empty();
     private int snapshotEvery = 100;
+    private boolean deferUnknownTypes;
 
     private Builder(VarveClient client, EventTypes types, Aggregate<S> aggregate) {
       this.client = Objects.requireNonNull(client, "client");
@@ -538,6 +611,17 @@ public final class Aggregates<S> {
       }
       this.snapshots = Optional.of(store);
       this.snapshotEvery = every;
+      return this;
+    }
+
+    /**
+     * Leaves a source to a newer release if it has an event whose type is neither registered nor
+     * {@linkplain EventTypes#ignoring ignored}: loads and updates throw {@link
+     * io.varve.client.serialization.NewerEventException}. By default such events go to {@link
+     * Aggregate#applyUnknown}, so that decisions and snapshots omit them.
+     */
+    public Builder<S> deferUnknownTypes() {
+      this.deferUnknownTypes = true;
       return this;
     }
 

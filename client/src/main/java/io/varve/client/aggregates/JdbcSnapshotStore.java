@@ -3,13 +3,10 @@ package io.varve.client.aggregates;
 import static io.varve.client.internal.JdbcStatements.query;
 import static io.varve.client.internal.JdbcStatements.update;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
-import io.varve.client.serialization.JsonEventSerializer;
 import io.varve.sources.SystemType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,11 +34,6 @@ import org.slf4j.LoggerFactory;
  *     not saved
  */
 public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
-
-  /** A state of a class that has changed is not guessed at, but folded again. */
-  private static final ObjectMapper JSON =
-      JsonEventSerializer.standardMapper()
-          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private final DataSource dataSource;
   private final String aggregate;
@@ -108,6 +100,11 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
     return Optional.of(new JdbcSnapshotStore<>(dataSource, aggregate, type, log));
   }
 
+  /**
+   * Returns a source's snapshot.
+   *
+   * @throws IOException if its fields differ from those of the state's class, at any depth
+   */
   @Override
   public Optional<Snapshot<S>> load(String source) throws SQLException, IOException {
     List<Snapshot<String>> found;
@@ -125,27 +122,13 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
               "SELECT state, version, log_position, log_identity, fold_version FROM varve_snapshot WHERE id = ? AND state IS NOT NULL",
               id(log, source));
     }
-    if (found.isEmpty()) {
-      return Optional.empty();
-    }
-    Snapshot<String> json = found.get(0);
-    return Optional.of(
-        new Snapshot<>(
-            JSON.readValue(json.state(), type),
-            json.version(),
-            json.position(),
-            json.logIdentity(),
-            json.foldVersion()));
+    return found.isEmpty() ? Optional.empty() : Optional.of(SnapshotJson.read(found.get(0), type));
   }
 
   /** Keeps a newer snapshot, and refuses one from before an erasure. */
   @Override
   public void save(String source, Snapshot<S> snapshot) throws SQLException, IOException {
-    String state = JSON.writeValueAsString(snapshot.state());
-    if (!snapshot.state().equals(JSON.readValue(state, type))) {
-      throw new IOException(
-          type.getName() + " does not equal itself after a round trip through JSON");
-    }
+    String state = SnapshotJson.write(snapshot.state(), type);
     String id = id(log, source);
     String identity = snapshot.logIdentity().toString();
     try (Connection connection = connect()) {

@@ -8,6 +8,7 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.Reaction;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A delivered event and its context, passed to a handler. Not thread-safe, and valid only until the
@@ -28,7 +30,7 @@ public final class Delivered {
   private final Event event;
   private final Runnable moreTime;
   private final BooleanSupplier cancelled;
-  private final Consumer<VarveClient> checkCommandLog;
+  private final Consumer<VarveClient> checkTargetLog;
 
   /** The identities of the logs in which the handler has reacted. */
   private final List<Optional<UUID>> reactedIn = new ArrayList<>(0);
@@ -39,8 +41,8 @@ public final class Delivered {
       Event event,
       Runnable moreTime,
       BooleanSupplier cancelled,
-      Consumer<VarveClient> checkCommandLog) {
-    this.checkCommandLog = checkCommandLog;
+      Consumer<VarveClient> checkTargetLog) {
+    this.checkTargetLog = checkTargetLog;
     this.cancelled = cancelled;
     this.client = client;
     this.delivery = delivery;
@@ -124,7 +126,7 @@ public final class Delivered {
    */
   public CommandResult execute(Commands commands, Object command) {
     VarveClient log = commands.client();
-    checkCommandLog.accept(log);
+    checkTargetLog.accept(log);
     CommandResult result = commands.reactingTo(firstReactionIn(log)).execute(command);
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));
@@ -141,6 +143,39 @@ public final class Delivered {
       reactedIn.add(log.logIdentity());
     }
     return result;
+  }
+
+  /**
+   * Updates the aggregate of the event's own source, in the event's log, also in a group of a
+   * prefix. Otherwise like {@link #update(Aggregates, String, Function)}.
+   */
+  public <S> Optional<AppendResult.Appended> update(
+      Aggregates<S> aggregates, Function<? super S, ? extends Iterable<?>> decide) {
+    return update(aggregates.forLog(client.logName()), event.source(), decide);
+  }
+
+  /**
+   * Updates an aggregate in reaction to the event. The update commits once, even if the event is
+   * redelivered. It goes to the log of {@code aggregates}: in a group of a prefix, pass {@code
+   * aggregates.forLog(log())}.
+   *
+   * @param decide as for {@link Aggregates#update(String, Function)}. It gets the current state,
+   *     which may include later events
+   * @return as for {@link Aggregates#react}
+   * @throws ConflictException if every attempt conflicted; unless it is caught, the event is
+   *     redelivered
+   * @throws IllegalStateException if the handler has already reacted in that log
+   */
+  public <S> Optional<AppendResult.Appended> update(
+      Aggregates<S> aggregates, String source, Function<? super S, ? extends Iterable<?>> decide) {
+    VarveClient log = aggregates.client();
+    checkTargetLog.accept(log);
+    Optional<AppendResult.Appended> appended =
+        aggregates.react(firstReactionIn(log), source, decide);
+    if (appended.isPresent()) {
+      reactedIn.add(log.logIdentity());
+    }
+    return appended;
   }
 
   private Reaction firstReactionIn(VarveClient log) {

@@ -15,6 +15,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -373,6 +374,73 @@ class AggregatesTest {
     assertThat(accounts.load(account).state()).isOne();
     assertThatThrownBy(() -> snapshotting(new Snapshots(), balance).forLog(log))
         .hasMessageContaining("would mix");
+  }
+
+  @Test
+  void loadsAsOfAPositionOrTime() {
+    var first = updated(accounts.update(account, state -> List.of(new Deposited(1))));
+    var second = updated(accounts.update(account, state -> List.of(new Deposited(2))));
+    long position = first.after().position();
+    Instant time = first.appended().recorded();
+
+    assertThat(accounts.loadAsOf(account, position)).isEqualTo(first.after());
+    assertThat(accounts.loadAsOf(account, time)).isEqualTo(first.after());
+    assertThat(accounts.loadAsOf(account, position - 1).version()).isZero();
+    assertThat(accounts.loadAsOf(account, time.minusNanos(1)).version()).isZero();
+    assertThat(accounts.loadAsOf(account, Long.MAX_VALUE)).isEqualTo(second.after());
+
+    deposit(account, 4);
+    client.rules().trim(account, 2);
+    assertThatThrownBy(() -> accounts.loadAsOf(account, position))
+        .isInstanceOf(EventsGoneException.class);
+    assertThatThrownBy(() -> accounts.loadAsOf(account, time))
+        .isInstanceOf(EventsGoneException.class);
+  }
+
+  @Test
+  void oldReleaseNeitherDecidesNorSnapshotsPastADeferredType() {
+    Snapshots store = new Snapshots();
+    Aggregates<Integer> old =
+        Aggregates.builder(client, EventTypes.of(Deposited.class).ignoring("Audited"), balance)
+            .snapshots(store, 1)
+            .deferUnknownTypes()
+            .build();
+    client.append(NewEvent.builder(account, "Audited").build());
+    old.update(account, state -> List.of(new Deposited(5)));
+    accounts.update(account, state -> List.of(new Withdrawn(2)));
+
+    assertThatThrownBy(() -> old.update(account, state -> List.of(new Deposited(1))))
+        .isInstanceOf(NewerEventException.class);
+    assertThat(snapshotting(store, balance).load(account).state()).isEqualTo(3);
+  }
+
+  record Total(int sum) {}
+
+  record TotalAndLast(int sum, Optional<Integer> last) {}
+
+  @Test
+  void snapshotThatLacksAFieldIsUsedOnlyIfEventsHaveExpired() throws Exception {
+    JdbcDataSource h2 = new JdbcDataSource();
+    h2.setURL("jdbc:h2:mem:" + account + ";DB_CLOSE_DELAY=-1");
+    deposit(account, 5);
+    JdbcSnapshotStore.of(h2, "account", Total.class)
+        .createTable()
+        .save(account, new Snapshot<>(new Total(5), 1, 1, client.head().logIdentity(), 1));
+    Aggregate<TotalAndLast> fold =
+        Aggregate.of(
+            new TotalAndLast(0, Optional.empty()),
+            (state, event) -> {
+              int amount = ((Deposited) event).amount();
+              return new TotalAndLast(state.sum() + amount, Optional.of(amount));
+            });
+    var upgraded =
+        Aggregates.builder(client, TYPES, fold)
+            .snapshots(JdbcSnapshotStore.of(h2, "account", TotalAndLast.class), 100);
+
+    assertThat(upgraded.build().load(account).state().last()).hasValue(5);
+    client.rules().trim(account, 1);
+    assertThat(upgraded.build().load(account).state())
+        .isEqualTo(new TotalAndLast(5, Optional.empty()));
   }
 
   // ---- the cache ----

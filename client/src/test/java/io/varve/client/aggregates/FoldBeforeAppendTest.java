@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -89,5 +91,43 @@ class FoldBeforeAppendTest {
         .orThrow();
     assertThatThrownBy(() -> accounts().load(account))
         .hasMessageContaining("no serializer reads 'application/cbor'");
+  }
+
+  private static Timer timer(Object event) {
+    return Timer.after(Duration.ofDays(1), "t", event);
+  }
+
+  @Test
+  void timerIsRejectedOnlyIfLoadsWouldMissItsEffect() {
+    assertThatThrownBy(
+            () ->
+                accounts()
+                    .update(
+                        account,
+                        sum -> List.of(timer(EventWith.of(new Bonus(5))), new Deposited(1L))))
+        .hasMessageContaining("Bonus changes the aggregate's state");
+    assertThat(client.version(account)).isZero();
+
+    var casting =
+        Aggregates.of(
+            client,
+            TYPES,
+            Aggregate.<Long>of(0L, (sum, event) -> sum + ((Deposited) event).cents()));
+    for (Aggregates<Long> accounts : List.of(accounts(), casting)) {
+      assertThat(accounts.update(account, sum -> List.of(timer(new Noted()))))
+          .isInstanceOf(UpdateResult.Updated.class);
+    }
+  }
+
+  @Test
+  void deferringAggregateAppendsNoUnknownType() {
+    var accounts =
+        Aggregates.builder(client, TYPES, Aggregate.of(0, (sum, event) -> sum))
+            .deferUnknownTypes()
+            .build();
+    for (Object unknown : List.of(new Noted(), timer(new Noted()))) {
+      assertThatThrownBy(() -> accounts.update(account, sum -> List.of(unknown)))
+          .hasMessageContaining("'Noted' is not registered");
+    }
   }
 }

@@ -1,0 +1,116 @@
+package io.varve.client.aggregates;
+
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventWith;
+import io.varve.client.text.Printable;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decodes events and passes each to the right method of an {@link Aggregate}. Thread-safe. */
+final class EventFold<S> {
+  private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
+
+  /** Devices can invent any number of types. */
+  private static final int MAX_LOGGED_TYPES = 1_000;
+
+  private final Aggregate<S> aggregate;
+  private final EventCodec codec;
+  private final boolean defersUnknown;
+  private final boolean appliesUnknown;
+  private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
+
+  EventFold(Aggregate<S> aggregate, EventCodec codec, boolean defersUnknown) {
+    this.aggregate = aggregate;
+    this.codec = codec;
+    this.defersUnknown = defersUnknown;
+    try {
+      this.appliesUnknown =
+          aggregate
+                  .getClass()
+                  .getMethod("applyUnknown", Object.class, Event.class)
+                  .getDeclaringClass()
+              != Aggregate.class;
+    } catch (NoSuchMethodException cannotHappen) {
+      throw new IllegalStateException(cannotHappen);
+    }
+  }
+
+  /** Whether the aggregate overrides {@link Aggregate#applyUnknown}. */
+  boolean appliesUnknown() {
+    return appliesUnknown;
+  }
+
+  S apply(S state, Event event) {
+    if (event.isErased() || event.isMissing()) {
+      return aggregate.applyGone(state, event);
+    }
+    if (event.isErasureNotice() || codec.types().ignores(event.type())) {
+      return state;
+    }
+    if (defersUnknown) {
+      codec.requireKnown(event);
+    } else if (skips(event.type())
+        && loggedTypes.size() < MAX_LOGGED_TYPES
+        && loggedTypes.add(event.type())) {
+      LOG.warn(
+          "An aggregate's states and snapshots omit events of the unknown type '{}': use deferUnknownTypes(), or declare the type with EventTypes.ignoring",
+          Printable.line(event.type()));
+    }
+    Optional<Object> value =
+        appliesUnknown ? codec.decode(event).as(Object.class) : codec.value(event);
+    return value.isPresent()
+        ? aggregate.apply(state, value.get())
+        : aggregate.applyUnknown(state, event);
+  }
+
+  /** Rejects a new event that would make a later load fail, or give another state. */
+  void checkEvent(S state, String type, Object event) {
+    check(type, event, value -> changes(state, value));
+  }
+
+  /** Like {@link #checkEvent}, for an event that a timer will append to the same source. */
+  void checkTimerEvent(S state, String type, Object event) {
+    check(
+        type,
+        event,
+        value -> {
+          try {
+            return !(value instanceof NewEvent) && changes(state, value);
+          } catch (RuntimeException notHandled) {
+            // The timer is meant for a consumer, and loads never pass its event to the fold.
+            return false;
+          }
+        });
+  }
+
+  private void check(String type, Object event, Predicate<Object> changesState) {
+    if (defersUnknown && !codec.types().knows(type) && !codec.types().ignores(type)) {
+      throw new IllegalArgumentException(
+          "the event type '"
+              + type
+              + "' is not registered, so the source could not be loaded again: add it to the EventTypes, or declare it with EventTypes.ignoring");
+    }
+    Object value = EventWith.of(event).event();
+    if (skips(type) && changesState.test(value)) {
+      throw new IllegalArgumentException(
+          value.getClass().getName()
+              + " changes the aggregate's state, but is not registered, and would be left out when"
+              + " the source is loaded: add it to the EventTypes");
+    }
+  }
+
+  private boolean skips(String type) {
+    return !appliesUnknown && !codec.types().knows(type);
+  }
+
+  private boolean changes(S state, Object event) {
+    return !Objects.equals(aggregate.apply(state, event), state);
+  }
+}
