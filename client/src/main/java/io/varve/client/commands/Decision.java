@@ -9,7 +9,7 @@ import java.util.function.BiFunction;
 /**
  * Reads the log on behalf of a command. Each read becomes a condition of the append, which is
  * rejected if the result has changed by then. The declared scope is checked as well; reads never
- * narrow it.
+ * narrow it. A filter's types also match under their {@linkplain EventType#formerly former names}.
  *
  * <p>Reads are linearizable. After the committed events, they return the pending events of commands
  * that joined the same append. Those have position 0, the current time as their recorded time and,

@@ -149,8 +149,9 @@ final class LogDecision implements Decision {
 
   @Override
   public <S> S fold(
-      Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
+      Filter requested, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
     requireActive();
+    Filter filter = codec.types().withFormerNames(requested);
     ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
     S state = initial;
     long head;

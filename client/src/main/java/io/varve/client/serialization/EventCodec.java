@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,8 @@ public final class EventCodec {
   }
 
   /**
-   * Encodes an object into a builder with type, payload, content type and metadata set.
+   * Encodes an object into a builder with type, payload, content type, metadata and {@linkplain
+   * io.varve.client.commands.EventTag declared tags} set.
    *
    * @param value an event object or an {@link EventWith}
    * @throws IllegalArgumentException if the object's class is not an event type
@@ -102,16 +104,20 @@ public final class EventCodec {
     if (value instanceof EventWith with) {
       Map<String, String> all = new LinkedHashMap<>(with.metadata());
       all.putAll(metadata);
-      return encode(source, with.event(), all)
+      NewEvent.Builder event = encode(source, with.event(), all);
+      List<String> declared = event.build().tags();
+      return event
           .key(with.key())
           .tombstone(with.tombstone())
-          .tags(with.tags());
+          .tags(with.tags().stream().filter(tag -> !declared.contains(tag)).toList());
     }
     EventTypeId id = types.idOf(value.getClass());
     EventSerializer writer = serializers.get(0);
     Bytes data;
+    Set<String> tags;
     try {
       data = writer.serialize(value);
+      tags = DeclaredTags.of(value);
     } catch (Exception e) {
       throw new EventSerializationException(
           "a " + value.getClass().getName() + " cannot be written: " + e.getMessage(), e);
@@ -122,6 +128,7 @@ public final class EventCodec {
     return NewEvent.builder(source, id.name())
         .contentType(writer.contentType())
         .data(data)
+        .tags(tags)
         .metadata(GenerationMetadata.write(id.generation(), metadata));
   }
 
@@ -219,8 +226,11 @@ public final class EventCodec {
    * @throws IllegalArgumentException if the event's generation is malformed
    */
   public void requireKnown(Event event) {
-    if (!types.knows(event.type()) || (isNewer(event) && ownReader(event).isEmpty())) {
-      throw new NewerEventException(event, generation(event), types.newest(event.type()));
+    if (!types.knows(event.type())) {
+      throw NewerEventException.ofType(event);
+    }
+    if (isNewer(event) && ownReader(event).isEmpty()) {
+      throw NewerEventException.ofGeneration(event, generation(event), types.newest(event.type()));
     }
   }
 

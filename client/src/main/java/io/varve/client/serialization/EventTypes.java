@@ -160,6 +160,9 @@ public final class EventTypes {
    * {@linkplain EventType#formerly former names}. They count towards the filter's limits.
    */
   public Filter withFormerNames(Filter filter) {
+    if (renamed.isEmpty()) {
+      return filter;
+    }
     return new Filter(
         filter.anyOf().stream().map(this::withFormerNames).toList(),
         filter.exceptTypes().map(this::withFormerNames),

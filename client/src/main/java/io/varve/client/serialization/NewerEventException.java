@@ -21,25 +21,39 @@ public final class NewerEventException extends EventSerializationException {
   private final long position;
   private final boolean fromDevice;
 
-  NewerEventException(Event event, int generation, int newestKnown) {
-    super(
+  static NewerEventException ofType(Event event) {
+    return new NewerEventException(
+        "event type '%s' %s is unknown to this program: deploy the program that knows it, or declare it with EventTypes.ignoring"
+            .formatted(event.type(), location(event)),
+        event,
+        1,
+        0);
+  }
+
+  static NewerEventException ofGeneration(Event event, int generation, int newestKnown) {
+    return new NewerEventException(
         "event type '"
             + event.type()
             + "' has generation "
             + generation
-            + " at position "
-            + event.position()
-            + " (source '"
-            + event.source()
-            + "', version "
-            + event.version()
-            + (newestKnown == 0
-                ? "), and this program does not know the type: deploy the program that knows it, or declare it with EventTypes.ignoring"
-                : "), and the newest that this program knows is "
-                    + newestKnown
-                    + ": deploy the program that knows it, or register a handler for newer events with"
-                    + " EventTypes.Builder.readNewer"),
-        null);
+            + " "
+            + location(event)
+            + ", and the newest that this program knows is "
+            + newestKnown
+            + ": deploy the program that knows it, or register a handler for newer events with"
+            + " EventTypes.Builder.readNewer",
+        event,
+        generation,
+        newestKnown);
+  }
+
+  private static String location(Event event) {
+    return "at position %s (source '%s', version %s)"
+        .formatted(event.position(), event.source(), event.version());
+  }
+
+  private NewerEventException(String message, Event event, int generation, int newestKnown) {
+    super(message, null);
     this.type = event.type();
     this.generation = generation;
     this.newestKnown = newestKnown;
@@ -54,7 +68,7 @@ public final class NewerEventException extends EventSerializationException {
     return type;
   }
 
-  /** The event's generation; greater than {@link #newestKnown()}. */
+  /** The event's generation, or 1 if its type is unknown; greater than {@link #newestKnown()}. */
   public int generation() {
     return generation;
   }

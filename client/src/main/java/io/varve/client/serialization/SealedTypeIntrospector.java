@@ -82,20 +82,37 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                 + sealed.getName()
                 + ": annotate it with @TypeName(\"…\") or @EventType(\"…\")");
       }
-      Class<?> other = names.putIfAbsent(name, permitted);
-      if (other != null && other != permitted) {
-        throw new IllegalArgumentException(
-            other.getName()
-                + " and "
-                + permitted.getName()
-                + " have the same name '"
-                + name
-                + "' within the sealed "
-                + sealed.getName()
-                + ": rename one");
+      add(sealed, permitted, name, names, found);
+      EventType event = permitted.getAnnotation(EventType.class);
+      if (event != null
+          && !permitted.isAnnotationPresent(TypeName.class)
+          && !permitted.isAnnotationPresent(JsonTypeName.class)) {
+        for (String former : event.formerly()) {
+          add(sealed, permitted, former, names, found);
+        }
       }
-      found.add(new NamedType(permitted, name));
     }
+  }
+
+  private static void add(
+      Class<?> sealed,
+      Class<?> permitted,
+      String name,
+      Map<String, Class<?>> names,
+      List<NamedType> found) {
+    Class<?> other = names.putIfAbsent(name, permitted);
+    if (other != null && other != permitted) {
+      throw new IllegalArgumentException(
+          other.getName()
+              + " and "
+              + permitted.getName()
+              + " have the same name '"
+              + name
+              + "' within the sealed "
+              + sealed.getName()
+              + ": rename one");
+    }
+    found.add(new NamedType(permitted, name));
   }
 
   private static @Nullable String nameOf(Class<?> type) {

@@ -3,6 +3,8 @@ package io.varve.client.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.JdbcSnapshotStore;
@@ -177,15 +179,12 @@ class CommandsDocTest extends DocTest {
 
   // snippet: with
   @EventType
-  public record SeatTaken(String guest) {}
+  public record SeatTaken(@EventTag String guest) {}
 
   @Command
   public record TakeSeat(EventSourceId show, String seat, String guest, String requestId) {
     public EventWith handle() {
-      return EventWith.of(new SeatTaken(guest))
-          .key(seat)
-          .tags("guest:" + guest)
-          .metadata("request", requestId);
+      return EventWith.of(new SeatTaken(guest)).key(seat).metadata("request", requestId);
     }
   }
 
@@ -304,5 +303,41 @@ class CommandsDocTest extends DocTest {
     erasures.close();
     accounts.update(account, state -> Collections.nCopies(100, new MoneyDeposited(BigDecimal.ONE)));
     assertThat(snapshots.load(account).orElseThrow().state()).isEqualTo(100);
+  }
+
+  // snippet: renamed
+  @EventType(value = "InvoicePaid", formerly = "BillPaid")
+  record InvoicePaid(long cents) {}
+
+  // end
+
+  @EventType(value = "BillPaid", formerly = "InvoicePaid")
+  record BillPaid(long cents) {}
+
+  @Command
+  public record PayOnce(EventSourceId invoice, Runnable meanwhile) {
+    public Optional<InvoicePaid> handle(Decision d) {
+      boolean paid =
+          d.events(Filter.types("InvoicePaid")).stream()
+              .anyMatch(event -> event.as(InvoicePaid.class).isPresent());
+      meanwhile.run();
+      return paid ? Optional.empty() : Optional.of(new InvoicePaid(1));
+    }
+  }
+
+  @Test
+  void formerNameCountsInScopesAndReads() {
+    EventSourceId invoice = id("invoice");
+    NewEvent ofOldInstance =
+        EventCodec.json(EventTypes.of(BillPaid.class))
+            .encode(invoice.value(), new BillPaid(1))
+            .build();
+    Commands renamed =
+        Commands.builder(client).eventTypes(EventTypes.of(InvoicePaid.class)).build();
+
+    violation(renamed.execute(new PayOnce(invoice, () -> client.append(ofOldInstance).orThrow())));
+    renamed.execute(new PayOnce(invoice, () -> {}));
+
+    assertThat(events(invoice)).extracting(Event::type).containsOnly("BillPaid");
   }
 }
