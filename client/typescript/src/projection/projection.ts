@@ -25,6 +25,8 @@ const MAX_BACKOFF_MS = 10_000;
 const SLOW_TURN_MS = 10_000;
 const POLL_MS = 50;
 const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
+/** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
+const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled', '_varve/TimerFired'] };
 /** The key of failures that belong to no log. */
 const DATABASE = '';
 
@@ -245,7 +247,7 @@ export class Projection<T> {
   /** Returns whether more events may be waiting. */
   private async applyBatch(info: LogInfo, signal: AbortSignal): Promise<boolean> {
     const { name, logIdentity } = info;
-    const { filter, onMissing } = this.options;
+    const { filter = ALL_BUT_TIMERS, onMissing } = this.options;
     const identity = formatUuid(logIdentity);
     const after = positionIn(name, identity, this.stored.get(name));
     const limit = this.batchSizes.get(name) ?? MAX_BATCH;

@@ -26,6 +26,8 @@ _RELOAD_INTERVAL = 5
 # After so many seconds, a turn is reported as stuck.
 _SLOW_TURN = 10
 _SYSTEM_PREFIXES = ("_varve/", "$projection/")
+# Unlike a plain read of the whole log, this has no gaps where system records have expired.
+_ALL_BUT_TIMERS = Filter(except_types=["_varve/TimerSet", "_varve/TimerCancelled", "_varve/TimerFired"])
 
 
 @dataclass
@@ -195,7 +197,7 @@ class AsyncProjection(Worker):
         log = AsyncLog(self._cluster, self._log._batches, LogState(info.name, info.identity))
         tell_missing = self._handlers.missing is not None
         fields = {"from_position": after + 1, "limit": limit, "tell_missing": tell_missing, "tell_erasures": True}
-        read = log._read(None, self._filter, None, **fields)
+        read = log._read(None, self._filter or _ALL_BUT_TIMERS, None, **fields)
         try:
             events = await read.all()
         except (LogNotFoundError, LogMovedError):

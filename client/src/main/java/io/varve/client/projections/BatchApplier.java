@@ -179,9 +179,10 @@ final class BatchApplier<T> {
     HandlerFailure failure = first;
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     for (int tries = 1; !stop.isGiven(); tries++) {
+      long counted =
+          projection.blocksAtParkingLimit() ? partition.parkedSources() : partition.failedSources();
       boolean capacity =
-          partition.parkedSources() < projection.maxParkedSources()
-              || partition.parked(event.source()).isPresent();
+          counted < projection.maxParkedSources() || partition.parked(event.source()).isPresent();
       switch (attempts.after(failure, capacity)) {
         case STOP ->
             throw failure.newerEvent().isPresent()

@@ -46,6 +46,10 @@ enum FailureAction {
       if (failure.newerEvent().isPresent()) {
         return STOP;
       }
+      if (failure.isUnknownFromDevice()) {
+        // Retries or the default limit would let an outsider slow down or stop the projection.
+        return capacity || !projection.blocksAtParkingLimit() ? PARK : WAIT;
+      }
       boolean again =
           failure.isTransient()
               ? ++ofConnection < projection.storeAttempts()

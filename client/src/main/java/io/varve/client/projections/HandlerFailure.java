@@ -30,6 +30,13 @@ final class HandlerFailure extends Exception {
     return Causes.find(this, NewerEventException.class).filter(newer -> !newer.fromDevice());
   }
 
+  /** Whether a device or a gateway's user wrote a type or generation that is unknown here. */
+  boolean isUnknownFromDevice() {
+    return Causes.find(this, NewerEventException.class)
+        .filter(NewerEventException::fromDevice)
+        .isPresent();
+  }
+
   /**
    * Whether the connection rather than the event seems at fault. Timeouts do not qualify, because
    * the same statement may time out every time.

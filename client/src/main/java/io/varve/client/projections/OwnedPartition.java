@@ -202,6 +202,11 @@ final class OwnedPartition<T> {
     return parked.size();
   }
 
+  /** Counts the parked sources, except those that wait for a newer program. */
+  long failedSources() {
+    return parked.values().stream().filter(source -> !source.needsNewerProgram()).count();
+  }
+
   void park(ParkedSource source) {
     parked.put(source.source(), source);
   }

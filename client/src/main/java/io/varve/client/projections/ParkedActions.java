@@ -76,7 +76,10 @@ final class ParkedActions<T> {
     asked = false;
     askedNanos = System.nanoTime();
     for (ParkedSource source : partition.verify()) {
-      if (source.action() != ParkedAction.NONE) {
+      if (projection.skips(source.source())) {
+        // Earlier releases passed timer records to every unfiltered handler.
+        release(source);
+      } else if (source.action() != ParkedAction.NONE) {
         partition.park(source);
         if (source.action() == ParkedAction.SKIP_EVENT) {
           skipEvent(source);

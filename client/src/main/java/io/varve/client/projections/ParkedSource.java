@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.serialization.NewerEventException;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -51,6 +52,11 @@ public record ParkedSource(
         1,
         error,
         ParkedAction.NONE);
+  }
+
+  /** Whether the failed event's type or generation was unknown. Only the error's text is stored. */
+  boolean needsNewerProgram() {
+    return error.contains(NewerEventException.class.getName());
   }
 
   /** Returns a copy with one more parked event. */

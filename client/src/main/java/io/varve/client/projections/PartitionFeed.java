@@ -59,7 +59,7 @@ final class PartitionFeed implements AutoCloseable {
             .afterPosition(afterPosition)
             .tellMissing()
             .tellErasures();
-    projection.filter().ifPresent(options::filter);
+    projection.subscriptionFilter().ifPresent(options::filter);
     this.items = client.follow(options.build());
   }
 
@@ -116,7 +116,7 @@ final class PartitionFeed implements AutoCloseable {
   }
 
   private boolean isMine(Event event) {
-    return !Projection.isReserved(event)
+    return !projection.skips(event.source())
         && Partitioner.partition(event.source(), projection.partitions()) == partition;
   }
 
@@ -127,7 +127,7 @@ final class PartitionFeed implements AutoCloseable {
   long skipWhatDoesNotMatch(long position) {
     ReadOptions options =
         ReadOptions.builder()
-            .filter(projection.filter().orElseThrow())
+            .filter(projection.subscriptionFilter().orElseThrow())
             .fromPosition(position + 1)
             .limit(1)
             .tellMissing()

@@ -191,7 +191,7 @@ final class PartitionWorker<T> {
   /** Advances past filtered-out events while the subscription delivers nothing. */
   private void idle(PartitionFeed feed) {
     long position = partition.position();
-    if (projection.filter().isPresent()
+    if (projection.subscriptionFilter().isPresent()
         && (progress.awaited() > position
             || (progress.head() > position && partition.isStoredLongAgo()))) {
       position = feed.skipWhatDoesNotMatch(position);

@@ -6,6 +6,7 @@ import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
+import io.varve.sources.TimerRecords;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * ProjectionRunner} runs it. Immutable; thread-safe if its handler and store are.
  *
  * <p>Sources whose names start with {@value #RESERVED_PREFIX} are used internally, and their events
- * are never passed to handlers.
+ * are never passed to handlers. The records of timers and shares are passed only {@linkplain
+ * Builder#includeTimerAndShareRecords on request}.
  *
  * @param <T> the store's transaction type
  */
@@ -33,14 +35,23 @@ public final class Projection<T> {
   static final Duration MIN_LEASE = Duration.ofMillis(200);
   static final Duration MAX_LEASE = Duration.ofHours(1);
 
+  /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
+  private static final Filter ALL_BUT_TIMERS =
+      Filter.anyEvent().except(TimerRecords.TYPES.toArray(String[]::new));
+
   /** A private copy, which never changes. */
   private final Builder<T> settings;
 
   private final TransactionalHandler<? super T> handler;
+  private final Optional<Filter> filter;
 
   private Projection(Builder<T> settings, TransactionalHandler<? super T> handler) {
     this.settings = settings;
     this.handler = handler;
+    this.filter =
+        handler instanceof TypedHandlers<?> typed
+            ? settings.filter.map(typed::adapt)
+            : settings.filter;
   }
 
   /**
@@ -75,7 +86,7 @@ public final class Projection<T> {
 
   /** Returns the event filter; empty if all events are selected. */
   public Optional<Filter> filter() {
-    return settings.filter;
+    return filter;
   }
 
   /** Returns the number of partitions. */
@@ -86,6 +97,20 @@ public final class Projection<T> {
   /** Returns whether several runners can share the partitions. */
   public boolean shared() {
     return settings.shared;
+  }
+
+  /** The filter with which the log is followed. */
+  Optional<Filter> subscriptionFilter() {
+    return !settings.includesBookkeeping && filter.map(Filter.anyEvent()::equals).orElse(true)
+        ? Optional.of(ALL_BUT_TIMERS)
+        : filter;
+  }
+
+  /** Whether a source's events and erasure notices are withheld from the handlers. */
+  boolean skips(String source) {
+    return source.startsWith(RESERVED_PREFIX)
+        || (!settings.includesBookkeeping
+            && Bookkeeping.isUnrequested(source, filter.orElse(ALL_BUT_TIMERS)));
   }
 
   /** Dispatches an event or erasure notice to its handler; skips erased events. */
@@ -169,10 +194,6 @@ public final class Projection<T> {
     return settings.name + "/" + settings.generation;
   }
 
-  static boolean isReserved(Event event) {
-    return event.source().startsWith(RESERVED_PREFIX);
-  }
-
   /**
    * Builds a {@link Projection}. Not thread-safe.
    *
@@ -184,6 +205,7 @@ public final class Projection<T> {
     private Optional<TransactionalHandler<? super T>> handler = Optional.empty();
     private int generation = 1;
     private Optional<Filter> filter = Optional.empty();
+    private boolean includesBookkeeping;
     private int partitions = 1;
     private boolean shared;
     private Duration lease = Duration.ofSeconds(30);
@@ -209,6 +231,7 @@ public final class Projection<T> {
       builder.handler = handler;
       builder.generation = generation;
       builder.filter = filter;
+      builder.includesBookkeeping = includesBookkeeping;
       builder.partitions = partitions;
       builder.shared = shared;
       builder.lease = lease;
@@ -225,9 +248,21 @@ public final class Projection<T> {
       return builder;
     }
 
-    /** Selects the events to apply. Default: all. */
+    /**
+     * Selects the events to apply. With {@link TypedHandlers}, its types also match under their
+     * former names. Default: all.
+     */
     public Builder<T> filter(Filter filter) {
       this.filter = Optional.of(filter);
+      return this;
+    }
+
+    /**
+     * Also applies the records of timers and shares, and their erasure notices. Default: they are
+     * skipped, unless the filter names their sources or types.
+     */
+    public Builder<T> includeTimerAndShareRecords() {
+      this.includesBookkeeping = true;
       return this;
     }
 
@@ -342,7 +377,8 @@ public final class Projection<T> {
     /**
      * Limits the parked sources per partition; 0 to 100,000. At the limit the partition blocks and
      * keeps retrying the failing event, with up to the maximum backoff, until it succeeds or a
-     * source is unparked. Default: the runner fails if a partition would exceed 1,000.
+     * source is unparked. Default: the runner fails if a partition would exceed 1,000, not counting
+     * sources parked for an unknown type or generation.
      */
     public Builder<T> maxParkedSources(int maxParkedSources) {
       if (maxParkedSources < 0 || maxParkedSources > 100_000) {
@@ -405,7 +441,8 @@ public final class Projection<T> {
     /**
      * Builds the projection.
      *
-     * @throws IllegalStateException if no handler is set
+     * @throws IllegalStateException if no handler is set, or if it {@linkplain
+     *     TypedHandlers.Builder#deferUnknownTypes defers unknown types} and the filter lists types
      */
     public Projection<T> build() {
       return new Projection<>(

@@ -20,8 +20,9 @@ import java.util.TreeSet;
  * class. Immutable; thread-safe if the registered handlers are.
  *
  * <p>Events without a handler, including those unknown to the codec, are skipped unless {@link
- * Builder#otherwise} is set. If an event's type has a handler, a decoding error counts as a handler
- * failure: the event is retried, then its source is parked.
+ * Builder#otherwise} or {@link Builder#deferUnknownTypes} is set. Each skipped type is logged once
+ * per codec. If an event's type has a handler, a decoding error counts as a handler failure: the
+ * event is retried, then its source is parked.
  *
  * <p>If an event's type has a handler but its generation is newer than the codec knows, the runner
  * fails with {@link NewerEventException} and the checkpoint stays before the event. If a device
@@ -86,12 +87,17 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
   }
 
   /**
-   * Returns a filter for the event types that have a handler, from any source.
+   * Returns a filter for the event types that have a handler, from any source. With {@link
+   * Builder#deferUnknownTypes}, it selects all types, so that the checkpoint cannot pass a new one
+   * unseen.
    *
    * @throws IllegalStateException if there are no such types, or more than a filter's limit of
    *     1,024
    */
   public Filter filter() {
+    if (unhandled.defers()) {
+      return Filter.anyEvent();
+    }
     List<String> names = List.copyOf(types);
     List<FilterItem> items = new ArrayList<>();
     for (int i = 0; i < names.size(); i += MAX_TYPES_AN_ITEM) {
@@ -105,6 +111,16 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
           "a filter must have 1 to 1,024 event types, but " + names.size() + " have a handler");
     }
     return new Filter(items);
+  }
+
+  /** Checks a projection's filter against these handlers, and adds its types' former names. */
+  Filter adapt(Filter filter) {
+    if (unhandled.defers() && filter.anyOf().stream().anyMatch(item -> !item.types().isEmpty())) {
+      throw new IllegalStateException(
+          "a filter that lists event types would hide new types from deferUnknownTypes():"
+              + " select by source prefix, source type or tag instead");
+    }
+    return codec.types().withFormerNames(filter);
   }
 
   @Override
@@ -192,7 +208,8 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
 
     /**
      * Sets the fallback handler, which receives all other events undecoded, including those of
-     * newer, unknown generations. Default: none.
+     * newer, unknown generations unless they are {@linkplain #deferUnknownTypes deferred}. It never
+     * receives ignored types. Default: none.
      */
     public Builder<T> otherwise(TransactionalHandler<? super T> handler) {
       this.otherwise = Optional.of(handler);

@@ -5,8 +5,11 @@ import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.Printable;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,16 +22,25 @@ final class UnhandledEvents<T> implements TransactionalHandler<T> {
   /** Bounds memory and logging, since devices can invent types. */
   private static final int MAX_LOGGED_TYPES = 1_000;
 
+  /** By codec, because a {@link LogsRunner} may build new handlers for every turn. */
+  private static final Map<EventCodec, Set<String>> LOGGED =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private final EventCodec codec;
   private final boolean defers;
   private final Optional<TransactionalHandler<? super T>> otherwise;
-  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private final Set<String> logged;
 
   UnhandledEvents(
       EventCodec codec, boolean defers, Optional<TransactionalHandler<? super T>> otherwise) {
     this.codec = codec;
     this.defers = defers;
     this.otherwise = otherwise;
+    this.logged = LOGGED.computeIfAbsent(codec, any -> ConcurrentHashMap.newKeySet());
+  }
+
+  boolean defers() {
+    return defers;
   }
 
   boolean hasFallback() {
@@ -67,6 +79,6 @@ final class UnhandledEvents<T> implements TransactionalHandler<T> {
   private static boolean isSystem(Event event) {
     return SystemType.isSystem(event.type())
         || SystemSource.isReserved(event.source())
-        || Projection.isReserved(event);
+        || event.source().startsWith(Projection.RESERVED_PREFIX);
   }
 }

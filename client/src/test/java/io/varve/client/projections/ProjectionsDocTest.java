@@ -73,6 +73,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
   static TypedHandlers<Connection> writingTo(String table) {
     return TypedHandlers.<Connection>builder(CODEC)
+        .deferUnknownTypes()
         .on(
             MoneyDeposited.class,
             (deposited, recorded, connection) ->

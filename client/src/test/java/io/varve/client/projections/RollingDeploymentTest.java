@@ -1,0 +1,225 @@
+package io.varve.client.projections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.varve.client.AppendRequest;
+import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
+import io.varve.client.Timer;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.NewerEventException;
+import io.varve.sources.Intents;
+import io.varve.testing.Eventually;
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+@Tag("integration")
+class RollingDeploymentTest extends ProjectionTestBase {
+
+  @EventType
+  record Renewed() {}
+
+  @EventType(value = "Renewed", generation = 2)
+  record RenewedV2() {}
+
+  @EventType
+  record Retried() {}
+
+  @EventType(formerly = "Renewed")
+  record Extended() {}
+
+  private final MemoryCheckpointStore store = new MemoryCheckpointStore();
+  private final EventCodec codec = EventCodec.json(EventTypes.of(Renewed.class).ignoring("Viewed"));
+  private final List<Long> applied = new CopyOnWriteArrayList<>();
+
+  private TypedHandlers.Builder<Object> handling(Class<?>... classes) {
+    var handlers =
+        TypedHandlers.builder(EventCodec.json(EventTypes.of(classes).ignoring("Viewed")));
+    for (Class<?> type : classes) {
+      handlers.on(type, (value, event) -> applied.add(event.position()));
+    }
+    return handlers;
+  }
+
+  private Projection.Builder<NoTransaction> projection(TypedHandlers.Builder<Object> builder) {
+    TypedHandlers<Object> handlers = builder.build();
+    return Projection.builder(name, store)
+        .retry(QUICK)
+        .filter(handlers.filter().under(name + "/"))
+        .handler(handlers);
+  }
+
+  private NewEvent.Builder typed(String source, String type) {
+    return NewEvent.builder(name + "/" + source, type).data("{}");
+  }
+
+  private long write(String source, String type) {
+    return client.append(typed(source, type).build()).orThrow().lastPosition();
+  }
+
+  private static Event recorded(NewEvent.Builder event) {
+    return event.build().recordedAt(1, 1, Instant.EPOCH);
+  }
+
+  @Test
+  void oldRunnerLeavesANewTypeAndItsPartitionsToTheNewOne() {
+    var older =
+        start(
+            projection(handling(Renewed.class).deferUnknownTypes())
+                .partitions(2)
+                .lease(Duration.ofSeconds(3))
+                .build());
+    write("a", "Viewed");
+    long first = write("a", "Renewed");
+    older.await(first, TIMEOUT);
+    long unknown = write("a", "Retried");
+    long last = write("a", "Renewed");
+
+    assertThat(older.done())
+        .failsWithin(TIMEOUT)
+        .withThrowableThat()
+        .withMessageContaining("'Retried' at position " + unknown);
+    assertThat(older.metrics().retried()).isZero();
+    assertThat(ProjectionRunner.failures(client)).containsKey(name);
+
+    start(
+            projection(handling(Renewed.class, Retried.class).deferUnknownTypes())
+                .partitions(2)
+                .lease(Duration.ofSeconds(3))
+                .build())
+        .await(last, TIMEOUT);
+    assertThat(applied).containsExactly(first, unknown, last);
+  }
+
+  private LogsRunner<Connection> startLogs(Database database, Class<?>... classes) {
+    JdbcCheckpointStore shared = database.store();
+    TypedHandlers<Object> handlers = handling(classes).deferUnknownTypes().build();
+    return closeLater(
+        LogsRunner.start(
+            client,
+            name + "-",
+            log ->
+                Projection.builder(log, shared)
+                    .filter(handlers.filter())
+                    .handler(handlers)
+                    .build()));
+  }
+
+  @Test
+  void oldLogsRunnerLeavesALogUntilANewOneHasPassedTheEvent() throws Exception {
+    Database database = closeLater(Database.h2());
+    String log = name + "-a";
+    client.logs().create(log);
+    client.log(log).append(typed("a", "Retried").build()).orThrow();
+    var older = startLogs(database, Renewed.class);
+    assertThatThrownBy(() -> older.await(log, 1, TIMEOUT))
+        .hasCauseInstanceOf(NewerEventException.class);
+
+    try (var newer = startLogs(database, Renewed.class, Retried.class)) {
+      newer.await(log, 1, TIMEOUT);
+    }
+    client.log(log).append(typed("a", "Renewed").build()).orThrow();
+
+    Eventually.holds(() -> applied.equals(List.of(1L, 2L)));
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(log);
+  }
+
+  @Test
+  void usersCannotExhaustTheParkingLimitWithUnknownTypes() {
+    AppendRequest.Builder invented = AppendRequest.builder();
+    for (int i = 0; i < 1_001; i++) {
+      invented.event(typed("user-" + i, "Invented").tag(Intents.USER_TAG + "eve").build());
+    }
+    client.append(invented.build()).orThrow();
+    client.append(typed("broken", "Renewed").data("{").build()).orThrow();
+    long last = write("a", "Renewed");
+
+    var runner = start(projection(handling(Renewed.class).deferUnknownTypes()).build());
+
+    assertThat(runner.await(last, TIMEOUT).parked()).hasSize(1_002);
+    assertThat(runner.metrics().retried()).isEqualTo(QUICK.maxAttempts() - 1);
+    assertThat(applied).containsExactly(last);
+  }
+
+  @Test
+  void otherwiseGetsOnlyKnownEventsWhenDeferring() throws Exception {
+    var handlers =
+        TypedHandlers.<List<String>>builder(codec)
+            .deferUnknownTypes()
+            .otherwise((event, seen) -> seen.add(event.type()))
+            .build();
+    List<String> seen = new ArrayList<>();
+
+    handlers.handle(recorded(typed("a", "Viewed")), seen);
+    handlers.handle(recorded(NewEvent.builder("_varve/rules", "RuleSet")), seen);
+    handlers.handle(recorded(typed("a", "Renewed")), seen);
+    for (Object newer : List.of(new Retried(), new RenewedV2())) {
+      Event event = recorded(EventCodec.json(EventTypes.none()).encode("a", newer));
+      assertThatThrownBy(() -> handlers.handle(event, seen))
+          .isInstanceOf(NewerEventException.class);
+    }
+
+    assertThat(seen).containsExactly("Renewed");
+  }
+
+  @Test
+  void deferringRefusesAFilterThatListsTypes() {
+    var projection =
+        projection(handling(Renewed.class).deferUnknownTypes()).filter(Filter.types("Renewed"));
+
+    assertThatThrownBy(projection::build).hasMessageContaining("would hide new types");
+  }
+
+  @Test
+  void skippedTypeIsLoggedOnce() throws Exception {
+    Logger logger = (Logger) LoggerFactory.getLogger(TypedHandlers.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      for (int i = 0; i < 2; i++) {
+        TypedHandlers.builder(codec).build().handle(recorded(typed("a", name)), this);
+      }
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list).filteredOn(line -> line.getFormattedMessage().contains(name)).hasSize(1);
+  }
+
+  @Test
+  void renameKeepsTheCheckpointAndHandlesATimerOfTheFormerName() {
+    try (var older = start(projection(handling(Renewed.class)).build())) {
+      older.await(write("a", "Renewed"), TIMEOUT);
+    }
+    client
+        .append(
+            AppendRequest.builder()
+                .timer(Timer.after(Duration.ZERO, "due", typed("b", "Renewed").build()))
+                .build())
+        .orThrow();
+    Eventually.holds(() -> client.version(name + "/b") == 1);
+
+    start(
+            projection(handling(Extended.class))
+                .filter(Filter.types("Extended").under(name + "/"))
+                .build())
+        .await(write("a", "Extended"), TIMEOUT);
+
+    assertThat(applied).hasSize(3).doesNotHaveDuplicates();
+  }
+}
