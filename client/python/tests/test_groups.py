@@ -15,6 +15,12 @@ def group(client):
     return group
 
 
+def test_create_warns_of_a_wider_filter(group, caplog):
+    group.create(filter=Filter(types=["Placed"], tags=["urgent"]), attempts=1)
+
+    assert "keeps its wider filter" in caplog.text
+
+
 def test_failed_source_is_parked_resumed_and_skipped(group, caplog):
     def fail(event, context):
         raise KeyError("mail") from OSError("no route")

@@ -132,7 +132,7 @@ export const SHAPES = {
   updateGroup: call(SETTINGS, {
     ...OF_GROUP,
     ...SETTING_SYNONYMS,
-    filter: "a group's filter cannot change",
+    filter: "use 'varve group update'",
     start: 'use rewind()',
   }),
   listGroups: call('log', { 'prefix logPrefix': 'use log' }),

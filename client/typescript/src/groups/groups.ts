@@ -32,7 +32,7 @@ export class Groups {
     private readonly scope: Clusters,
   ) {}
 
-  /** Makes a group. Nothing changes if it exists with the same filter and settings. */
+  /** Makes a group. Nothing changes if it exists with the same settings, and the same filter or, with a warning, a wider one. */
   async create(group: GroupName, options: CreateGroupOptions = {}): Promise<Group> {
     const name = this.named(group, options, SHAPES.createGroup);
     const request = {
@@ -41,7 +41,12 @@ export class Groups {
       update: options.update ?? false,
     };
     await this.checkFormatLevel(name, options);
-    return fromGroup((await callVia(this.route(name), Service.createGroup, request, options)).group);
+    const response = await callVia(this.route(name), Service.createGroup, request, options);
+    if (response.widerFilter) {
+      const message = `the group ${name.name} keeps its wider filter, so its handlers get other events too`;
+      this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message));
+    }
+    return fromGroup(response.group);
   }
 
   /** Changes the given settings, and keeps the others. Running consumers adopt them. `UNIMPLEMENTED` on older nodes. */

@@ -12,7 +12,7 @@ from .._events import ErasureNotice, Event
 from .._filters import Filter, to_filter
 from .._log import AsyncLog
 from .._protocol import Message, Method, pb, rpc
-from .._transport.cluster import Cluster
+from .._transport.cluster import Cluster, logger
 from .._values import integer, text, to_duration, to_timestamp
 from .consumer import AsyncConsumer
 from .context import AsyncContext
@@ -69,7 +69,7 @@ class AsyncGroup:
         update: bool = False,
         timeout: float | None = None,
     ) -> None:
-        """Creates the group, unless it exists with the same filter and settings.
+        """Creates the group, unless it exists with the same settings, and the same or a wider filter.
 
         A handler gets `ack_timeout` (30 s) per event. A failed event is retried after `backoff` (1 s), which doubles up
         to `max_backoff` (1 min). After `attempts` (10) its source is parked, and retried every `retry_parked` (never).
@@ -89,7 +89,9 @@ class AsyncGroup:
             **{name: to_duration(name, value) for name, value in durations.items() if value is not None},
             **{name: integer(name, value, 1, 1_000_000) for name, value in counts.items() if value is not None},
         )
-        await self._cluster.call(rpc.CreateGroup, timeout, group=group, start=_to_start(start), update=update)
+        result = await self._cluster.call(rpc.CreateGroup, timeout, group=group, start=_to_start(start), update=update)
+        if result.wider_filter:
+            logger.warning("the group %s keeps its wider filter, so its handlers get other events too", self._name.name)
 
     def consumer(
         self,

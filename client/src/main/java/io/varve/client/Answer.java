@@ -7,8 +7,10 @@ import java.util.List;
  *
  * @param delivery the delivery number
  * @param verdict the kind of response
- * @param handled when refusing or handing back, the number of leading events that are acknowledged
- * @param error the reason for a refusal. The first 400 bytes are stored and cannot be erased
+ * @param handled when refusing, handing back or deferring, the number of leading events that are
+ *     acknowledged
+ * @param error the reason for a refusal or deferral. The first 400 bytes are stored and cannot be
+ *     erased
  */
 public record Answer(long delivery, Verdict verdict, int handled, String error) {
   /** The kind of response. */
@@ -23,7 +25,13 @@ public record Answer(long delivery, Verdict verdict, int handled, String error) 
     /** The unhandled events were not attempted. They are redelivered immediately. */
     HAND_BACK,
     /** Restarts the delivery's time to answer (ack timeout). */
-    MORE_TIME
+    MORE_TIME,
+    /**
+     * This consumer does not know the first unhandled event. Its source waits for a consumer that
+     * has not deferred that event, and no attempt is counted. Only on a {@link DeliveryStream};
+     * older nodes fail it with {@link InvalidArgumentException}.
+     */
+    DEFER
   }
 
   /**
@@ -57,5 +65,10 @@ public record Answer(long delivery, Verdict verdict, int handled, String error) 
   /** See {@link Verdict#MORE_TIME}. */
   public static Answer moreTime(long delivery) {
     return new Answer(delivery, Verdict.MORE_TIME, 0, "");
+  }
+
+  /** See {@link Verdict#DEFER}. */
+  public static Answer defer(long delivery, int handled, String reason) {
+    return new Answer(delivery, Verdict.DEFER, handled, reason);
   }
 }

@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import io.varve.client.internal.transport.Convert;
+import io.varve.sources.GroupFilters;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,6 +66,16 @@ public record GroupSettings(
         Duration.ofSeconds(1),
         Duration.ofMinutes(1),
         4_096);
+  }
+
+  /**
+   * Returns whether a group with these settings receives every event that {@code other}'s filter
+   * selects.
+   */
+  public boolean filterCovers(GroupSettings other) {
+    return GroupFilters.covers(
+        Convert.filter(filter.orElseGet(Filter::anyEvent)),
+        Convert.filter(other.filter.orElseGet(Filter::anyEvent)));
   }
 
   /** Returns a copy with this filter. */

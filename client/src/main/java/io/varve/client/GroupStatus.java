@@ -20,8 +20,8 @@ import java.util.OptionalLong;
  * @param parked up to 1,000 parked sources, sorted by log and source
  * @param stalledLogs logs in which delivery has stopped because {@code maxBehind} sources are
  *     parked
- * @param failingSources the number of sources that have failed and have attempts left; 0 from a
- *     leader that is too old to report them
+ * @param failingSources the number of sources that have failed and have attempts left, or are
+ *     deferred; 0 from a leader that is too old to report them
  * @param failing up to 100 of them, sorted by log and source
  */
 public record GroupStatus(
@@ -117,7 +117,8 @@ public record GroupStatus(
   }
 
   /**
-   * A source whose event has failed and will be retried. The components are as in {@link Parked}.
+   * A source whose event has failed and will be retried, or was deferred, which counts no attempt.
+   * The components are as in {@link Parked}.
    */
   public record Failing(
       String log, String source, long version, long position, int attempts, String error) {}

@@ -30,8 +30,9 @@ public interface Groups {
    *
    * @param name 1 to 128 characters of A-Za-z0-9._-
    * @param start where to start in existing logs; future logs start at their first event
-   * @return false if the group already exists with these settings. A zero {@code retryParked}
-   *     matches any, so that an operator can turn it on for a program that does not set it
+   * @return false if the group already exists with these settings, and this filter or a wider one.
+   *     A zero {@code retryParked} matches any, so that an operator can turn it on for a program
+   *     that does not set it
    * @throws FailedPreconditionException if it exists with different settings, or if {@code
    *     retryParked} is set below format level 5
    */
@@ -42,15 +43,15 @@ public interface Groups {
     return create(name, settings, GroupStart.first());
   }
 
-  /**
-   * Like {@link #create}, but replaces all settings of an existing group. The filter cannot change.
-   */
+  /** Like {@link #create}, but replaces all settings of an existing group. It keeps its filter. */
   boolean createOrUpdate(String name, GroupSettings settings, GroupStart start);
 
   /**
    * Atomically changes some of a group's settings and keeps the others. Its consumers rejoin.
    *
-   * @throws FailedPreconditionException if {@code retryParked} is turned on below format level 5
+   * @throws FailedPreconditionException if {@code retryParked} is turned on below format level 5,
+   *     or a filter is given below level 7
+   * @throws InvalidArgumentException if a filter is given, and the nodes are too old to change it
    * @throws UnimplementedException if the nodes are too old; use {@link #createOrUpdate} with them
    */
   default GroupUpdate.Result update(String name, GroupUpdate changes) {

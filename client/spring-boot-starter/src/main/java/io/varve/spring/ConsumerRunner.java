@@ -4,6 +4,7 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.OverloadedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.groups.GroupConsumer;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +81,14 @@ final class ConsumerRunner implements AutoCloseable {
         onFailure.accept(e.toString());
       }
     }
+  }
+
+  String group() {
+    return group;
+  }
+
+  Set<String> deferredTypes() {
+    return consumer == null ? Set.of() : consumer.deferredTypes();
   }
 
   @Override

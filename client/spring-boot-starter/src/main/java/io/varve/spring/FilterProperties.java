@@ -31,30 +31,4 @@ record FilterProperties(
         ? new Filter(items)
         : new Filter(items, Optional.of(exceptTypes), sourcePrefixes);
   }
-
-  /** Ignores the order within lists. */
-  boolean isSameAs(Filter other) {
-    return normalized(toFilter()).equals(normalized(other));
-  }
-
-  private static Filter normalized(Filter filter) {
-    return new Filter(
-        filter.anyOf().stream().map(FilterProperties::normalized).toList(),
-        Optional.of(sorted(filter.exceptTypes().orElse(List.of()))),
-        sorted(filter.sourcePrefixes()));
-  }
-
-  private static FilterItem normalized(FilterItem item) {
-    return new FilterItem(
-        item.source(),
-        item.sourceType(),
-        item.streamType(),
-        item.streamId(),
-        sorted(item.types()),
-        sorted(item.tags()));
-  }
-
-  private static List<String> sorted(List<String> names) {
-    return names.stream().distinct().sorted().toList();
-  }
 }

@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.ErasureNotice;
+import io.varve.client.GroupSettings;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
@@ -9,7 +10,9 @@ import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -103,16 +106,21 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
       GroupProperties options,
       VarveClient log,
       Groups groups) {
+    EventCodec codec = codec(methods);
+    GroupSettings settings = options.settings(codec.types());
     GroupConsumer.Builder builder =
         GroupConsumer.builder(log, group)
-            .codec(codec(methods))
+            .codec(codec)
             .concurrency(options.concurrency())
             .batchEvents(options.batchEvents());
     if (options.logPrefix() != null) {
       builder.among(groups);
     }
+    if (options.deferUnknownTypes()) {
+      builder.deferUnknownTypes();
+    }
     if (options.create()) {
-      builder.createIfMissing(options.settings(), options.groupStart());
+      builder.createIfMissing(settings, options.groupStart());
     }
     methods.forEach(method -> method.addTo(builder));
     ConsumerRunner runner =
@@ -120,8 +128,8 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
             group,
             builder,
             () -> {
-              options.checkExisting(groups, group);
-              options.createIfAtHead(groups, group);
+              options.checkExisting(groups, group, settings);
+              options.createIfAtHead(groups, group, settings);
             });
     runner.start(error -> ended.put(group, error));
     running.add(runner);
@@ -144,6 +152,17 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
             () ->
                 EventCodec.json(
                     beans.getBeanProvider(EventTypes.class).getIfAvailable(ofHandlers)));
+  }
+
+  /** The types that consumers have left to a newer instance, by group. */
+  Map<String, Set<String>> deferredTypes() {
+    Map<String, Set<String>> types = new TreeMap<>();
+    for (ConsumerRunner runner : running) {
+      runner
+          .deferredTypes()
+          .forEach(type -> types.computeIfAbsent(runner.group(), any -> new TreeSet<>()).add(type));
+    }
+    return types;
   }
 
   /** The errors of failed consumers, by group. */

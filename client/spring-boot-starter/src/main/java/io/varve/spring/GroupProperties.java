@@ -3,13 +3,14 @@ package io.varve.spring;
 import static java.util.Objects.requireNonNullElse;
 
 import io.varve.client.FailedPreconditionException;
-import io.varve.client.Filter;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.PermissionDeniedException;
+import io.varve.client.json.FilterJson;
+import io.varve.client.serialization.EventTypes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record GroupProperties(
     @DefaultValue("true") boolean enabled,
     @DefaultValue("true") boolean create,
+    @DefaultValue("false") boolean deferUnknownTypes,
     @DefaultValue("1") int concurrency,
     @DefaultValue("64") int batchEvents,
     @Nullable String log,
@@ -55,11 +57,11 @@ record GroupProperties(
   }
 
   /** The settings of a new group. */
-  GroupSettings settings() {
+  GroupSettings settings(EventTypes types) {
     GroupSettings base = GroupSettings.defaults();
     Duration first = requireNonNullElse(backoff, base.backoff());
     return new GroupSettings(
-        Optional.ofNullable(filter).map(FilterProperties::toFilter),
+        Optional.ofNullable(filter).map(FilterProperties::toFilter).map(types::withFormerNames),
         requireNonNullElse(timeToAnswer, base.timeToAnswer()),
         requireNonNullElse(attempts, base.attempts()),
         first,
@@ -72,10 +74,10 @@ record GroupProperties(
    * Creates a group that starts at the head now, so that it misses nothing that the application
    * appends.
    */
-  void createIfAtHead(Groups groups, String name) {
+  void createIfAtHead(Groups groups, String name, GroupSettings settings) {
     try {
       if (groupStart().equals(GroupStart.parse("head")) && existing(groups, name).isEmpty()) {
-        boolean unused = groups.create(name, settings(), groupStart());
+        boolean unused = groups.create(name, settings, groupStart());
       }
     } catch (FailedPreconditionException | LogNotFoundException | PermissionDeniedException e) {
       // The consumer tries again, and reports what lasts.
@@ -96,24 +98,24 @@ record GroupProperties(
    * Compares the properties that are set with the group, if it exists. Other differences are only
    * logged, so that an operator's update does not prevent restarts.
    *
-   * @throws IllegalStateException if the group has a different filter
+   * @throws IllegalStateException if the group's filter omits some of the configured events
    */
-  void checkExisting(Groups groups, String name) {
+  void checkExisting(Groups groups, String name, GroupSettings settings) {
     if (Stream.of(filter, attempts, timeToAnswer, backoff, maxBackoff, maxBehind, retryParked)
         .allMatch(Objects::isNull)) {
       return;
     }
-    existing(groups, name).ifPresent(group -> compare(name, group.settings()));
+    existing(groups, name).ifPresent(group -> compare(name, settings, group.settings()));
   }
 
-  private void compare(String name, GroupSettings existing) {
-    if (filter != null && existing.filter().filter(filter::isSameAs).isEmpty()) {
+  private void compare(String name, GroupSettings own, GroupSettings existing) {
+    if (filter != null && !existing.filterCovers(own)) {
       throw new IllegalStateException(
-          "varve.groups.%s.filter is %s, but the group exists with %s. A filter cannot change: use another group name, or delete the group"
+          "varve.groups.%s.filter is %s, but the group exists with %s. Widen it first, with 'varve group update --filter'"
               .formatted(
                   name,
-                  filter.toFilter(),
-                  existing.filter().map(Filter::toString).orElse("no filter")));
+                  FilterJson.text(own.filter().orElseThrow()),
+                  existing.filter().map(FilterJson::text).orElse("no filter")));
     }
     warnIfDifferent(name + ".attempts", attempts, existing.attempts());
     warnIfDifferent(name + ".time-to-answer", timeToAnswer, existing.timeToAnswer());

@@ -131,7 +131,7 @@ final class GroupPropertyNames {
               + ": spell the name exactly, in a file or in SPRING_APPLICATION_JSON");
     }
     if (best.isEmpty() && readings.get(0).rest.startsWith("filter")) {
-      // It would create a group that cannot be corrected.
+      // It would create a group with the wrong events.
       throw new IllegalStateException(name + " is not a filter property");
     }
     if (best.isEmpty()) {

@@ -66,6 +66,12 @@ final class HealthCheck {
     if (!endedConsumers.isEmpty()) {
       details.put("endedConsumers", endedConsumers);
     }
+    // Deferring is normal during a deployment, and a restart would not end it.
+    consumers.stream()
+        .findFirst()
+        .map(GroupConsumers::deferredTypes)
+        .filter(types -> !types.isEmpty())
+        .ifPresent(types -> details.put("deferredTypes", types));
     return new Result(
         endedConsumers.isEmpty() && (ended.isEmpty() || !options.projections()), details);
   }

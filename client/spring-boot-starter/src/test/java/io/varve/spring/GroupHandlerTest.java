@@ -20,6 +20,8 @@ import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,25 @@ class GroupHandlerTest {
               assertThat(health.ask().details().get("endedConsumers"))
                   .asString()
                   .contains("receipts", "there is no group");
+            });
+  }
+
+  @Test
+  void healthListsDeferredTypes(EmbeddedVarve varve) {
+    VarveClient log = logWithOrders(varve, "deferring");
+    log.append(NewEvent.builder("eu/1", "OrderPaid").build());
+    receipts(varve, "deferring", "defer-unknown-types=true filter.source-prefixes=eu/")
+        .run(
+            context -> {
+              HealthCheck health =
+                  new HealthCheck(
+                      log,
+                      new VarveProperties.Health(Eventually.TIMEOUT),
+                      context.getBeanProvider(GroupConsumers.class));
+              Eventually.holds(() -> health.ask().details().containsKey("deferredTypes"));
+              assertThat(health.ask().details())
+                  .containsEntry("deferredTypes", Map.of("receipts", Set.of("OrderPaid")));
+              assertThat(health.ask().up()).isTrue();
             });
   }
 
@@ -189,7 +210,9 @@ class GroupHandlerTest {
         .contains(
             "attempts is 5, but the group exists with 3",
             "unknown property varve.groups.receipts.strat");
-    assertFails(receipts(varve, "existing", "filter.types=A" + labels), "A filter cannot change");
+    receipts(varve, "existing", "filter.types=A" + labels)
+        .run(context -> assertThat(context).hasNotFailed());
+    assertFails(receipts(varve, "existing", "filter.types=A,C" + labels), "Widen it first");
     assertThat(log.groups().list())
         .extracting(Group::settings)
         .containsExactly(
@@ -205,9 +228,8 @@ class GroupHandlerTest {
     logWithOrders(varve, "tenant-1")
         .groups()
         .ofPrefix("tenant-")
-        .create("receipts", GroupSettings.defaults());
-    assertFails(
-        receipts(varve, "tenant-1", "log-prefix=tenant- filter.types=A"), "exists with no filter");
+        .create("receipts", GroupSettings.defaults().withFilter(Filter.types("B")));
+    assertFails(receipts(varve, "tenant-1", "log-prefix=tenant- filter.types=A"), "Widen it first");
     receipts(varve, "tenant-1", "filter.types=A")
         .run(context -> assertThat(context).hasNotFailed());
   }
@@ -246,8 +268,7 @@ class GroupHandlerTest {
                 if (same) {
                   AwaitGroup.done(log, "receipts");
                 } else {
-                  Eventually.holds(
-                      () -> consumers.ended().toString().contains("A filter cannot change"));
+                  Eventually.holds(() -> consumers.ended().toString().contains("Widen it first"));
                 }
               });
     }

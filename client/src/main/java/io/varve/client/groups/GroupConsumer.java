@@ -5,19 +5,24 @@ import io.varve.client.ClientClosedException;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.DeliveryStream;
 import io.varve.client.ErasureNotice;
+import io.varve.client.Filter;
 import io.varve.client.Group;
 import io.varve.client.GroupNotFoundException;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
+import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
+import io.varve.client.json.FilterJson;
 import io.varve.client.projections.TypedHandlers;
 import io.varve.client.retry.Backoff;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.NewerEventException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -95,6 +101,8 @@ public final class GroupConsumer implements AutoCloseable {
   private final AtomicBoolean warnedOfOtherLog = new AtomicBoolean();
   private final IntFunction<HandlerThread> handlerThreads;
   private final GroupStart start;
+  private final Optional<GroupSettings> declared;
+  private final DeferredTypes deferred;
   private final Thread reader;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -103,6 +111,7 @@ public final class GroupConsumer implements AutoCloseable {
   // Accessed only by the reader thread.
   private final Backoff backoff = new Backoff(RetryPolicy.defaults());
   private Optional<GroupSettings> toCreate;
+  private Optional<Group> lastJoined = Optional.empty();
   private long inTouchNanos = System.nanoTime();
   private long warnedNanos = inTouchNanos;
   private long answerNanos;
@@ -121,7 +130,9 @@ public final class GroupConsumer implements AutoCloseable {
     this.untilIdle = builder.untilIdle;
     this.giveUpAfter = builder.giveUpAfter;
     this.onReceipt = builder.onReceipt;
-    this.toCreate = builder.toCreate;
+    this.declared = builder.toCreate.map(builder::withFormerNames);
+    this.toCreate = declared;
+    this.deferred = new DeferredTypes(group, builder.defers);
     this.start = builder.start;
     this.inbox = new DeliveryQueue(group, builder.concurrency, System::nanoTime);
     this.handlerThreads =
@@ -132,7 +143,8 @@ public final class GroupConsumer implements AutoCloseable {
                 inbox,
                 ofPrefix ? client::log : log -> client,
                 ofPrefix ? this::warnOfOtherLog : (own, target) -> {},
-                handler);
+                handler,
+                deferred);
     this.reader = new Thread(this::run, "varve-group-" + group);
     reader.setDaemon(true);
   }
@@ -140,7 +152,7 @@ public final class GroupConsumer implements AutoCloseable {
   private void warnOfOtherLog(VarveClient own, VarveClient target) {
     if (!own.logName().equals(target.logName()) && !warnedOfOtherLog.getAndSet(true)) {
       LOG.warn(
-          "group {} executes a command in the log {}, in reaction to an event of {}. Unless that is intended, pass commands.forLog(delivered.log())",
+          "group {} reacts in the log {} to an event of {}. Unless that is intended, pass commands.forLog(delivered.log()), or the same for aggregates",
           group,
           target.logName(),
           own.logName());
@@ -155,6 +167,14 @@ public final class GroupConsumer implements AutoCloseable {
   /** Returns whether the consumer is currently connected to its group. */
   public boolean isJoined() {
     return joined;
+  }
+
+  /**
+   * Returns the types that this consumer has {@linkplain Builder#deferUnknownTypes deferred} since
+   * it started, sorted; at most 1,000. {@link Groups#describe} shows which sources still wait.
+   */
+  public Set<String> deferredTypes() {
+    return deferred.names();
   }
 
   /**
@@ -208,6 +228,12 @@ public final class GroupConsumer implements AutoCloseable {
         read(stream);
       } catch (GroupNotFoundException e) {
         create(toCreate.orElseThrow(() -> e));
+      } catch (InvalidArgumentException e) {
+        if (e.field().endsWith(".verdict")) {
+          throw new UnimplementedException(
+              "the nodes are too old to defer events of " + deferred.names() + ": upgrade them");
+        }
+        throw e;
       } finally {
         joined = false;
         inbox.disconnected();
@@ -261,9 +287,23 @@ public final class GroupConsumer implements AutoCloseable {
     // Do not recreate a group that an operator deletes.
     toCreate = Optional.empty();
     answerNanos = definition.settings().timeToAnswer().toNanos();
+    if (!lastJoined.equals(Optional.of(definition))) {
+      declared.ifPresent(own -> warnIfNarrower(definition.settings(), own));
+    }
+    lastJoined = Optional.of(definition);
     backoff.reset();
 
     joined = true;
+  }
+
+  private void warnIfNarrower(GroupSettings stored, GroupSettings own) {
+    if (!stored.filterCovers(own)) {
+      LOG.warn(
+          "group {} exists with the filter {}, which omits events that this consumer asks for: {}. Change it with 'varve group update'",
+          group,
+          FilterJson.text(stored.filter().orElseGet(Filter::anyEvent)),
+          own.filter().map(FilterJson::text).orElse("all events"));
+    }
   }
 
   private void receive(Answer.Receipt receipt) {
@@ -304,6 +344,7 @@ public final class GroupConsumer implements AutoCloseable {
     private int concurrency = 1;
     private int batchEvents = 64;
     private boolean untilIdle;
+    private boolean defers;
 
     private Builder(VarveClient client, String group) {
       this.client = Objects.requireNonNull(client, "client");
@@ -353,6 +394,22 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
+     * Leaves events of unregistered types and newer generations to another consumer of the group,
+     * instead of acknowledging them or passing them to {@link #otherwise}. The same applies if a
+     * handler throws {@link NewerEventException}. No attempt is counted, and the source's later
+     * events wait.
+     *
+     * <p>System events and {@linkplain EventTypes#ignoring ignored types} are skipped, so use
+     * {@link #onErased} and {@link #onMissing} for notices and gaps. An unknown event from a device
+     * or a gateway's user is refused, and finally parks its source. If the nodes are too old to
+     * defer an event, the consumer stops with {@link UnimplementedException}.
+     */
+    public Builder deferUnknownTypes() {
+      this.defers = true;
+      return this;
+    }
+
+    /**
      * Registers the handler of erasure notices, which a group receives for every source that its
      * filter can match.
      */
@@ -396,7 +453,8 @@ public final class GroupConsumer implements AutoCloseable {
 
     /**
      * Creates the group, starting at the first event, if it does not exist at startup. Creating
-     * requires the right {@code groups}.
+     * requires the right {@code groups}. The filter gains its types' former names. An existing
+     * group is not changed; if its filter omits some of these events, a warning is logged.
      */
     public Builder createIfMissing(GroupSettings settings) {
       return createIfMissing(settings, GroupStart.first());
@@ -409,7 +467,10 @@ public final class GroupConsumer implements AutoCloseable {
       return this;
     }
 
-    /** Stops once all events are acknowledged or parked. By default the consumer waits for more. */
+    /**
+     * Stops once all events are acknowledged, parked, or deferred by this consumer. By default the
+     * consumer waits for more.
+     */
     public Builder untilIdle() {
       this.untilIdle = true;
       return this;
@@ -441,11 +502,22 @@ public final class GroupConsumer implements AutoCloseable {
       }
       TypedHandlers.Builder<Delivered> handlers = TypedHandlers.builder(codec);
       typed.forEach(one -> one.accept(handlers));
+      if (defers) {
+        handlers.deferUnknownTypes();
+      }
       GroupConsumer consumer =
           new GroupConsumer(this, new HandlerDispatch(handlers.build(), onMissing, onErased));
       consumer.startHandlers(concurrency);
       consumer.reader.start();
       return consumer;
+    }
+
+    private GroupSettings withFormerNames(GroupSettings settings) {
+      return settings
+          .filter()
+          .map(codec.types()::withFormerNames)
+          .map(settings::withFilter)
+          .orElse(settings);
     }
 
     private static int requireRange(int value, int max, String name) {

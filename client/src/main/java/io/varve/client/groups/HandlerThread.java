@@ -21,6 +21,7 @@ final class HandlerThread extends Thread {
   private final Function<String, VarveClient> logs;
   private final BiConsumer<VarveClient, VarveClient> checkCommandLog;
   private final GroupConsumer.RawHandler handler;
+  private final DeferredTypes deferred;
 
   HandlerThread(
       String group,
@@ -28,13 +29,15 @@ final class HandlerThread extends Thread {
       DeliveryQueue inbox,
       Function<String, VarveClient> logs,
       BiConsumer<VarveClient, VarveClient> checkCommandLog,
-      GroupConsumer.RawHandler handler) {
+      GroupConsumer.RawHandler handler,
+      DeferredTypes deferred) {
     super("varve-group-" + group + "-" + number);
     this.group = group;
     this.inbox = inbox;
     this.logs = logs;
     this.checkCommandLog = checkCommandLog;
     this.handler = handler;
+    this.deferred = deferred;
     setDaemon(true);
   }
 
@@ -84,6 +87,10 @@ final class HandlerThread extends Thread {
       } catch (Throwable failure) {
         if (failure instanceof Refusal refusal) {
           return Answer.refuse(delivery.number(), i, String.valueOf(refusal.getMessage()));
+        }
+        Optional<String> reason = deferred.defer(failure);
+        if (reason.isPresent()) {
+          return Answer.defer(delivery.number(), i, reason.get());
         }
         if (!held.cancelled) {
           LOG.warn(

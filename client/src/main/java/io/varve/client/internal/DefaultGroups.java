@@ -131,7 +131,8 @@ final class DefaultGroups implements Groups {
                 .build());
     return new GroupUpdate.Result(
         GroupMessages.group(response.getPrevious()).settings(),
-        GroupMessages.group(response.getGroup()).settings());
+        GroupMessages.group(response.getGroup()).settings(),
+        response.getFilterAppliesAfterMap());
   }
 
   @Override

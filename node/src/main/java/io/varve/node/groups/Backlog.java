@@ -66,7 +66,7 @@ final class Backlog {
 
   private void addUnlessDropped(String name) {
     try {
-      records.log(name).ifPresent(log -> add(name, new GroupEvents(group, log)));
+      records.log(name).ifPresent(log -> add(name, log));
     } catch (LogGoneException | StoreException e) {
       if (records.log(name).isPresent()) {
         throw e;
@@ -74,14 +74,15 @@ final class Backlog {
     }
   }
 
-  private void add(String logName, GroupEvents events) {
+  private void add(String logName, LogReader log) {
     GroupRecords.Stored progress = records.progress(GroupRecords.progressPrefix(group) + logName);
+    GroupEvents events = new GroupEvents(group, progress.filters(), log);
     Map<String, ParkedSource.Builder> parked = new LinkedHashMap<>();
     counts.setCheckpoint(events.log().head());
     for (SourceBehind source : progress.behind()) {
       long position = firstPosition(source, events.log());
       holdsCheckpoint(position);
-      if (source.getFailures() > 0 && source.getParkedMicros() == 0) {
+      if (!source.getError().isEmpty() && source.getParkedMicros() == 0) {
         counts.setFailingSources(counts.getFailingSources() + 1);
         if (counts.getFailingCount() < MAX_FAILING) {
           counts.addFailing(failure(logName, events.log(), source, position));
@@ -125,7 +126,7 @@ final class Backlog {
                 && event.type().equals(SystemType.NOTICE.type()));
   }
 
-  private static long firstPosition(SourceBehind source, LogReader log) {
+  static long firstPosition(SourceBehind source, LogReader log) {
     return source.getSource().equals(PendingSource.EXPIRED)
         ? source.getNext()
         : log.position(source.getSource(), source.getNext()).orElseThrow();
@@ -136,7 +137,7 @@ final class Backlog {
     if (source.getSource().equals(PendingSource.EXPIRED) || source.getNext() == source.getLast()) {
       return 1;
     }
-    if (events.isUnfiltered()) {
+    if (events.isUnfiltered() && !events.hasFormerFilters()) {
       return source.getLast() - source.getNext() + 1;
     }
     long count = 0;

@@ -41,7 +41,9 @@ final class BlockedNotices {
   private static boolean blocks(
       Group group, GroupRecords.Stored progress, LogReader log, Supplier<Set<String>> erased) {
     List<SourceBehind> parked =
-        progress.behind().stream().filter(new GroupEvents(group, log)::staysParked).toList();
+        progress.behind().stream()
+            .filter(new GroupEvents(group, progress.filters(), log)::staysParked)
+            .toList();
     return parked.size() >= group.getMaxBehind()
         ? !erased.get().isEmpty()
         : parked.stream().anyMatch(source -> erased.get().contains(source.getSource()));

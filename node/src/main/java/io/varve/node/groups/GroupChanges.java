@@ -22,6 +22,7 @@ import io.varve.proto.v1.ResumeSourcesResponse;
 import io.varve.proto.v1.RewindGroupResponse;
 import io.varve.proto.v1.SkipEventsResponse;
 import io.varve.proto.v1.UpdateGroupResponse;
+import io.varve.sources.GroupFilters;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
@@ -43,6 +44,9 @@ final class GroupChanges {
   /** Per log or log prefix. */
   private static final int MAX_GROUPS = 1_000;
 
+  /** Keeps the response to an update within one message. */
+  private static final int MAX_REPORTED_LOGS = 10_000;
+
   private static final Error CHANGED =
       Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the group was changed: join again");
 
@@ -59,15 +63,7 @@ final class GroupChanges {
     GroupKey key = GroupKey.of(wanted.getName());
     Optional<Group> existing = coordinator.find(key);
     if (existing.isPresent()) {
-      // A program that creates its group at each start may predate this setting.
-      if (!request.getUpdate()
-          && !request.getGroup().hasRetryParked()
-          && existing.get().hasRetryParked()) {
-        wanted.setRetryParked(existing.get().getRetryParked());
-      }
-      Group group = wanted.setId(existing.get().getId()).build();
-      replace(key, existing.get(), group, request.getUpdate());
-      return CreateGroupResponse.newBuilder().setGroup(group).build();
+      return createExisting(key, existing.get(), wanted, request);
     }
     if (!key.isPrefix()
         && LeaderContext.find(key.logs(), leader.defaultLog(), leader.logs()).isEmpty()) {
@@ -87,6 +83,25 @@ final class GroupChanges {
     events.add(GroupRecords.defined(group));
     journal.commit(events);
     return CreateGroupResponse.newBuilder().setGroup(group).setCreated(true).build();
+  }
+
+  /** A program that creates its group at each start may predate a wider filter or a setting. */
+  private CreateGroupResponse createExisting(
+      GroupKey key, Group existing, Group.Builder wanted, CreateGroupRequest request) {
+    if (!GroupFilters.covers(existing.getFilter(), wanted.getFilter())) {
+      throw precondition(
+          "the "
+              + key
+              + " exists with another filter, which omits some of these events: change it with 'varve group update'");
+    }
+    boolean wider = !GroupFilters.covers(wanted.getFilter(), existing.getFilter());
+    GroupRequests.keepFilter(existing, wanted);
+    if (!request.getUpdate() && !request.getGroup().hasRetryParked() && existing.hasRetryParked()) {
+      wanted.setRetryParked(existing.getRetryParked());
+    }
+    Group group = wanted.setId(existing.getId()).build();
+    replace(key, existing, group, request.getUpdate());
+    return CreateGroupResponse.newBuilder().setGroup(group).setWiderFilter(wider).build();
   }
 
   void createGroupsLog() {
@@ -111,28 +126,59 @@ final class GroupChanges {
     GroupKey key = GroupKey.of(changes.getName());
     Group previous = coordinator.find(key).orElseThrow(key::notFound);
     Group group = GroupRequests.updated(previous, changes);
+    if (changes.hasFilter()) {
+      leader.requireLevel(Capability.GROUP_FILTERS);
+    }
     replace(key, previous, group, true);
-    return UpdateGroupResponse.newBuilder().setGroup(group).setPrevious(previous).build();
+    UpdateGroupResponse.Builder response =
+        UpdateGroupResponse.newBuilder().setGroup(group).setPrevious(previous);
+    if (changes.hasFilter()) {
+      GroupRecords records = coordinator.journal().records();
+      records
+          .logs(GroupTarget.whole(key))
+          .limit(MAX_REPORTED_LOGS)
+          .forEach(
+              log ->
+                  response.putFilterAppliesAfter(
+                      log,
+                      records
+                          .progress(GroupRecords.progressPrefix(group) + log)
+                          .filters()
+                          .getCurrentAfter()));
+    }
+    return response.build();
   }
 
   private void replace(GroupKey key, Group existing, Group wanted, boolean allowed) {
-    if (existing.hasFilter() != wanted.hasFilter()
-        || !existing.getFilter().equals(wanted.getFilter())) {
-      throw precondition(
-          "the "
-              + key
-              + " exists with another filter, which cannot be changed: use another name, or"
-              + " delete it");
-    }
     if (!existing.equals(wanted)) {
       if (!allowed) {
         throw precondition(
             "the " + key + " exists with other settings: request an update to replace them");
       }
       requireLevelOf(wanted);
+      List<NewEvent> events = new ArrayList<>();
+      if (!existing.getFilter().equals(wanted.getFilter())) {
+        events.addAll(retireFilter(key, existing));
+      }
+      // Write the definition last, because it makes the change take effect.
+      events.add(GroupRecords.defined(wanted));
       coordinator.stop(key, CHANGED);
-      coordinator.journal().commit(List.of(GroupRecords.defined(wanted)));
+      coordinator.journal().commit(events);
     }
+  }
+
+  /** Builds the progress records that end a group's filter in each log. */
+  private List<NewEvent> retireFilter(GroupKey key, Group group) {
+    GroupTarget all = GroupTarget.whole(key);
+    requireLog(all);
+    // A delivered event may have a mark, so the new filter must not add an earlier one.
+    coordinator.ifRunning(key).ifPresent(running -> running.lanes().saveDelivered());
+    coordinator.write(false);
+    GroupRecords records = coordinator.journal().records();
+    return records
+        .logs(all)
+        .flatMap(log -> FilterChanges.retire(group, log, records).stream())
+        .toList();
   }
 
   RewindGroupResponse rewind(GroupTarget reach, GroupStart start) {

@@ -2,18 +2,22 @@ package io.varve.node.groups;
 
 import io.varve.node.read.Selection;
 import io.varve.node.read.Selections;
+import io.varve.proto.replicated.v1.FilterHistory;
+import io.varve.proto.replicated.v1.FormerFilter;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Filter;
-import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.Group;
+import io.varve.sources.GroupFilters;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
-import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The events of one log that a group delivers. Not thread-safe. */
@@ -27,21 +31,20 @@ final class GroupEvents {
   private final Selection selection;
   private final boolean namesSystemSources;
 
-  GroupEvents(Group group, LogReader log) {
+  /** What former filters select, by the last position to which each applies. */
+  private final NavigableMap<Long, Selection> former = new TreeMap<>();
+
+  GroupEvents(Group group, FilterHistory history, LogReader log) {
     Filter filter = group.getFilter();
     this.log = log;
     this.selection =
         group.hasFilter() ? Selections.matching(filter, true) : new Selection.WholeLog();
-    this.namesSystemSources =
-        Stream.concat(
-                Stream.of(
-                        filter.getAnyOfList(),
-                        filter.getBroad().getAnyOfList(),
-                        filter.getPrefixed().getOf().getAnyOfList())
-                    .flatMap(List::stream)
-                    .map(FilterItem::getSource),
-                filter.getPrefixed().getSourcePrefixesList().stream())
-            .anyMatch(SystemSource::isReserved);
+    this.namesSystemSources = GroupFilters.namesSystemSources(filter);
+    for (FormerFilter one : history.getFormerList()) {
+      former.putIfAbsent(
+          one.getUpTo(),
+          one.hasFilter() ? Selections.matching(one.getFilter(), true) : new Selection.WholeLog());
+    }
   }
 
   LogReader log() {
@@ -70,7 +73,13 @@ final class GroupEvents {
   }
 
   boolean includes(StoredEvent ofSource) {
-    return ofSource.isMissing() || selection.includes(ofSource);
+    Map.Entry<Long, Selection> earlier = former.ceilingEntry(ofSource.position());
+    return ofSource.isMissing()
+        || (earlier == null ? selection : earlier.getValue()).includes(ofSource);
+  }
+
+  boolean hasFormerFilters() {
+    return !former.isEmpty();
   }
 
   static int formOf(StoredEvent event) {
@@ -85,9 +94,13 @@ final class GroupEvents {
 
   /** Whether a source is parked, and the failed event has not been erased or expired since. */
   boolean staysParked(SourceBehind source) {
-    return source.getParkedMicros() != 0
-        && (source.getSource().equals(PendingSource.EXPIRED)
-            || formOf(source.getSource(), source.getNext()) <= source.getDeliveredAs());
+    return source.getParkedMicros() != 0 && isAsDelivered(source);
+  }
+
+  /** Whether a source's next event has not been erased or expired since it was delivered. */
+  boolean isAsDelivered(SourceBehind source) {
+    return source.getSource().equals(PendingSource.EXPIRED)
+        || formOf(source.getSource(), source.getNext()) <= source.getDeliveredAs();
   }
 
   /**

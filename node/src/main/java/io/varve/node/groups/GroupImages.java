@@ -4,8 +4,10 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.ImageGroup;
+import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.Reaction;
+import io.varve.sources.GroupFilters;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import java.util.Comparator;
@@ -71,6 +73,16 @@ public final class GroupImages {
         .filter(group -> as.startsWith(group.getName().getLogPrefix()));
   }
 
+  /**
+   * Whether a prefix group takes over the progress of an image's group: it has the same filter, or
+   * is that group with a changed one.
+   */
+  public static boolean continuesIn(Group ofImage, Group here) {
+    return ofImage.getName().equals(here.getName())
+        && (ofImage.getId().equals(here.getId())
+            || GroupFilters.same(ofImage.getFilter(), here.getFilter()));
+  }
+
   /** Identifies a group among those of one log. */
   public static String key(Group group) {
     return group.getName().getLogPrefix() + "* " + group.getName().getName();
@@ -92,14 +104,8 @@ public final class GroupImages {
     if (group.getName().getLogPrefix().isEmpty()) {
       image.getGroupBuilder().setId(markId).getNameBuilder().setLog(as);
     }
-    GroupProgress.Builder progress =
-        image
-            .getProgressBuilder()
-            .setWhole(true)
-            .setScanned(stored.scanned())
-            .putAllSkipped(stored.skipped())
-            .setMarkId(markId);
-    stored.behind().forEach(source -> progress.addBehind(source.toBuilder().clearDelivery()));
-    return image.build();
+    GroupProgress.Builder progress = stored.whole().setMarkId(markId);
+    progress.getBehindBuilderList().forEach(SourceBehind.Builder::clearDelivery);
+    return image.setProgress(progress).build();
   }
 }

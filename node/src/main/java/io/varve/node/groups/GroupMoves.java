@@ -2,10 +2,12 @@ package io.varve.node.groups;
 
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
+import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.GroupFilters;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +37,7 @@ record GroupMoves(Coordinator coordinator, GroupChanges changes) {
     }
     Optional<Group> here =
         key.isPrefix()
-            ? coordinator.find(key).filter(own -> own.getFilter().equals(group.getFilter()))
+            ? coordinator.find(key).filter(own -> GroupImages.continuesIn(group, own))
             : Optional.of(group);
     if (here.isEmpty() && skipUnknown) {
       return List.of();
@@ -45,10 +47,14 @@ record GroupMoves(Coordinator coordinator, GroupChanges changes) {
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           "this cluster lacks the " + key + ", or has it with another filter");
     }
+    GroupProgress arrived =
+        GroupFilters.same(group.getFilter(), here.get().getFilter())
+            ? image.getProgress()
+            : FilterChanges.retire(group, log, image.getProgress(), 1);
     changes.createGroupsLog();
     coordinator.journal().skipNumbersUpTo(image.getDeliveryNumber());
     NewEvent progress =
-        GroupRecords.progressed(GroupRecords.progressPrefix(here.get()) + log, image.getProgress());
+        GroupRecords.progressed(GroupRecords.progressPrefix(here.get()) + log, arrived);
     return key.isPrefix() ? List.of(progress) : List.of(progress, GroupRecords.defined(group));
   }
 }

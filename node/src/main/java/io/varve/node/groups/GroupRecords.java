@@ -7,6 +7,7 @@ import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.FilterHistory;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.ErrorCode;
@@ -84,7 +85,21 @@ public final class GroupRecords {
       long scanned,
       Collection<SourceBehind> behind,
       Map<Long, Long> skipped,
-      ByteString markId) {
+      ByteString markId,
+      FilterHistory filters) {
+
+    /** The state as one whole record. */
+    GroupProgress.Builder whole() {
+      GroupProgress.Builder whole =
+          GroupProgress.newBuilder()
+              .setWhole(true)
+              .setScanned(scanned)
+              .addAllBehind(behind)
+              .putAllSkipped(skipped)
+              .setMarkId(markId);
+      return filters.getCurrentAfter() == 0 ? whole : whole.setFilters(filters);
+    }
+
     /** The group id under which the log has its marks. */
     ByteString markId(Group group) {
       return markId.isEmpty() ? group.getId() : markId;
@@ -217,7 +232,12 @@ public final class GroupRecords {
     GroupProgress newest =
         records == 0 ? GroupProgress.getDefaultInstance() : oldestFirst.getLast();
     return new Stored(
-        records, newest.getScanned(), behind.values(), newest.getSkippedMap(), newest.getMarkId());
+        records,
+        newest.getScanned(),
+        behind.values(),
+        newest.getSkippedMap(),
+        newest.getMarkId(),
+        records == 0 ? FilterHistory.getDefaultInstance() : oldestFirst.getFirst().getFilters());
   }
 
   /**

@@ -13,6 +13,7 @@ import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DescribeGroupRequest;
 import io.varve.proto.v1.FetchRequest;
+import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupStart;
@@ -23,6 +24,7 @@ import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.UpdateGroupRequest;
 import io.varve.proto.v1.Verdict;
+import io.varve.sources.GroupFilters;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.validation.AppendValidator;
@@ -62,9 +64,6 @@ public final class GroupRequests {
 
   public void check(UpdateGroupRequest update) {
     Group changes = update.getGroup();
-    if (changes.hasFilter()) {
-      throw Fields.invalid("group.filter", "cannot change: create another group");
-    }
     // The stored backoff is not known yet, and may be below the default.
     check(changes.toBuilder().setBackoff(changes.getBackoff()).build());
   }
@@ -127,6 +126,12 @@ public final class GroupRequests {
   public void check(AnswerDeliveriesRequest answers) {
     check("group", answers.getGroup());
     check(answers.getAnswersList());
+    for (int i = 0; i < answers.getAnswersCount(); i++) {
+      // Each fetch is a new consumer, which would get the event again at once.
+      if (answers.getAnswers(i).getVerdict() == Verdict.VERDICT_DEFER) {
+        throw Fields.invalid("answers[" + i + "].verdict", "can be defer only in Consume");
+      }
+    }
   }
 
   /** Fills in a validated group's defaults and normalizes its name. */
@@ -159,9 +164,22 @@ public final class GroupRequests {
     Group.Builder group = previous.toBuilder();
     // Unlike mergeFrom, this replaces a duration as a whole.
     changes.getAllFields().forEach(group::setField);
+    if (GroupFilters.same(group.getFilter(), previous.getFilter())) {
+      keepFilter(previous, group);
+    } else if (GroupFilters.same(group.getFilter(), Filter.getDefaultInstance())) {
+      group.clearFilter();
+    }
     Group whole = completed(group.build());
     checkDurations(whole);
     return whole.toBuilder().setId(previous.getId()).build();
+  }
+
+  static void keepFilter(Group existing, Group.Builder wanted) {
+    if (existing.hasFilter()) {
+      wanted.setFilter(existing.getFilter());
+    } else {
+      wanted.clearFilter();
+    }
   }
 
   /** Converts a validated duration. */
@@ -237,13 +255,13 @@ public final class GroupRequests {
       if (verdict == Verdict.VERDICT_UNSPECIFIED || verdict == Verdict.UNRECOGNIZED) {
         throw Fields.invalid(
             "answers[" + i + "].verdict",
-            "is required: acknowledge, refuse, hand back or more time");
+            "is required: acknowledge, refuse, hand back, defer or more time");
       }
       if (answer.getHandled() != 0) {
         requireRange("answers[" + i + "].handled", answer.getHandled(), MAX_BATCH_EVENTS - 1);
-        if (verdict != Verdict.VERDICT_REFUSE && verdict != Verdict.VERDICT_HAND_BACK) {
+        if (verdict == Verdict.VERDICT_ACKNOWLEDGE || verdict == Verdict.VERDICT_MORE_TIME) {
           throw Fields.invalid(
-              "answers[" + i + "].handled", "is only for refusing and handing back");
+              "answers[" + i + "].handled", "is only for refusing, handing back and deferring");
         }
       }
     }

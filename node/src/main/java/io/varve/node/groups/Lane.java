@@ -2,6 +2,7 @@ package io.varve.node.groups;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.FilterHistory;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Claim;
@@ -69,7 +70,7 @@ final class Lane {
 
   private final Map<String, PendingSource> behind = new HashMap<>();
 
-  /** Sources that are behind and not in flight, backing off or parked. */
+  /** Sources that are behind and not in flight, backing off, deferred or parked. */
   private final Deque<PendingSource> ready = new ArrayDeque<>();
 
   /** Like {@link #ready}, but to be delivered in {@link Isolation}. */
@@ -78,14 +79,16 @@ final class Lane {
   /** By delivery number, the sources that were in flight when the lane was loaded. */
   private final Map<Long, PendingSource> held = new HashMap<>();
 
+  private final DeferredSources deferred = new DeferredSources();
   private final SkippedAhead skipped;
 
-  /** The log's erased and expired events when the parked sources were last checked. */
+  /** The log's erased and expired events when parked and deferred sources were last checked. */
   private @Nullable RemovalTotals checkedRemovals;
 
   /** Sources with unsaved changes. */
   private final Set<String> changed = new LinkedHashSet<>();
 
+  private FilterHistory filters;
   private long scanned;
   private long savedScanned;
   private long records;
@@ -101,10 +104,11 @@ final class Lane {
   Lane(Group group, String logName, LogReader log, GroupRecords stored) {
     this.logName = logName;
     this.recordSource = GroupRecords.progressPrefix(group) + logName;
-    this.events = new GroupEvents(group, log);
     this.logIdentity = log.logIdentity();
     this.maxBehind = group.getMaxBehind();
     GroupRecords.Stored progress = stored.progress(recordSource);
+    this.filters = progress.filters();
+    this.events = new GroupEvents(group, filters, log);
     this.storedMarkId = progress.markId();
     this.markId = progress.markId(group);
     this.records = progress.records();
@@ -140,9 +144,10 @@ final class Lane {
   /** Signals that the log may have new, erased or expired events. */
   void moved() {
     atHead = events.log().head() <= scanned;
-    if (parked > 0 && !events.log().gone().equals(checkedRemovals)) {
+    if ((parked > 0 || hasDeferred()) && !events.log().gone().equals(checkedRemovals)) {
       checkedRemovals = events.log().gone();
       parked(source -> !events.staysParked(source.message())).forEach(this::resume);
+      deferred.takeAll(source -> !events.isAsDelivered(source.message())).forEach(this::goOn);
     }
   }
 
@@ -154,6 +159,11 @@ final class Lane {
   /** Whether every event is acknowledged, parked, or blocked by parked sources. */
   boolean isIdle() {
     return !hasWork() && parked == behind.size();
+  }
+
+  /** Like {@link #isIdle}, apart from the sources that this consumer has deferred. */
+  boolean isIdleFor(ConsumerSession consumer) {
+    return !hasWork() && parked + deferred.countDeferredBy(consumer) == behind.size();
   }
 
   /** Whether parked sources alone reach {@code maxBehind}. */
@@ -189,7 +199,23 @@ final class Lane {
 
   /** Reads the next suspect's event; empty if it no longer matches. */
   Optional<Parcel> takeSuspect(RoundBudget budget) {
-    PendingSource source = suspects.remove();
+    return readOne(suspects.remove(), budget);
+  }
+
+  boolean hasDeferred() {
+    return !deferred.isEmpty();
+  }
+
+  boolean hasDeferredFor(ConsumerSession consumer) {
+    return deferred.hasAnyFor(consumer);
+  }
+
+  /** Reads an event that only other consumers have deferred, if there is one. */
+  Optional<Parcel> takeDeferred(ConsumerSession consumer, RoundBudget budget) {
+    return deferred.takeFor(consumer).flatMap(source -> readOne(source, budget));
+  }
+
+  private Optional<Parcel> readOne(PendingSource source, RoundBudget budget) {
     Optional<Parcel> parcel = read(source, 1, budget);
     if (parcel.isEmpty()) {
       goOn(source);
@@ -350,6 +376,19 @@ final class Lane {
     save(source);
   }
 
+  /** Leaves a source to other consumers, unless its event was erased or has expired in flight. */
+  void defer(PendingSource source, ConsumerSession consumer, String reason) {
+    // Isolation would offer a suspect to the same consumer again.
+    source.suspect = false;
+    source.error = reason;
+    save(source);
+    if (events.isAsDelivered(source.message())) {
+      deferred.add(source, consumer);
+    } else {
+      goOn(source);
+    }
+  }
+
   /** Parks a source, unless its event was erased or has expired while it was in flight. */
   void park(PendingSource source, long nowMicros) {
     source.parkedMicros = nowMicros;
@@ -432,6 +471,11 @@ final class Lane {
     mustSave = true;
   }
 
+  /** Makes a record due if events were delivered beyond the saved position. */
+  void saveDelivered() {
+    mustSave |= !changed.isEmpty();
+  }
+
   /** Returns a progress record if one is due, and treats it as written. */
   Optional<NewEvent> takeRecord() {
     if (!mustSave && scanned - savedScanned < UNSAVED_POSITIONS) {
@@ -445,6 +489,10 @@ final class Lane {
     // A delta can be larger than the full state, which is known to fit in an entry.
     if (records % GroupRecords.WHOLE_EVERY == 0 || changed.size() >= behind.size()) {
       record.setWhole(true);
+      if (filters.getCurrentAfter() > 0) {
+        filters = behind.isEmpty() ? filters.toBuilder().clearFormer().build() : filters;
+        record.setFilters(filters);
+      }
       behind.values().forEach(source -> record.addBehind(source.message()));
     } else {
       for (String name : changed) {

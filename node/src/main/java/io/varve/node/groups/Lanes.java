@@ -53,6 +53,9 @@ final class Lanes {
   /** Lanes that have suspects, in round-robin order. */
   private final Set<Lane> suspect = new LinkedHashSet<>();
 
+  /** Lanes that have deferred sources, in round-robin order. */
+  private final Set<Lane> deferring = new LinkedHashSet<>();
+
   /**
    * The logs that are being moved. Their loaded lanes only take answers, and no others are loaded.
    */
@@ -135,6 +138,7 @@ final class Lanes {
       sealed.add(log);
       due.remove(lanes.get(log));
       suspect.remove(lanes.get(log));
+      deferring.remove(lanes.get(log));
     } else {
       sealed.remove(log);
       unsealed.add(log);
@@ -200,6 +204,7 @@ final class Lanes {
     Lane lane = lanes.remove(log);
     due.remove(lane);
     touched.remove(lane);
+    deferring.remove(lane);
     suspect.remove(lane);
   }
 
@@ -217,6 +222,9 @@ final class Lanes {
       }
       if (lane.hasWork()) {
         due.add(lane);
+      }
+      if (lane.hasDeferred()) {
+        deferring.add(lane);
       }
       if (lane.hasSuspects()) {
         suspect.add(lane);
@@ -256,6 +264,19 @@ final class Lanes {
     touch(lane);
   }
 
+  List<Lane> withDeferred() {
+    deferring.removeIf(lane -> !lane.hasDeferred());
+    return List.copyOf(deferring);
+  }
+
+  /** Like {@link #takeSuspect}, for an event that only other consumers have deferred. */
+  void takeDeferred(
+      Lane lane, ConsumerSession consumer, RoundBudget budget, Consumer<Lane.Parcel> outlet) {
+    deferring.remove(lane);
+    unlessDropped(lane.logName(), () -> lane.takeDeferred(consumer, budget).ifPresent(outlet));
+    touch(lane);
+  }
+
   int dueCount() {
     return due.size();
   }
@@ -272,11 +293,18 @@ final class Lanes {
     return hasUnseen() || due.stream().map(Lane::logName).anyMatch(inLog);
   }
 
-  boolean areIdle(GroupTarget reach) {
+  boolean areIdleFor(ConsumerSession consumer) {
+    GroupTarget reach = consumer.reach;
     return !hasUnseen()
         && sealed.stream().noneMatch(reach::includes)
         && lanes.values().stream()
-            .allMatch(lane -> lane.isIdle() || !reach.includes(lane.logName()));
+            .allMatch(lane -> lane.isIdleFor(consumer) || !reach.includes(lane.logName()));
+  }
+
+  /** See {@link Lane#saveDelivered}. */
+  void saveDelivered() {
+    lanes.values().forEach(Lane::saveDelivered);
+    touched.addAll(lanes.values());
   }
 
   /** Collects the due progress records and treats them as written. */

@@ -180,6 +180,8 @@ final class OpenDeliveries {
           delivery,
           answer.getError().isEmpty() ? "refused without a reason" : answer.getError(),
           nowNanos);
+    } else if (answer.getVerdict() == Verdict.VERDICT_DEFER) {
+      defer(delivery, answer.getError());
     } else {
       requeue(delivery);
     }
@@ -296,6 +298,15 @@ final class OpenDeliveries {
     close(delivery);
     delivery.lane.goOn(delivery.source);
     lanes.touch(delivery.lane);
+  }
+
+  private void defer(Open delivery, String reason) {
+    close(delivery);
+    Lane lane = delivery.lane;
+    lanes.unlessDropped(
+        lane.logName(),
+        () -> lane.defer(delivery.source, delivery.worker, shortened("deferred: " + reason)));
+    lanes.touch(lane);
   }
 
   private void fail(Open delivery, String error, long nowNanos) {

@@ -1,6 +1,7 @@
 package io.varve.node.groups;
 
 import io.varve.proto.replicated.v1.SourceBehind;
+import java.util.Set;
 
 /** A source with unacknowledged events: the mutable form of {@link SourceBehind}. */
 final class PendingSource {
@@ -20,6 +21,9 @@ final class PendingSource {
 
   /** The last version of a lost batch, any of whose events may crash a consumer. Not stored. */
   long singlyUpTo;
+
+  /** The consumers that have deferred the next event. Not stored: they defer it again. */
+  Set<ConsumerSession> deferredBy = Set.of();
 
   PendingSource(String source, long next) {
     this.source = source;
@@ -56,6 +60,7 @@ final class PendingSource {
     parkedMicros = 0;
     losses = 0;
     suspect = false;
+    deferredBy = Set.of();
     deliveredAs = GroupEvents.WHOLE;
   }
 

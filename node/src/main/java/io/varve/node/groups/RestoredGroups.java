@@ -59,10 +59,10 @@ public final class RestoredGroups {
       return Optional.empty();
     }
     GroupProgress.Builder cut =
-        GroupProgress.newBuilder()
-            .setWhole(true)
-            .setMarkId(stored.markId())
-            .setScanned(Math.min(head, stored.scanned()));
+        stored.whole().clearBehind().setScanned(Math.min(head, stored.scanned()));
+    if (cut.hasFilters()) {
+      FilterChanges.cutBack(cut.getFiltersBuilder(), head);
+    }
     stored
         .skipped()
         .forEach((skipped, position) -> cut.putSkipped(skipped, Math.min(position, head)));

@@ -169,6 +169,7 @@ final class RunningGroup {
     isolation.reserve(budget, nowNanos);
     if (room() > 0) {
       lanes.look(budget);
+      lanes.withDeferred().forEach(lane -> handOutDeferred(lane, budget));
       handOut(budget);
       isolation.useIdle(budget, nowNanos);
     }
@@ -200,6 +201,20 @@ final class RunningGroup {
     }
     // Credit that only some logs may use inflates the shares: who got nothing goes first next time.
     served.forEach(lanes::touch);
+  }
+
+  /** Deferred events go first, because fewer consumers can take them. */
+  private void handOutDeferred(Lane lane, RoundBudget budget) {
+    List<ConsumerSession> candidates = workers.stream().filter(lane::hasDeferredFor).toList();
+    for (ConsumerSession worker : candidates) {
+      while (worker.hasCapacity()
+          && worker.serves(lane.logName(), candidates)
+          && lanes.has(lane)
+          && lane.hasDeferredFor(worker)
+          && !budget.isSpent()) {
+        lanes.takeDeferred(lane, worker, budget, parcel -> deliver(worker, lane, parcel));
+      }
+    }
   }
 
   /** Gives one lane's parcels to the consumers in rotation. */
@@ -267,7 +282,7 @@ final class RunningGroup {
         worker.leaves = true;
         ConsumeResponse.Builder unused = worker.tell();
       }
-    } else if (worker.open > 0 || !lanes.areIdle(worker.reach)) {
+    } else if (worker.open > 0 || !lanes.areIdleFor(worker)) {
       worker.toldIdle = false;
     } else if (!worker.toldIdle && worker.credit > 0) {
       worker.toldIdle = true;

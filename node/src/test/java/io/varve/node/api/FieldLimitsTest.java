@@ -751,9 +751,7 @@ class FieldLimitsTest {
     List<List<FieldDescriptor>> found = new ArrayList<>();
     walk(Rpcs.request(method).getDescriptorForType(), List.of(), found);
     // These calls refuse the field whatever its value.
-    String refused =
-        Map.of("UpdateGroup", "group.filter", "Fetch", "join.claims")
-            .get(method.getBareMethodName());
+    String refused = Map.of("Fetch", "join.claims").get(method.getBareMethodName());
     found.removeIf(path -> refused != null && named(path).startsWith(refused));
     return found;
   }

@@ -47,6 +47,7 @@ public final class GroupMessages {
   public static io.varve.proto.v1.Group changes(GroupName name, GroupUpdate changes) {
     io.varve.proto.v1.Group.Builder group = io.varve.proto.v1.Group.newBuilder().setName(name);
     changes.timeToAnswer().map(GroupMessages::duration).ifPresent(group::setTimeToAnswer);
+    changes.filter().map(Convert::filter).ifPresent(group::setFilter);
     changes.attempts().ifPresent(group::setAttempts);
     changes.backoff().map(GroupMessages::duration).ifPresent(group::setBackoff);
     changes.maxBackoff().map(GroupMessages::duration).ifPresent(group::setMaxBackoff);
@@ -75,6 +76,7 @@ public final class GroupMessages {
               case ACKNOWLEDGE -> Verdict.VERDICT_ACKNOWLEDGE;
               case REFUSE -> Verdict.VERDICT_REFUSE;
               case HAND_BACK -> Verdict.VERDICT_HAND_BACK;
+              case DEFER -> Verdict.VERDICT_DEFER;
               case MORE_TIME -> Verdict.VERDICT_MORE_TIME;
             })
         .setHandled(answer.handled())

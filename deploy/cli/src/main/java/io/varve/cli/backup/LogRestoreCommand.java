@@ -232,13 +232,7 @@ public final class LogRestoreCommand extends ClientCommand {
     List<String> names = new ArrayList<>();
     try {
       MoveSide.of(client, as).prefixGroups().stream()
-          .filter(
-              group ->
-                  kept.stream()
-                      .noneMatch(
-                          one ->
-                              one.getName().equals(group.getName())
-                                  && one.getFilter().equals(group.getFilter())))
+          .filter(group -> kept.stream().noneMatch(one -> GroupImages.continuesIn(one, group)))
           .forEach(group -> names.add(group.getName().getName()));
     } catch (PermissionDeniedException e) {
       output.remark(

@@ -78,6 +78,12 @@ public final class EventSelection {
     }
   }
 
+  /** Returns the whole selection as a filter; empty if no flag is given. */
+  public Optional<Filter> asFilter() {
+    return filter()
+        .or(() -> source().map(name -> Filter.anyOf(FilterItem.builder().source(name).build())));
+  }
+
   /** Returns options that read the selected events and report expired ones. */
   public ReadOptions.Builder read() {
     ReadOptions.Builder options = ReadOptions.builder().tellMissing();

@@ -6,8 +6,6 @@ import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.client.Filter;
-import io.varve.client.FilterItem;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
@@ -45,7 +43,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
       names = "--update",
       description =
           "If the group exists, replace its settings; omitted ones revert to their"
-              + " defaults. The filter must be unchanged. To keep the others, use 'group update'.")
+              + " defaults. It keeps its filter. To change that, or only some settings, use 'group update'.")
   private boolean update;
 
   public GroupCreateCommand(GlobalOptions globals, Console console) {
@@ -80,8 +78,12 @@ public final class GroupCreateCommand extends OneGroupCommand {
     if (!start.equals(GroupStart.first())) {
       output.remark("--from does not move an existing group: use 'varve group rewind'");
     }
+    GroupSettings current = existing(groups).orElse(settings);
+    if (!settings.filterCovers(current)) {
+      output.remark("the group keeps its wider filter: use 'varve group update' to narrow it");
+    }
     if (update && previous.isPresent()) {
-      SettingChanges changes = new SettingChanges(previous.get(), settings);
+      SettingChanges changes = new SettingChanges(previous.get(), current);
       return told(output, "updated", changes::writeFields, changes.text());
     }
     String outcome = update ? "updated" : "exists";
@@ -96,13 +98,6 @@ public final class GroupCreateCommand extends OneGroupCommand {
   }
 
   private GroupSettings settings() {
-    return flags.withDefaults(
-        selection
-            .filter()
-            .or(
-                () ->
-                    selection
-                        .source()
-                        .map(source -> Filter.anyOf(FilterItem.builder().source(source).build()))));
+    return flags.withDefaults(selection.asFilter());
   }
 }

@@ -3,6 +3,7 @@ package io.varve.cli.groups;
 import io.varve.cli.command.DurationFlags;
 import io.varve.cli.text.Counts;
 import io.varve.cli.text.TextTable;
+import io.varve.client.Filter;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStatus;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Formats consumer groups as text. */
 public final class GroupText {
@@ -34,6 +36,10 @@ public final class GroupText {
     return span.toMillis() % 1_000 == 0 && !span.isZero()
         ? DurationFlags.text(span)
         : span.toMillis() + "ms";
+  }
+
+  static String filter(Optional<Filter> filter) {
+    return filter.map(FilterJson::text).orElse("all events");
   }
 
   static String interval(Duration retryParked) {
@@ -61,7 +67,7 @@ public final class GroupText {
     lines.add(
         "%s; ack timeout %s; %s, %s to %s apart; retry-parked %s"
             .formatted(
-                settings.filter().map(FilterJson::text).orElse("all events"),
+                filter(settings.filter()),
                 span(settings.timeToAnswer()),
                 Counts.of(settings.attempts(), "attempt"),
                 span(settings.backoff()),

@@ -1,23 +1,39 @@
 package io.varve.cli.groups;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.client.Filter;
 import io.varve.client.GroupUpdate;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** {@code varve group update}: changes some of a group's settings. */
+/** {@code varve group update}: changes a group's filter or some of its settings. */
 @Command(
     name = "update",
     sortOptions = false,
-    description = "Change the given settings of a group, and keep the others.",
-    footer = {"", "Examples:", "  varve group update mailer --attempts 20 --retry-parked 5m"})
+    description = "Change a group's filter or the given settings, and keep the others.",
+    footer = {
+      "",
+      "Examples:",
+      "  varve group update mailer --attempts 20 --retry-parked 5m",
+      "  varve group update mailer --filter '{\"anyOf\":[{\"types\":[\"Placed\",\"Paid\"]}]}'"
+    })
 public final class GroupUpdateCommand extends OneGroupCommand {
+  @Mixin private EventSelection selection = new EventSelection();
+
+  @Option(names = "--all-events", description = "Remove the group's filter.")
+  private boolean allEvents;
+
   @Mixin private GroupSettingsFlags flags = new GroupSettingsFlags();
 
   public GroupUpdateCommand(GlobalOptions globals, Console console) {
@@ -26,7 +42,11 @@ public final class GroupUpdateCommand extends OneGroupCommand {
 
   @Override
   protected void check() {
-    if (flags.given().equals(GroupUpdate.none())) {
+    selection.check();
+    if (allEvents && selection.asFilter().isPresent()) {
+      throw new UsageException("--all-events excludes the flags that select events");
+    }
+    if (update().equals(GroupUpdate.none())) {
       throw new UsageException("name a setting to change, such as --attempts");
     }
   }
@@ -35,13 +55,43 @@ public final class GroupUpdateCommand extends OneGroupCommand {
   protected ExitCode run(VarveClient client, Output output) {
     GroupUpdate.Result result;
     try {
-      result = groups(client).update(name(), flags.given());
+      result = groups(client).update(name(), update());
     } catch (UnimplementedException e) {
       throw new UnimplementedException(
           e.getMessage()
               + ". Upgrade all nodes, or pass all settings to 'varve group create --update'");
     }
     SettingChanges changes = new SettingChanges(result.previous(), result.current());
-    return told(output, "updated", changes::writeFields, changes.text());
+    Map<String, Long> positions = result.filterAppliesAfter();
+    StringBuilder text = new StringBuilder(changes.text());
+    positions.forEach(
+        (log, position) ->
+            text.append("\nthe filter applies after position %d of %s".formatted(position, log)));
+    return told(
+        output,
+        "updated",
+        out -> {
+          changes.writeFields(out);
+          if (update().filter().isPresent()) {
+            writePositions(out, positions);
+          }
+        },
+        text.toString());
+  }
+
+  private static void writePositions(JsonGenerator out, Map<String, Long> positions)
+      throws IOException {
+    out.writeObjectFieldStart("filterAppliesAfter");
+    for (Map.Entry<String, Long> log : positions.entrySet()) {
+      out.writeNumberField(log.getKey(), log.getValue());
+    }
+    out.writeEndObject();
+  }
+
+  private GroupUpdate update() {
+    GroupUpdate settings = flags.given();
+    return allEvents
+        ? settings.withFilter(Filter.anyEvent())
+        : selection.asFilter().map(settings::withFilter).orElse(settings);
   }
 }

@@ -15,6 +15,7 @@ final class SettingChanges {
   private final List<Change> changes = new ArrayList<>();
 
   SettingChanges(GroupSettings previous, GroupSettings current) {
+    compare("filter", previous.filter(), current.filter(), GroupText::filter);
     compare("time-to-answer", previous.timeToAnswer(), current.timeToAnswer(), GroupText::span);
     compare("attempts", previous.attempts(), current.attempts(), String::valueOf);
     compare("backoff", previous.backoff(), current.backoff(), GroupText::span);

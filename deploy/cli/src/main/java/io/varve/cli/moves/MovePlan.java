@@ -3,6 +3,7 @@ package io.varve.cli.moves;
 import com.google.common.collect.Iterables;
 import io.varve.cli.command.CommandException;
 import io.varve.client.text.Printable;
+import io.varve.node.groups.GroupImages;
 import io.varve.node.moves.ImageTransfer;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.DescribeMoveResponse;
@@ -72,7 +73,7 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
       Optional<Group> there = find(group, to.getContext());
       if (there.isEmpty() && target.firstLog(group.getName().getLogPrefix()).isEmpty()) {
         toCreate.add(group);
-      } else if (there.filter(other -> other.getFilter().equals(group.getFilter())).isEmpty()) {
+      } else if (there.filter(other -> GroupImages.continuesIn(group, other)).isEmpty()) {
         risks.add(
             "the target lacks "
                 + name(group)

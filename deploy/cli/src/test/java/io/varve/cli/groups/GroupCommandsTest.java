@@ -71,8 +71,17 @@ class GroupCommandsTest {
       assertThat(cli.run(create).out() + cli.run(create).out())
           .isEqualTo("g: created\ng: exists\n");
       assertThat(cli.run("group", "create", "g").err()).contains("exists with other settings");
-      assertThat(cli.run("group", "create", "g", "--source=s", "--update").err())
-          .contains("another filter");
+      assertThat(
+              cli.run(
+                      "group",
+                      "create",
+                      "g",
+                      "--source=s",
+                      "--attempts=2",
+                      "--backoff=1ms",
+                      "--update")
+                  .err())
+          .contains("keeps its wider filter");
       assertThat(cli.run("group", "consume", "g", "--", "no-such-program").err())
           .contains("was not found or is not executable");
       assertThat(describe(cli).get("waiting").asInt()).isEqualTo(4);

@@ -2,6 +2,7 @@ package io.varve.cli.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
 import io.varve.cli.Cli;
 import io.varve.client.Answer;
@@ -248,5 +249,20 @@ class GroupOperatorTest {
           .contains("add --log env-b");
     }
     assertThat(groups.describe("g").waiting()).isEqualTo(3);
+  }
+
+  @Test
+  void updateReportsWhereTheFilterApplies() {
+    fill("widened-a", 1);
+    fill("widened-b", 2);
+    run("group create g --log-prefix=widened- --source=s0 --from=head --json").done();
+    String update = "group update g --log-prefix=widened- ";
+
+    assertThat(run(update + "--prefix=s").out())
+        .contains("filter: ", "after position 3 of widened-a", "after position 6 of widened-b");
+    JsonNode removed = run(update + "--all-events --json").done();
+    assertThat(removed.at("/changes/0/to").asText()).isEqualTo("all events");
+    assertThat(removed.at("/filterAppliesAfter/widened-b").asLong()).isEqualTo(6);
+    assertThat(run(update + "--all-events --prefix=s").err()).contains("--all-events excludes");
   }
 }

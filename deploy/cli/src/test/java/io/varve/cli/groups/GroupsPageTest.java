@@ -28,6 +28,7 @@ class GroupsPageTest {
             "done before",
             "\"source\":\"order-3\"",
             "\"late\":[]",
+            "the filter applies after position",
             "mailer: deleted")
         .containsPattern("\"confirmed\":\\[\\d+]");
   }

@@ -51,7 +51,8 @@ class GroupsDocTest {
     GroupConsumer consumer =
         GroupConsumer.builder(varve, "invoices")
             .createIfMissing(GroupSettings.defaults())
-            .eventTypes(EventTypes.of(OrderPlaced.class))
+            .eventTypes(EventTypes.of(OrderPlaced.class, InvoiceSent.class))
+            .deferUnknownTypes()
             .on(
                 OrderPlaced.class,
                 (order, delivered) -> {

@@ -1,0 +1,44 @@
+package io.varve.client.groups;
+
+import io.varve.client.serialization.NewerEventException;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which events a consumer leaves to a newer instance, and reports their types. Thread-safe.
+ */
+final class DeferredTypes {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
+  private static final int MAX_REPORTED = 1_000;
+
+  private final String group;
+  private final boolean enabled;
+  private final Set<String> names = new ConcurrentSkipListSet<>();
+
+  DeferredTypes(String group, boolean enabled) {
+    this.group = group;
+    this.enabled = enabled;
+  }
+
+  /** Returns the reason to defer an event after this failure; empty if it must be refused. */
+  Optional<String> defer(Throwable failure) {
+    // A device can invent types that no instance will ever know.
+    if (!enabled || !(failure instanceof NewerEventException newer) || newer.fromDevice()) {
+      return Optional.empty();
+    }
+    if (names.size() < MAX_REPORTED && names.add(newer.type())) {
+      LOG.warn("group {} defers events to a newer instance: {}", group, newer.getMessage());
+    }
+    return Optional.of(
+        "needs a consumer that knows generation " + newer.generation() + " of " + newer.type());
+  }
+
+  Set<String> names() {
+    return Collections.unmodifiableSet(new TreeSet<>(names));
+  }
+}

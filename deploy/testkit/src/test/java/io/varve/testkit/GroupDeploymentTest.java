@@ -1,0 +1,144 @@
+package io.varve.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStatus;
+import io.varve.client.GroupUpdate;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.EventType;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.intents.IntentHandlers;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
+import io.varve.testing.Eventually;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Two releases of a service share a group. */
+@VarveTest(freshLogPerTest = true)
+class GroupDeploymentTest {
+  private static final GroupSettings ONE_ATTEMPT = GroupSettings.defaults().withAttempts(1);
+
+  @EventType("Due")
+  record Due() {}
+
+  @EventType(value = "Due", generation = 2)
+  record DueV2() {}
+
+  @EventType(value = "Paid", formerly = "Settled")
+  record Paid() {}
+
+  private final List<Long> handled = new CopyOnWriteArrayList<>();
+
+  private GroupConsumer.Builder release(VarveClient varve, Class<?>... types) {
+    GroupConsumer.Builder builder =
+        GroupConsumer.builder(varve, "g")
+            .createIfMissing(ONE_ATTEMPT)
+            .eventTypes(EventTypes.of(types).ignoring("Viewed"))
+            .deferUnknownTypes();
+    for (Class<?> type : types) {
+      builder.on(type, (event, delivered) -> handled.add(delivered.event().version()));
+    }
+    return builder;
+  }
+
+  private static void append(VarveClient varve, String... types) {
+    for (String type : types) {
+      varve.append(NewEvent.builder("s", type).data("{}").build());
+    }
+  }
+
+  private static GroupConsumer runUntilIdle(GroupConsumer.Builder builder) {
+    GroupConsumer consumer = builder.untilIdle().start();
+    assertThat(consumer.done()).succeedsWithin(Eventually.TIMEOUT);
+    return consumer;
+  }
+
+  @Test
+  void unknownTypeReachesTheNewerInstanceInOrder(VarveClient varve) {
+    append(varve, "Due", "Viewed", "Paid", "Due", "Paid");
+    try (GroupConsumer old = release(varve, Due.class).start()) {
+      Eventually.holds(() -> old.deferredTypes().contains("Paid"));
+      assertThat(handled).containsExactly(1L);
+      runUntilIdle(release(varve, Due.class, Paid.class));
+    }
+    assertThat(handled).containsExactly(1L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void newerGenerationDoesNotGoToTheFallback(VarveClient varve) {
+    varve.append(EventCodec.json(EventTypes.none()).encode("s", new DueV2()).build());
+    runUntilIdle(release(varve, Due.class).otherwise(delivered -> {}));
+    assertThat(varve.groups().describe("g").failing())
+        .extracting(GroupStatus.Failing::error)
+        .containsExactly("deferred: needs a consumer that knows generation 2 of Due");
+  }
+
+  @Test
+  void unknownTypeFromAUserParksItsSource(VarveClient varve) {
+    varve.append(NewEvent.builder("phone", "Invented").tags("_varve/user:ada").build());
+    append(varve, "Due");
+    assertThat(runUntilIdle(release(varve, Due.class)).deferredTypes()).isEmpty();
+    assertThat(handled).containsExactly(1L);
+    assertThat(varve.groups().describe("g").parkedSources()).isOne();
+  }
+
+  @Test
+  void intentsStillReachTheirHandlers(VarveClient varve) {
+    varve.append(NewEvent.builder("_varve/intents/phone", "Due").id("i").data("[").build());
+    runUntilIdle(
+        IntentHandlers.builder(EventTypes.of(Due.class))
+            .build()
+            .consumer(varve, "g")
+            .deferUnknownTypes());
+    assertThat(varve.version("_varve/verdicts/phone")).isOne();
+  }
+
+  @Test
+  void newGroupsFilterIncludesFormerNames(VarveClient varve) {
+    append(varve, "Settled", "Due", "Paid");
+    runUntilIdle(release(varve, Paid.class).createIfMissing(only("Paid")));
+    assertThat(handled).containsExactly(1L, 3L);
+  }
+
+  @Test
+  void consumerWarnsUntilTheFilterIsWidened(VarveClient varve) {
+    varve.groups().create("g", only("Due"));
+    append(varve, "Due");
+    GroupConsumer.Builder newer =
+        release(varve, Due.class, Paid.class).createIfMissing(only("Due", "Paid"));
+    assertThat(logOf(newer)).contains("omits events");
+
+    append(varve, "Paid", "Due");
+    GroupUpdate widen =
+        GroupUpdate.none().withFilter(Filter.types("Paid", "Settled", "Due", "Viewed"));
+    assertThat(varve.groups().update("g", widen).filterAppliesAfter().values()).containsExactly(1L);
+    assertThat(logOf(newer)).doesNotContain("omits events");
+    assertThat(handled).containsExactly(1L, 2L, 3L);
+  }
+
+  private static GroupSettings only(String... types) {
+    return ONE_ATTEMPT.withFilter(Filter.types(types));
+  }
+
+  private static String logOf(GroupConsumer.Builder builder) {
+    Logger logger = (Logger) LoggerFactory.getLogger(GroupConsumer.class);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      runUntilIdle(builder);
+    } finally {
+      logger.detachAppender(logged);
+    }
+    return logged.list.toString();
+  }
+}
