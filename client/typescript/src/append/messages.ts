@@ -68,6 +68,7 @@ export function toAppended(appended: pb.Appended): Appended {
     replayed: appended.replayed,
     uncompared: appended.uncompared,
     doneBefore: appended.doneBefore,
+    ...(appended.causeErased && { causeErased: true }),
   };
 }
 

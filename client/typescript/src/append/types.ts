@@ -43,6 +43,8 @@ export interface Appended {
   readonly uncompared: boolean;
   /** Whether this is a reaction to an event that was reacted to before, so that nothing was appended. */
   readonly doneBefore: boolean;
+  /** With `doneBefore`: the event had no reaction, but was erased. */
+  readonly causeErased?: true;
 }
 
 /** A condition that did not hold. */

@@ -74,6 +74,8 @@ class Appended:
     replayed: bool
     #: Whether this is a reaction to an event that already had one, so that nothing was appended.
     done_before: bool
+    #: With `done_before`: the event had no reaction, but was erased.
+    cause_erased: bool = False
 
 
 @dataclass(frozen=True)
@@ -130,6 +132,7 @@ def from_appended(appended: Message) -> Appended:
         from_timestamp(appended.recorded),
         appended.replayed,
         appended.done_before,
+        appended.cause_erased,
     )
 
 

@@ -42,6 +42,8 @@ public sealed interface AppendResult {
    *     compared with this request. An expired event is reported at or after its real position
    * @param doneBefore whether this {@link Reaction} had already landed, so that nothing was
    *     appended
+   * @param causeErased with {@code doneBefore}: no reaction had landed, but the event reacted to
+   *     was erased. From format level 7
    */
   record Appended(
       long firstPosition,
@@ -51,7 +53,8 @@ public sealed interface AppendResult {
       boolean replayed,
       List<Long> originPositions,
       boolean uncompared,
-      boolean doneBefore)
+      boolean doneBefore,
+      boolean causeErased)
       implements AppendResult {
     public Appended {
       versions =
@@ -60,6 +63,28 @@ public sealed interface AppendResult {
               : Collections.unmodifiableMap(new LinkedHashMap<>(versions));
       Objects.requireNonNull(recorded, "recorded");
       originPositions = List.copyOf(originPositions);
+    }
+
+    /** Creates a result with {@code causeErased} false. */
+    public Appended(
+        long firstPosition,
+        long lastPosition,
+        Map<String, Long> versions,
+        Instant recorded,
+        boolean replayed,
+        List<Long> originPositions,
+        boolean uncompared,
+        boolean doneBefore) {
+      this(
+          firstPosition,
+          lastPosition,
+          versions,
+          recorded,
+          replayed,
+          originPositions,
+          uncompared,
+          doneBefore,
+          false);
     }
 
     /** Creates a result with {@code doneBefore} false. */

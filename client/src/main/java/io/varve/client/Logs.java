@@ -47,6 +47,25 @@ public interface Logs {
   void drop(String name);
 
   /**
+   * Keeps a log's timers from firing until {@link #resumeTimers}, also through restarts, moves and
+   * backups. They can still be set and cancelled. Needs the right {@code rules}.
+   *
+   * @throws LogNotFoundException if the log does not exist
+   * @throws FailedPreconditionException if format level 7 is not active
+   */
+  default void pauseTimers(String name) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support pauseTimers");
+  }
+
+  /**
+   * Ends a {@linkplain #pauseTimers pause}, if any, and fails like it. Overdue timers fire at once.
+   */
+  default void resumeTimers(String name) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support resumeTimers");
+  }
+
+  /**
    * Watches all current and future accessible logs with this name prefix. The caller must close the
    * watch.
    */

@@ -8,9 +8,16 @@ import java.util.Optional;
  *
  * @param head the head at which the page was read
  * @param next the options for the next page; empty on the last page
+ * @param paused whether the log's timers are {@linkplain Logs#pauseTimers paused}
  */
-public record TimersPage(List<PendingTimer> timers, long head, Optional<ListTimersOptions> next) {
+public record TimersPage(
+    List<PendingTimer> timers, long head, Optional<ListTimersOptions> next, boolean paused) {
   public TimersPage {
     timers = List.copyOf(timers);
+  }
+
+  /** Creates a page of timers that are not paused. */
+  public TimersPage(List<PendingTimer> timers, long head, Optional<ListTimersOptions> next) {
+    this(timers, head, next, false);
   }
 }

@@ -2,6 +2,7 @@ package io.varve.node;
 
 import io.varve.config.HostAndPort;
 import io.varve.node.cluster.ClusterNode;
+import io.varve.node.timers.TimerJob;
 import io.varve.proto.v1.NodeReport;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
@@ -17,7 +18,8 @@ final class NodeReports {
   private NodeReports() {}
 
   /** Queries the operating system and the store; cheap. */
-  static NodeReport of(ClusterNode cluster, NodeMonitoring operations, Path dataDirectory) {
+  static NodeReport of(
+      ClusterNode cluster, TimerJob timers, NodeMonitoring operations, Path dataDirectory) {
     RuntimeMXBean process = ManagementFactory.getRuntimeMXBean();
     File directory = dataDirectory.toFile();
     return NodeReport.newBuilder()
@@ -34,6 +36,7 @@ final class NodeReports {
         .addAllRemarks(operations.health().remarks())
         .addAllRemarks(cluster.absentMembers().values())
         .addAllRemarks(cluster.clockRemarks())
+        .addAllRemarks(timers.remarks())
         .build();
   }
 

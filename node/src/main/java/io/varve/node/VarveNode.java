@@ -78,6 +78,7 @@ public final class VarveNode implements AutoCloseable {
   private final AppendRouter router;
   private final AuditLog audit;
   private final RuleChanges rules;
+  private final TimerJob timers;
   private final LogReads reads;
   private final GroupManager groups;
   private final HealthMonitor health;
@@ -107,7 +108,7 @@ public final class VarveNode implements AutoCloseable {
     open(
         RetentionJob.start(
             leader, rules, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
-    open(new TimerJob(leader, cluster::agreedTime, scheduler, metrics));
+    timers = open(new TimerJob(leader, cluster::agreedTime, scheduler, metrics));
     LogQuota quota = config.pipeline().logQuota();
     Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
@@ -216,7 +217,8 @@ public final class VarveNode implements AutoCloseable {
             config.api().clientDomain(),
             HostAndPort.parse(config.cluster().self().clientAddress()).host(),
             config.security().tls().map(NodeTls::own));
-    Supplier<NodeReport> report = () -> NodeReports.of(cluster, operations, config.dataDirectory());
+    Supplier<NodeReport> report =
+        () -> NodeReports.of(cluster, timers, operations, config.dataDirectory());
     var administration = new ClusterAdministration(cluster, addresses::told, report);
     var purgeStatus = new PurgeStatus(cluster, config.nodeId(), leader, purge);
     var services =

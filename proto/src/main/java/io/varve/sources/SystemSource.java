@@ -47,6 +47,9 @@ public enum SystemSource {
   /** The prefix of all system sources. Other names with it are reserved for administrators. */
   public static final String PREFIX = "_varve/";
 
+  /** The prefix of the sources in which Java projections keep leases. Any caller may write them. */
+  public static final String LEASES = "$projection/";
+
   /** Who may append to a system source. */
   public enum Writer {
     /** No caller, because the cluster acts on these records. */

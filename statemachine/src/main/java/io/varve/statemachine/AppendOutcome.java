@@ -22,6 +22,7 @@ public sealed interface AppendOutcome {
    *     empty without an origin
    * @param uncompared whether a retry could not be compared, as events were erased or have expired
    * @param doneBefore whether nothing was appended because the mark already covered this reaction
+   * @param causeErased whether it counts as done before because its event was erased
    */
   record Appended(
       long firstPosition,
@@ -31,7 +32,8 @@ public sealed interface AppendOutcome {
       boolean replayed,
       List<Long> originPositions,
       boolean uncompared,
-      boolean doneBefore)
+      boolean doneBefore,
+      boolean causeErased)
       implements AppendOutcome {
     public Appended {
       versions = List.copyOf(versions);
@@ -40,7 +42,12 @@ public sealed interface AppendOutcome {
 
     /** The outcome of a duplicate reaction. */
     public static Appended doneBefore(long recordedMicros) {
-      return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true);
+      return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true, false);
+    }
+
+    /** The outcome of a reaction to an erased event. */
+    public static Appended causeErased(long recordedMicros) {
+      return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true, true);
     }
 
     /**
@@ -75,6 +82,7 @@ public sealed interface AppendOutcome {
           replayed,
           originPositions,
           uncompared,
+          false,
           false);
     }
 

@@ -45,6 +45,8 @@ public interface LogImage {
   /** Whether the log has had timers. */
   boolean hasTimers();
 
+  boolean timersPaused();
+
   /** Whether the log has had shares. */
   boolean hasShares();
 

@@ -151,6 +151,9 @@ public interface LogReader {
   /** The state of the log's timers; empty if it has never had a timer record. */
   Optional<TimerState> timerState();
 
+  /** Whether an operator keeps the log's timers from firing. */
+  boolean timersPaused();
+
   /**
    * The first slots of pending timers after a slot, in order. A timer may finish at any moment.
    *
@@ -183,7 +186,12 @@ public interface LogReader {
   List<CheckedFile> files();
 
   /** Every event from a position on (inclusive). Backward: from it down to 1. */
-  EventCursor log(long fromPosition, Direction direction);
+  default EventCursor log(long fromPosition, Direction direction) {
+    return log(fromPosition, direction, true);
+  }
+
+  /** Without {@code allGaps}, has no markers after the application's newest expired event. */
+  EventCursor log(long fromPosition, Direction direction, boolean allGaps);
 
   /** A source's events from a version on (inclusive). */
   EventCursor source(String source, long fromVersion, Direction direction);

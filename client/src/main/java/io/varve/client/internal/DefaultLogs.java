@@ -14,6 +14,7 @@ import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.SetTimersPausedRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -90,6 +91,24 @@ final class DefaultLogs implements Logs {
         call(
             ClusterServiceGrpc.getDropLogMethod(),
             DropLogRequest.newBuilder().setName(name).build());
+  }
+
+  @Override
+  public void pauseTimers(String name) {
+    setTimersPaused(name, true);
+  }
+
+  @Override
+  public void resumeTimers(String name) {
+    setTimersPaused(name, false);
+  }
+
+  private void setTimersPaused(String name, boolean paused) {
+    var unused =
+        new BlockingCalls(shared, shared.newRoute(name), waiter)
+            .call(
+                ClusterServiceGrpc.getSetTimersPausedMethod(),
+                SetTimersPausedRequest.newBuilder().setLog(name).setPaused(paused).build());
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

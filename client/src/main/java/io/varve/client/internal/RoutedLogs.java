@@ -81,4 +81,14 @@ final class RoutedLogs implements Logs {
   public LogWatch watch(String prefix) {
     throw SharedResources.prefixSpansClusters();
   }
+
+  @Override
+  public void pauseTimers(String name) {
+    first.pauseTimers(name);
+  }
+
+  @Override
+  public void resumeTimers(String name) {
+    first.resumeTimers(name);
+  }
 }

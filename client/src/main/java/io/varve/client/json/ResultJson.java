@@ -53,6 +53,9 @@ public final class ResultJson {
     if (appended.doneBefore()) {
       out.writeBooleanField("doneBefore", true);
     }
+    if (appended.causeErased()) {
+      out.writeBooleanField("causeErased", true);
+    }
   }
 
   private static void conflict(JsonGenerator out, Conflict conflict) throws IOException {

@@ -74,7 +74,10 @@ import io.varve.cli.shares.ShareListCommand;
 import io.varve.cli.shares.ShareRemoveCommand;
 import io.varve.cli.timers.TimerCancelCommand;
 import io.varve.cli.timers.TimerCommand;
+import io.varve.cli.timers.TimerImportCommand;
 import io.varve.cli.timers.TimerListCommand;
+import io.varve.cli.timers.TimerPauseCommand;
+import io.varve.cli.timers.TimerResumeCommand;
 import io.varve.cli.timers.TimerSetCommand;
 import io.varve.cli.token.TokenCommand;
 import io.varve.cli.token.TokenGetCommand;
@@ -202,7 +205,10 @@ final class Subcommands {
           new CommandLine(new TimerCommand())
               .addSubcommand(new TimerSetCommand(globals, console))
               .addSubcommand(new TimerCancelCommand(globals, console))
-              .addSubcommand(new TimerListCommand(globals, console));
+              .addSubcommand(new TimerListCommand(globals, console))
+              .addSubcommand(new TimerImportCommand(globals, console))
+              .addSubcommand(new TimerPauseCommand(globals, console))
+              .addSubcommand(new TimerResumeCommand(globals, console));
       case "share" ->
           new CommandLine(new ShareCommand())
               .addSubcommand(new ShareAddCommand(globals, console))

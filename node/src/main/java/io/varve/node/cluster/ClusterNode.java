@@ -460,7 +460,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       remarks.add(
           "the newest event is recorded in the future by this node's clock, at "
               + recorded
-              + ": new events get that time until then");
+              + ": until then new events get that time, and the delays of new timers count from it");
     }
     return remarks;
   }

@@ -38,12 +38,12 @@ final class GroupEvents {
     Filter filter = group.getFilter();
     this.log = log;
     this.selection =
-        group.hasFilter() ? Selections.matching(filter, true) : new Selection.WholeLog();
+        group.hasFilter() ? Selections.matching(filter, true) : new Selection.WholeLog(false);
     this.namesSystemSources = GroupFilters.namesSystemSources(filter);
     for (FormerFilter one : history.getFormerList()) {
       former.putIfAbsent(
           one.getUpTo(),
-          one.hasFilter() ? Selections.matching(one.getFilter(), true) : new Selection.WholeLog());
+          one.hasFilter() ? Selections.matching(one.getFilter(), true) : new Selection.WholeLog(false));
     }
   }
 

@@ -142,6 +142,7 @@ public final class MoveStatus {
           .setFormatLevel(leader.defaultLog().formatLevel())
           .setHasShares(
               leader.readable(name).filter(reader -> reader.sharesFrom().isPresent()).isPresent())
+          .setTimersPaused(leader.readable(name).filter(LogReader::timersPaused).isPresent())
           .setHasTimers(leader.readable(name).flatMap(LogReader::timerState).isPresent())
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
           .addAllPrefixSchemas(schemas.inherited(name));

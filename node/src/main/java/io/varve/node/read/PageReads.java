@@ -139,7 +139,10 @@ final class PageReads {
     TimerSlot after =
         new TimerSlot(Timestamps.toMicros(request.getAfterDue()), request.getAfterPosition());
     ListTimersResponse.Builder response =
-        ListTimersResponse.newBuilder().setLogIdentity(logIdentity.get()).setHead(reader.head());
+        ListTimersResponse.newBuilder()
+            .setPaused(reader.timersPaused())
+            .setLogIdentity(logIdentity.get())
+            .setHead(reader.head());
     long bytes = 0;
     for (TimerSlot slot : reader.timers(request.getSource(), after, limit + 1)) {
       if (response.getTimersCount() == limit || bytes >= PAGE_BYTES) {

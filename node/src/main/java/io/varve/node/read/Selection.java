@@ -30,11 +30,11 @@ public sealed interface Selection {
     return Optional.empty();
   }
 
-  /** Every event. */
-  record WholeLog() implements Selection {
+  /** Every event. Without {@code allGaps}, expired system records and leases are not reported. */
+  record WholeLog(boolean allGaps) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
-      return reader.log(fromPosition, direction);
+      return reader.log(fromPosition, direction, allGaps);
     }
 
     @Override

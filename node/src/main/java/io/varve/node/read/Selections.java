@@ -28,7 +28,7 @@ public final class Selections {
     return switch (request.getSelectorCase()) {
       case SOURCE -> new Selection.OneSource(source(request.getSource()), 0);
       case FILTER -> matching(checked(request.getFilter()), request.getTellErasures());
-      case SELECTOR_NOT_SET -> new Selection.WholeLog();
+      case SELECTOR_NOT_SET -> new Selection.WholeLog(true);
     };
   }
 
@@ -37,7 +37,7 @@ public final class Selections {
       case SOURCE ->
           new Selection.OneSource(source(request.getSource()), request.getAfterVersion() + 1);
       case FILTER -> matching(checked(request.getFilter()), request.getTellErasures());
-      case SELECTOR_NOT_SET -> new Selection.WholeLog();
+      case SELECTOR_NOT_SET -> new Selection.WholeLog(true);
     };
   }
 
@@ -71,7 +71,9 @@ public final class Selections {
     Selection selection =
         filter.hasPrefixed()
             ? new Selection.Under(filter.getPrefixed().getSourcePrefixesList(), matching)
-            : matching.map(Selection.class::cast).orElseGet(Selection.WholeLog::new);
+            : matching
+                .map(Selection.class::cast)
+                .orElseGet(() -> new Selection.WholeLog(broad.getExceptTypesCount() == 0));
     Set<String> except = new HashSet<>(broad.getExceptTypesList());
     if (notices) {
       except.remove(SystemType.NOTICE.type());

@@ -5,6 +5,7 @@ import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
+import io.varve.proto.replicated.v1.PauseTimers;
 import io.varve.proto.replicated.v1.Stamped;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
@@ -70,5 +71,10 @@ public final class CommandFactory {
     byte[] seed = new byte[16];
     RANDOM.nextBytes(seed);
     return ByteString.copyFrom(seed);
+  }
+
+  public static Command.Builder pauseTimers(String log, boolean paused) {
+    return Command.newBuilder()
+        .setPauseTimers(PauseTimers.newBuilder().setLog(log).setPaused(paused));
   }
 }

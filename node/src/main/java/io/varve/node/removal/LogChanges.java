@@ -5,19 +5,25 @@ import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.CreateLogsResponse;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.SetTimersPausedRequest;
+import io.varve.proto.v1.SetTimersPausedResponse;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Creates and drops logs on the leader. Thread-safe; blocks its caller. */
+/**
+ * Creates and drops logs, and pauses their timers, on the leader. Thread-safe; blocks its caller.
+ */
 public final class LogChanges {
   private static final int MAX_AT_A_TIME = 1_000;
 
@@ -119,5 +125,14 @@ public final class LogChanges {
     }
     dropped.accept(log.name());
     return DropLogResponse.getDefaultInstance();
+  }
+
+  public SetTimersPausedResponse setTimersPaused(SetTimersPausedRequest request) {
+    leader.requireLead();
+    LogReader unused = leader.log(request.getLog());
+    leader.replicate(
+        CommandFactory.pauseTimers(request.getLog(), request.getPaused()),
+        Capability.PAUSED_TIMERS);
+    return SetTimersPausedResponse.getDefaultInstance();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.node.removal;
 
+import io.varve.node.records.CommandFactory;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
@@ -21,6 +22,12 @@ public final class OfflineCommands {
     if (!capability.isIn(core.reader().formatLevel())) {
       apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), capability);
     }
+  }
+
+  /** Pauses a log's timers, which raises the store to that format level. */
+  public void pauseTimers(String log) {
+    activate(Capability.PAUSED_TIMERS);
+    apply(CommandFactory.pauseTimers(log, true), Capability.PAUSED_TIMERS);
   }
 
   /** Applies a command of format level 4. */

@@ -72,10 +72,12 @@ public final class Restoration {
 
   private final ClusterConfig config;
   private final Set<String> spared;
+  private final boolean pauseTimers;
   private final UUID clusterId = UUID.randomUUID();
   private final UUID logIdentity = UUID.randomUUID();
 
-  private Restoration(ClusterConfig config, Set<String> spared) {
+  private Restoration(ClusterConfig config, Set<String> spared, boolean pauseTimers) {
+    this.pauseTimers = pauseTimers;
     this.spared = spared;
     this.config = config;
   }
@@ -148,6 +150,7 @@ public final class Restoration {
    * @param config the configuration of the node, which must be stopped
    * @param revocations the records to replay on the restored state
    * @param spared the logs whose drops are not replayed
+   * @param pauseTimers whether all logs start with their timers paused
    * @throws RestoreException if the directory is not empty, or the copy lacks the requested data
    */
   public static Result run(
@@ -155,14 +158,15 @@ public final class Restoration {
       Copy copy,
       RestorePoint until,
       LaterRecords revocations,
-      Set<String> spared) {
+      Set<String> spared,
+      boolean pauseTimers) {
     if (!config.founds()) {
       throw new RestoreException(
           config.nodeId()
               + " is not among the configured members, which belong to the restored cluster");
     }
     requireEmpty(config);
-    Restoration restoration = new Restoration(config, spared);
+    Restoration restoration = new Restoration(config, spared, pauseTimers);
     try {
       return restoration.run(copy, until, revocations);
     } catch (IOException e) {
@@ -240,6 +244,9 @@ public final class Restoration {
     RestoredTimers timers = RestoredTimers.NONE;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       note(core, logs, lineages, revoked);
+      if (pauseTimers) {
+        logs.keySet().forEach(new OfflineCommands(core)::pauseTimers);
+      }
       replay = replayErasures(core, logs, revocations);
       MoveReplay moves = new MoveReplay(core);
       laterMoves.forEach(moves::add);

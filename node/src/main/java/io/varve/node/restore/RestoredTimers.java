@@ -11,11 +11,12 @@ import java.util.Optional;
 /**
  * The pending timers of restored logs.
  *
- * @param overdue how many of them fire as soon as they are served
+ * @param overdue how many of them fire as soon as their log is served and not paused
  * @param anyCut whether a log that has had timers was cut
+ * @param pausedLogs how many logs start with their timers paused
  */
-public record RestoredTimers(long pending, long overdue, boolean anyCut) {
-  static final RestoredTimers NONE = new RestoredTimers(0, 0, false);
+public record RestoredTimers(long pending, long overdue, boolean anyCut, int pausedLogs) {
+  public static final RestoredTimers NONE = new RestoredTimers(0, 0, false, 0);
   private static final int PAGE = 10_000;
 
   /** Counts the timers of one log. */
@@ -29,11 +30,17 @@ public record RestoredTimers(long pending, long overdue, boolean anyCut) {
     }
     Optional<TimerState> state = log.timerState();
     return new RestoredTimers(
-        state.map(TimerState::pending).orElse(0L), overdue, cut && state.isPresent());
+        state.map(TimerState::pending).orElse(0L),
+        overdue,
+        cut && state.isPresent(),
+        log.timersPaused() ? 1 : 0);
   }
 
   RestoredTimers plus(RestoredTimers other) {
     return new RestoredTimers(
-        pending + other.pending, overdue + other.overdue, anyCut || other.anyCut);
+        pending + other.pending,
+        overdue + other.overdue,
+        anyCut || other.anyCut,
+        pausedLogs + other.pausedLogs);
   }
 }

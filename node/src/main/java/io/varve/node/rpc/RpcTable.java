@@ -201,6 +201,13 @@ public final class RpcTable {
         .dryRun(r -> r.getDryRun())
         .audit(r -> r.toBuilder().setSource(redact(r.getLog(), r.getSource())).build())
         .run(LEADER_UNLESS_DRY_RUN, (node, r, logs) -> node.rules().trim(r));
+    row(ClusterServiceGrpc.getSetTimersPausedMethod())
+        .changes(r -> r.getLog())
+        .log(r -> r.getLog())
+        .right(Right.RULES)
+        .requires(Capability.PAUSED_TIMERS)
+        .audit()
+        .run(LEADER, (node, r, logs) -> node.logs().setTimersPaused(r));
   }
 
   private static void groups() {

@@ -43,7 +43,9 @@ record CheckedEvent(
 
   /** Its payload is a number, so that it cannot carry unchecked data. */
   private boolean isLease() {
-    return source.startsWith("$projection/") && LEASE_TYPES.contains(type) && data.size() <= 10;
+    return source.startsWith(SystemSource.LEASES)
+        && LEASE_TYPES.contains(type)
+        && data.size() <= 10;
   }
 
   Steps newBudget() {

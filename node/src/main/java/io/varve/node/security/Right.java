@@ -19,7 +19,7 @@ public enum Right {
   DROP_LOGS,
   /** Erase events in the token's logs, and request a purge from disk. */
   ERASE,
-  /** Set retention rules and trim sources in the token's logs. */
+  /** Set retention rules, trim sources and pause timers in the token's logs. */
   RULES,
   /** Receive and answer group deliveries, which reveals their events; view group status. */
   CONSUME,

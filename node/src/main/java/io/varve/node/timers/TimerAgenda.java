@@ -16,13 +16,14 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Tracks when each log's next timer is due, and which due logs have their turn. Holds one entry for
  * each log with timers, and wakes none. Not thread-safe.
  */
 final class TimerAgenda {
-  private record Entry(String log, TimerState state, boolean sealed) {
+  private record Entry(String log, TimerState state, long recordedMicros) {
     long dueMicros() {
       return state.next().dueMicros();
     }
@@ -42,6 +43,11 @@ final class TimerAgenda {
   /** The logs to read again. They are kept here, so that a failed read loses none. */
   private final Set<String> stale = new HashSet<>();
 
+  private final NavigableSet<String> paused = new ConcurrentSkipListSet<>();
+
+  /** No entry has a later recorded time. */
+  private long maxRecordedMicros;
+
   private boolean allStale;
   private long pending;
 
@@ -58,22 +64,31 @@ final class TimerAgenda {
       logs.list("", "", Integer.MAX_VALUE).forEach(log -> stale.add(log.name()));
       allStale = false;
     }
-    update(LogNames.DEFAULT, defaultLog.timerState(), false);
+    update(LogNames.DEFAULT, Optional.of(defaultLog), false);
     for (Iterator<String> names = stale.iterator(); names.hasNext(); names.remove()) {
       String name = names.next();
       if (!LogNames.isDefault(name)) {
         Optional<CatalogEntry> log = logs.find(name).filter(CatalogEntry::isReadable);
-        update(
-            name,
-            log.flatMap(one -> logs.reader(one).timerState()),
-            log.filter(CatalogEntry::isSealed).isPresent());
+        update(name, log.map(logs::reader), log.filter(CatalogEntry::isSealed).isPresent());
       }
     }
   }
 
-  private void update(String log, Optional<TimerState> state, boolean sealed) {
+  private void update(String log, Optional<LogReader> reader, boolean sealed) {
+    if (reader.filter(LogReader::timersPaused).isPresent()) {
+      paused.add(log);
+    } else {
+      paused.remove(log);
+    }
+    boolean fires = !sealed && !paused.contains(log);
+    long recorded = reader.map(LogReader::recordedMicros).orElse(0L);
+    maxRecordedMicros = Math.max(maxRecordedMicros, recorded);
     Entry now =
-        state.filter(one -> one.pending() > 0).map(one -> new Entry(log, one, sealed)).orElse(null);
+        reader
+            .flatMap(LogReader::timerState)
+            .filter(one -> one.pending() > 0)
+            .map(one -> new Entry(log, one, recorded))
+            .orElse(null);
     Entry before = now == null ? entries.remove(log) : entries.put(log, now);
     pending +=
         (now == null ? 0 : now.state.pending()) - (before == null ? 0 : before.state.pending());
@@ -82,11 +97,11 @@ final class TimerAgenda {
     }
     // Setting further timers must not cost a log its place.
     if (now == null
-        || sealed
+        || !fires
         || (before != null && !now.state.next().equals(before.state.next()))) {
       due.remove(log);
     }
-    if (now != null && !sealed && !due.contains(log)) {
+    if (now != null && fires && !due.contains(log)) {
       waiting.add(now);
     }
   }
@@ -97,6 +112,20 @@ final class TimerAgenda {
       due.add(waiting.pollFirst().log);
     }
     return due.stream().filter(log -> entries.get(log).dueMicros() <= micros).limit(max).toList();
+  }
+
+  /** The logs whose timers are paused. Any thread may read this set. */
+  Set<String> paused() {
+    return paused;
+  }
+
+  /** How far a log with timers has recorded beyond a time. Delays count from there. */
+  long recordedBeyond(long micros) {
+    if (maxRecordedMicros > micros) {
+      maxRecordedMicros =
+          entries.values().stream().mapToLong(Entry::recordedMicros).max().orElse(0);
+    }
+    return Math.max(0, maxRecordedMicros - micros);
   }
 
   long pending() {

@@ -35,6 +35,9 @@ public final class TimerJob implements AutoCloseable {
   private static final int MAX_TIMERS = 4_096;
   private static final int MAX_LOGS = 256;
 
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+  private static final int MAX_NAMED_LOGS = 10;
+
   private final LeaderContext leader;
   private final Supplier<Optional<Instant>> agreedTime;
   private final TimerAgenda agenda;
@@ -42,6 +45,7 @@ public final class TimerJob implements AutoCloseable {
   private final Counter fired;
 
   private volatile long pending;
+  private volatile long aheadMicros;
   private volatile long nextMicros = Long.MAX_VALUE;
 
   /**
@@ -62,10 +66,24 @@ public final class TimerJob implements AutoCloseable {
     metrics.gauge("varve_timers_pending", "Pending timers in all logs.", () -> pending);
     metrics.gauge(
         "varve_timers_late_seconds",
-        "How long the oldest due timer has been waiting; 0 if none is due.",
-        () -> Math.max(0, micros(leader.now()) - nextMicros) / 1e6);
+        "How long the oldest due timer has been waiting, or new ones will because of a recorded time in the future.",
+        () -> Math.max(aheadMicros, micros(leader.now()) - nextMicros) / 1e6);
+    metrics.gauge(
+        "varve_timers_paused_logs", "Logs whose timers are paused.", () -> agenda.paused().size());
     this.job = scheduler.job("timers");
     job.repeat(Duration.ofSeconds(1), this::run);
+  }
+
+  /** Names the logs whose timers are paused, for the node's report. */
+  public List<String> remarks() {
+    List<String> named = agenda.paused().stream().limit(MAX_NAMED_LOGS).toList();
+    int more = agenda.paused().size() - named.size();
+    return named.isEmpty()
+        ? List.of()
+        : List.of(
+            "timers are paused in "
+                + String.join(", ", named)
+                + (more > 0 ? " and " + more + " more logs" : ""));
   }
 
   private Duration run() {
@@ -82,6 +100,7 @@ public final class TimerJob implements AutoCloseable {
     agenda.refresh();
     pending = agenda.pending();
     nextMicros = agenda.nextMicros();
+    aheadMicros = agenda.recordedBeyond(micros(leader.now().plus(MAX_CLOCK_SKEW)));
     long now =
         pending > 0 && leader.leads() ? agreedTime.get().map(TimerJob::micros).orElse(-1L) : -1;
     if (nextMicros > now) {

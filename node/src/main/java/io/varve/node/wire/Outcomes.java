@@ -21,6 +21,7 @@ public final class Outcomes {
             .setReplayed(appended.replayed())
             .setUncompared(appended.uncompared())
             .setDoneBefore(appended.doneBefore())
+            .setCauseErased(appended.causeErased())
             .addAllOriginPositions(appended.originPositions());
     for (AppendOutcome.SourceVersion version : appended.versions()) {
       message.addVersions(

@@ -406,6 +406,7 @@ class FieldLimitsTest {
     for (String flag :
         List.of(
             "*.dry_run",
+            "SetTimersPausedRequest.paused",
             "*.tell_missing",
             "*.tell_erasures",
             "GetErasureStatusRequest.force",

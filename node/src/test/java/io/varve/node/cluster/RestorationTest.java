@@ -64,7 +64,8 @@ class RestorationTest extends WithOwnCluster {
             copyOf(backup),
             RestorePoint.at(15),
             (position, action) -> {},
-            Set.of());
+            Set.of(),
+            false);
 
     assertThat(result.head()).isEqualTo(16);
     ClusterNode first = cluster.start("n2");
@@ -109,7 +110,8 @@ class RestorationTest extends WithOwnCluster {
         copyOf(backup),
         RestorePoint.NEWEST,
         (position, action) -> {},
-        Set.of());
+        Set.of(),
+        false);
     Eventually.holds("it to lead", cluster.start("n1")::leads);
     cluster.stop("n1");
 
@@ -130,7 +132,12 @@ class RestorationTest extends WithOwnCluster {
     assertThatThrownBy(
             () ->
                 Restoration.run(
-                    config, copyOf(backup), RestorePoint.at(4), (position, action) -> {}, Set.of()))
+                    config,
+                    copyOf(backup),
+                    RestorePoint.at(4),
+                    (position, action) -> {},
+                    Set.of(),
+                    false))
         .isInstanceOf(RestoreException.class)
         .hasMessage("position 4 is not in this backup, which ends at 3");
     assertThat(FileTrees.children(config.dataDirectory())).isEmpty();
@@ -143,7 +150,8 @@ class RestorationTest extends WithOwnCluster {
                     copyOf(backup),
                     RestorePoint.NEWEST,
                     (position, action) -> {},
-                    Set.of()))
+                    Set.of(),
+                    false))
         .isInstanceOf(RestoreException.class)
         .hasMessage(config.dataDirectory() + " is not empty: it has notes");
     assertThat(FileTrees.children(config.dataDirectory())).hasSize(1);
@@ -155,7 +163,7 @@ class RestorationTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
     Restoration.run(
-        config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of());
+        config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of(), false);
     // As if it had been killed just before it said whose this is.
     Files.createFile(config.restoringFile());
     Files.delete(config.identityFile());
@@ -165,7 +173,7 @@ class RestorationTest extends WithOwnCluster {
             config.dataDirectory()
                 + " has a restore that was not finished: run it again, or empty the directory");
     Restoration.run(
-        config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of());
+        config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of(), false);
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);
@@ -185,12 +193,17 @@ class RestorationTest extends WithOwnCluster {
     assertThatThrownBy(
             () ->
                 Restoration.run(
-                    config, cut, RestorePoint.NEWEST, (position, action) -> {}, Set.of()))
+                    config, cut, RestorePoint.NEWEST, (position, action) -> {}, Set.of(), false))
         .hasRootCauseMessage("the store is away");
     assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("was not finished");
 
     Restoration.run(
-        config, fetchesNothing -> {}, RestorePoint.NEWEST, (position, action) -> {}, Set.of());
+        config,
+        fetchesNothing -> {},
+        RestorePoint.NEWEST,
+        (position, action) -> {},
+        Set.of(),
+        false);
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);

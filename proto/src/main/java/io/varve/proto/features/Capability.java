@@ -34,6 +34,11 @@ public enum Capability {
   TIMERS(6, "timers"),
 
   SHARES(7, "shares"),
+  PAUSED_TIMERS(7, "paused timers"),
+  /** A reaction to an erased event does not commit, and an erased timer's due time is removed. */
+  ERASURE_OF_SAGAS(7, "erasing running sagas"),
+  /** Expiry marks tell the notices and tags of system sources from the application's. */
+  SYSTEM_EXPIRY_MARKS(7, "expiry marks for system sources"),
   GROUP_FILTERS(7, "changing a group's filter");
 
   /** The level of a store that has activated none. */

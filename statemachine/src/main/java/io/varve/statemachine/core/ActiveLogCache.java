@@ -1,5 +1,6 @@
 package io.varve.statemachine.core;
 
+import io.varve.proto.v1.Reaction;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CatalogEntry;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,7 @@ final class ActiveLogCache {
   private final StagedStore staged;
   private final LogCatalog catalog;
   private final PlainAppend plain;
+  private final Predicate<Reaction> isCauseErased;
   private final long maxWeight;
   private final Map<String, ActiveLog> active = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -49,7 +52,13 @@ final class ActiveLogCache {
 
   private long weight;
 
-  ActiveLogCache(StagedStore staged, LogCatalog catalog, PlainAppend plain, StoreOptions options) {
+  ActiveLogCache(
+      StagedStore staged,
+      LogCatalog catalog,
+      PlainAppend plain,
+      StoreOptions options,
+      Predicate<Reaction> isCauseErased) {
+    this.isCauseErased = isCauseErased;
     this.staged = staged;
     this.catalog = catalog;
     this.plain = plain;
@@ -90,7 +99,7 @@ final class ActiveLogCache {
         .find(name)
         .filter(CatalogEntry::isOpen)
         .map(staged::wake)
-        .map(log -> new ActiveLog(new LogCore(log, new IdsInStore(log), plain)))
+        .map(log -> new ActiveLog(new LogCore(log, new IdsInStore(log), plain, isCauseErased)))
         .orElse(null);
   }
 

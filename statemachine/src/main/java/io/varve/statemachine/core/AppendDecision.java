@@ -3,6 +3,7 @@ package io.varve.statemachine.core;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Reaction;
 import io.varve.sources.ShareRecords;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
@@ -49,13 +50,20 @@ final class AppendDecision {
   private final ConditionCheck conditions;
   private final PlainAppend plain;
   private final EncodedEvents encoded;
+  private final Predicate<Reaction> isCauseErased;
 
   /**
    * Creates the decision logic of one log.
    *
    * @param plain holds buffers that all logs of a store share
    */
-  AppendDecision(StagedLog log, AppendMemory memory, OriginMemory origins, PlainAppend plain) {
+  AppendDecision(
+      StagedLog log,
+      AppendMemory memory,
+      OriginMemory origins,
+      PlainAppend plain,
+      Predicate<Reaction> isCauseErased) {
+    this.isCauseErased = isCauseErased;
     this.plain = plain;
     this.encoded = plain.events();
     this.log = log;
@@ -128,6 +136,9 @@ final class AppendDecision {
       }
       if (log.hasReacted(append.getReaction())) {
         return Appended.doneBefore(log.recordedMicros());
+      }
+      if (isCauseErased.test(append.getReaction())) {
+        return Appended.causeErased(log.recordedMicros());
       }
     }
     Optional<AppendOutcome> failed =

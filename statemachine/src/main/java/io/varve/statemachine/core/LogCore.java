@@ -1,6 +1,7 @@
 package io.varve.statemachine.core;
 
 import io.varve.proto.replicated.v1.Founding;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
@@ -9,6 +10,7 @@ import io.varve.statemachine.dedup.AppendMemory;
 import io.varve.statemachine.dedup.OriginMemory;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.write.StagedLog;
+import java.util.function.Predicate;
 
 /** Decides the appends of one log, and tracks their ids. Writer thread only. */
 final class LogCore {
@@ -16,11 +18,12 @@ final class LogCore {
   private final AppendIds ids;
   private final AppendDecision decision;
 
-  LogCore(StagedLog log, AppendIds ids, PlainAppend plain) {
+  LogCore(StagedLog log, AppendIds ids, PlainAppend plain, Predicate<Reaction> isCauseErased) {
     this.log = log;
     this.ids = ids;
     this.decision =
-        new AppendDecision(log, new AppendMemory(log, ids), new OriginMemory(log), plain);
+        new AppendDecision(
+            log, new AppendMemory(log, ids), new OriginMemory(log), plain, isCauseErased);
   }
 
   StagedLog staged() {

@@ -9,7 +9,10 @@ import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.FireTimers;
 import io.varve.proto.replicated.v1.MoveLog;
+import io.varve.proto.replicated.v1.PauseTimers;
 import io.varve.proto.replicated.v1.Stamped;
+import io.varve.proto.v1.Reaction;
+import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
@@ -22,6 +25,8 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredGroups;
 import io.varve.statemachine.UnknownCommandException;
 import io.varve.statemachine.command.BatchBytes;
 import io.varve.statemachine.command.PlainAppend;
@@ -90,14 +95,14 @@ public final class StoreCore implements AutoCloseable {
     this.knownLevel = options.formatLevel();
     this.staged = new StagedStore(store, options);
     IdsInMemory ids = new IdsInMemory(staged.defaultLog());
-    this.log = new LogCore(staged.defaultLog(), ids, plain);
+    this.log = new LogCore(staged.defaultLog(), ids, plain, this::isCauseErased);
     this.published =
         new PublishedState(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
     SuspendedSearches searches = new SuspendedSearches();
     this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable, searches);
     this.logs = new CoreLogs(store, this::readable, searches);
-    this.others = new ActiveLogCache(staged, logs, plain, options);
+    this.others = new ActiveLogCache(staged, logs, plain, options, this::isCauseErased);
   }
 
   /**
@@ -200,6 +205,7 @@ public final class StoreCore implements AutoCloseable {
       case ERASE -> erase(command.getErase());
       case EXPIRE -> expire(command.getExpire());
       case FIRE_TIMERS -> fire(command.getFireTimers());
+      case PAUSE_TIMERS -> pause(command.getPauseTimers());
       case REMOVE_MARKS -> {
         requireActive(Capability.GROUPS.level());
         staged.removeMarks(command.getRemoveMarks().getGroupId());
@@ -284,6 +290,33 @@ public final class StoreCore implements AutoCloseable {
         .distinct()
         .forEachOrdered(name -> named(name).map(firing::apply).ifPresent(fired::add));
     return new ApplyResult.Appends(fired);
+  }
+
+  private ApplyResult pause(PauseTimers command) {
+    requireActive(Capability.PAUSED_TIMERS.level());
+    named(command.getLog()).ifPresent(of -> of.timers().pause(command.getPaused()));
+    return new ApplyResult.LogsChanged(
+        LogNames.isDefault(command.getLog()) ? List.of() : List.of(command.getLog()));
+  }
+
+  /**
+   * Whether a reaction is to an erased event that a group of this cluster has delivered. Reads the
+   * state before the current entry, which cannot be an erasure too.
+   */
+  private boolean isCauseErased(Reaction reaction) {
+    if (!Capability.ERASURE_OF_SAGAS.isIn(staged.formatLevel()) || Intents.isVerdict(reaction)) {
+      return false;
+    }
+    Optional<LogReader> consumed =
+        LogNames.isDefault(reaction.getLog())
+            ? Optional.of(reader)
+            : logs.find(reaction.getLog()).filter(CatalogEntry::isReadable).map(logs::reader);
+    return consumed
+        .filter(of -> of.gone().erased() > 0)
+        .flatMap(of -> of.position(reaction.getSource(), reaction.getVersion()).map(of::event))
+        .filter(found -> found instanceof StoredEvent event && event.isErased())
+        .flatMap(stub -> StoredGroups.of(reaction, logs))
+        .isPresent();
   }
 
   private Optional<StagedLog> named(String name) {

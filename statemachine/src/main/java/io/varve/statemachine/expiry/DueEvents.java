@@ -8,7 +8,10 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.write.ExpireOperation;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /** Finds the events that one rule expires at a given time. */
@@ -47,11 +50,14 @@ final class DueEvents {
     return log.positionAt(ChronoUnit.MICROS.between(Instant.EPOCH, time));
   }
 
-  /** Visits a source's due positions in ascending order, until the visitor returns false. */
+  /** Visits a source's due positions. The visitor returns false if it wants no higher one. */
   void forEach(ListedSource source, LongPredicate visitor) {
+    scan(source, TimerRecords.areIn(source.source()) ? finishedTimers(source, visitor) : visitor);
+  }
+
+  private void scan(ListedSource source, LongPredicate visitor) {
     long lastVersion = ExpiryPass.mayExpireUpTo(log, source.source());
-    long surplus = rule.getMaxCount() == 0 ? 0 : source.version() - rule.getMaxCount();
-    boolean timers = TimerRecords.areIn(source.source());
+    long surplus = surplus(source);
     long nextVersion = 1;
     boolean more = surplus > 0 || old > 0 || rule.getNewestPerKey();
     for (int max = FIRST_BATCH; more; max = Math.min(ExpireOperation.MAX_POSITIONS, 4 * max)) {
@@ -65,9 +71,8 @@ final class DueEvents {
             || (!surely && !rule.getNewestPerKey())) {
           return;
         }
-        if ((surely || isSuperseded(position))
-            && !(timers && isPendingTimer(position))
-            && !visitor.test(position)) {
+        if ((surely || isSuperseded(position)) && !visitor.test(position)) {
+
           return;
         }
         nextVersion = event.version() + 1;
@@ -76,11 +81,35 @@ final class DueEvents {
     }
   }
 
-  /** A record that finishes it meanwhile is not {@link #ripe}, and so cannot expire first. */
-  private boolean isPendingTimer(long position) {
-    return log.event(position) instanceof StoredEvent event
-        && event.type().equals(TimerRecords.SET)
-        && log.newestOfKey(event.source(), event.key()) == position;
+  private long surplus(ListedSource source) {
+    return rule.getMaxCount() == 0 ? 0 : source.version() - rule.getMaxCount();
+  }
+
+  /**
+   * Keeps pending timers. A finished one is as old as the record that finished it, so that a
+   * restore within the rule's age can bring it back.
+   */
+  private LongPredicate finishedTimers(ListedSource source, LongPredicate visitor) {
+    Map<String, Long> awaitingEnd = new HashMap<>();
+    return position -> {
+      if (!(log.event(position) instanceof StoredEvent record)) {
+        return true;
+      }
+      Optional.ofNullable(awaitingEnd.remove(record.key())).ifPresent(visitor::test);
+      long newest =
+          record.type().equals(TimerRecords.SET)
+              ? log.newestOfKey(record.source(), record.key())
+              : 0;
+      if (newest == position) {
+        // A record that finishes it meanwhile is not ripe, and so cannot expire first.
+        return true;
+      }
+      if (newest > position && record.version() > surplus(source) && !rule.getNewestPerKey()) {
+        awaitingEnd.put(record.key(), position);
+        return true;
+      }
+      return visitor.test(position) || !awaitingEnd.isEmpty();
+    };
   }
 
   private boolean isSuperseded(long position) {

@@ -19,7 +19,8 @@ import java.util.TreeSet;
 
 /**
  * The records that must be erased with some events: those of the timer that fired an event, which
- * hold its copy, and a timer's or share's earlier ones, which a restore would take for current.
+ * hold its copy, and a timer's or share's earlier ones, which a restore would take for current, and
+ * those that finish a timer, which have its name.
  *
  * @param positions the events and these records, ascending
  * @param mayMatchExpired whether an event may have been fired by a timer whose records have expired
@@ -60,9 +61,13 @@ public record RelatedRecords(List<Long> positions, boolean mayMatchExpired) {
     try (EventCursor records = log.source(source, 1, LogReader.Direction.FORWARD)) {
       records.forEachRemaining(
           record -> {
-            if (record.position() <= newest.getOrDefault(record.key(), 0L)
-                && !record.key().isEmpty()) {
+            Long upTo = record.key().isEmpty() ? null : newest.get(record.key());
+            if (upTo != null
+                && (record.position() <= upTo
+                    || (record.tombstone() && TimerRecords.areIn(source)))) {
               positions.add(record.position());
+            } else {
+              newest.remove(record.key());
             }
           });
     }

@@ -174,6 +174,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public boolean timersPaused() {
+    return read(LogReader::timersPaused);
+  }
+
+  @Override
   public Optional<TimerState> timerState() {
     return read(LogReader::timerState);
   }
@@ -204,8 +209,8 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public EventCursor log(long fromPosition, Direction direction) {
-    return open(reader -> reader.log(fromPosition, direction));
+  public EventCursor log(long fromPosition, Direction direction, boolean allGaps) {
+    return open(reader -> reader.log(fromPosition, direction, allGaps));
   }
 
   @Override

@@ -127,6 +127,11 @@ public final class StoredImage implements LogImage {
   }
 
   @Override
+  public boolean timersPaused() {
+    return log.timers().isPaused();
+  }
+
+  @Override
   public boolean hasTimers() {
     return log.timers().state().isPresent();
   }

@@ -143,9 +143,11 @@ class ErasureAndExpiryTest {
                     RelatedRecords.of(calm.reader(), some).positions(),
                     model.recordedMicros() + 1));
         case 1 -> {
-          // A notice never goes before what it names, and timer records expire only by a rule.
+          // A notice never goes before what it names, nor an event before its key's older ones.
+          // Timer records expire only by a rule.
           List<Long> events =
               some.stream()
+                  .filter(this::isOldestOfKey)
                   .filter(at -> Notice.positions(model.events().get((int) (at - 1))).isEmpty())
                   .filter(
                       at ->
@@ -200,6 +202,30 @@ class ErasureAndExpiryTest {
       assertThat(removed).isEqualTo(due);
     }
 
+    private boolean isOldestOfKey(long position) {
+      StoredEvent event = model.events().get((int) (position - 1));
+      return event.key().isEmpty()
+          || model.events().stream()
+              .limit(position - 1)
+              .filter(older -> !model.hasExpired(older.position()))
+              .noneMatch(
+                  older ->
+                      older.source().equals(event.source()) && older.key().equals(event.key()));
+    }
+
+    /** The record that finished a timer; any other event itself. */
+    private StoredEvent endOf(StoredEvent event) {
+      return model.events().stream()
+          .filter(
+              later ->
+                  event.type().equals(ModelTimers.SET)
+                      && later.position() > event.position()
+                      && later.source().equals(event.source())
+                      && later.key().equals(event.key()))
+          .findFirst()
+          .orElse(event);
+    }
+
     private boolean isDue(StoredEvent event, Rule rule, long ripe) {
       return !model.hasExpired(event.position())
           && event.recordedMicros() <= ripe
@@ -208,7 +234,7 @@ class ErasureAndExpiryTest {
           && ((rule.getMaxCount() > 0
                   && event.version() <= model.version(event.source()) - rule.getMaxCount())
               || (rule.hasMaxAge()
-                  && event.recordedMicros()
+                  && endOf(event).recordedMicros()
                       <= ripe
                           - (rule.getMaxAge().getSeconds() - 60) * 1_000_000
                           - rule.getMaxAge().getNanos() / 1_000)

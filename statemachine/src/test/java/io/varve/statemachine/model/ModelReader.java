@@ -65,6 +65,11 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public boolean timersPaused() {
+    return false;
+  }
+
+  @Override
   public Optional<TimerState> timerState() {
     throw new UnsupportedOperationException("the model has no index of timers");
   }
@@ -324,7 +329,7 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public EventCursor log(long fromPosition, Direction direction) {
+  public EventCursor log(long fromPosition, Direction direction, boolean allGaps) {
     return direction == Direction.FORWARD
         ? cursor(event -> event.position() >= fromPosition, direction, false)
         : cursor(event -> event.position() <= fromPosition, direction, false);

@@ -5,9 +5,11 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.core.StoreCore;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens its store for each command, so that a test can inspect or damage it in between. */
@@ -38,5 +40,11 @@ abstract class ReopenedStoreTest {
             .setSaltSeed(Planner.id(2))
             .addAppends(Append.newBuilder().addEvents(entry));
     return apply(Planner.command(batch).toBuilder()).get(0);
+  }
+
+  <T> T inspect(Function<LogReader, T> query) {
+    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
+      return query.apply(core.reader());
+    }
   }
 }

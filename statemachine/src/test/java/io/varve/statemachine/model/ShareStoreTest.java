@@ -13,11 +13,9 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.StoredShares;
 import io.varve.statemachine.audit.StoreAudit;
-import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.RelatedRecords;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Shares across the activation of their format level. */
@@ -32,12 +30,6 @@ class ShareStoreTest extends ReopenedStoreTest {
 
   private static NewEvent.Builder read(String prefix) {
     return share(prefix, ShareAccess.SHARE_ACCESS_READ);
-  }
-
-  private <T> T inspect(Function<LogReader, T> query) {
-    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
-      return query.apply(core.reader());
-    }
   }
 
   private Optional<Share> current(String prefix) {

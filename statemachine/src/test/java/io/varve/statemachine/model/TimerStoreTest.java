@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.FireTimers;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Timer;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
 import io.varve.statemachine.audit.StoreAudit;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The limits and the index of timers, which histories of the model do not reach. */
@@ -82,5 +87,57 @@ class TimerStoreTest extends ReopenedStoreTest {
         .singleElement()
         .asString()
         .contains("1 timers are pending, 0 are indexed");
+  }
+
+  private void erase(long position) {
+    apply(inspect(log -> Planner.erase(log, List.of(position), 0)).toBuilder());
+  }
+
+  private void expire(Long... positions) {
+    apply(
+        inspect(log -> Planner.expire(log.stretches(List.of(positions), Long.MAX_VALUE)))
+            .toBuilder());
+  }
+
+  private long newestExpired(FilterItem.Builder item) {
+    return inspect(log -> log.newestExpired(Filter.newBuilder().addAnyOf(item).build()));
+  }
+
+  @Test
+  void noticeOfATimerThatExpiredAtLevel6IsNoGap() {
+    bootstrap(6);
+    append(set("t"));
+    erase(1);
+    expire(1L, 2L);
+
+    FilterItem.Builder notices = FilterItem.newBuilder().addTypes("_varve/ErasureNotice");
+    assertThat(newestExpired(FilterItem.newBuilder().addTags("email:a"))).isZero();
+    assertThat(newestExpired(notices)).isZero();
+    assertThat(newestExpired(notices.setSource("_varve/timers/a"))).isEqualTo(2);
+  }
+
+  @Test
+  void expiredIntentsCountForTheKindOfTagsThatTheyHad() {
+    bootstrap(7);
+    NewEvent.Builder intent = NewEvent.newBuilder().setSource("_varve/intents/c").setType("T");
+    append(intent.clone().addTags("custom"));
+    append(intent.addTags("_varve/user:ada"));
+    expire(1L, 2L);
+
+    assertThat(newestExpired(FilterItem.newBuilder().addTags("custom"))).isEqualTo(1);
+    assertThat(newestExpired(FilterItem.newBuilder().addTags("_varve/user:ada"))).isEqualTo(2);
+  }
+
+  @Test
+  void erasureRemovesTheDueTimeFromTheState() {
+    bootstrap(7);
+    for (int day = 1; day <= 2; day++) {
+      NewEvent.Builder timer = set("t" + day);
+      timer.getTimerBuilder().getAtBuilder().setSeconds(86_400L * day);
+      append(timer);
+    }
+    erase(1);
+
+    assertThat(inspect(LogReader::timerState)).contains(new TimerState(1, TimerSlot.FIRST));
   }
 }

@@ -324,8 +324,8 @@ public final class PointCalls {
         response.getHead(),
         last.map(
             one ->
-                new ListTimersOptions(
-                    asked.source(), one.due(), one.position(), asked.pageSize())));
+                new ListTimersOptions(asked.source(), one.due(), one.position(), asked.pageSize())),
+        response.getPaused());
   }
 
   /** A page of shares. */

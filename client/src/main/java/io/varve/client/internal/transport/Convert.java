@@ -226,7 +226,8 @@ public final class Convert {
         from.getReplayed(),
         from.getOriginPositionsList(),
         from.getUncompared(),
-        from.getDoneBefore());
+        from.getDoneBefore(),
+        from.getCauseErased());
   }
 
   public static AppendResult.Conflict conflict(Conflict from) {

@@ -69,6 +69,9 @@ final class ExactCopy {
             });
     store.logs().reader(log).sharesFrom().ifPresent(any -> cluster.requireLevel(Capability.SHARES));
     store.logs().reader(log).timerState().ifPresent(any -> cluster.requireLevel(Capability.TIMERS));
+    if (store.logs().reader(log).timersPaused()) {
+      cluster.requireLevel(Capability.PAUSED_TIMERS);
+    }
     if (!from.equals(as)) {
       store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));
     }

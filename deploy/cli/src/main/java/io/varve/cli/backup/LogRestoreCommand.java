@@ -27,6 +27,7 @@ import io.varve.node.records.CommandFactory;
 import io.varve.node.records.RestoreRecords;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
+import io.varve.node.removal.OfflineCommands;
 import io.varve.node.restore.MoveReplay;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoredTimers;
@@ -66,7 +67,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  varve log restore /mnt/backups/varve --from tenant-acme --as tenant-acme-2 --exact"
+      "  varve log restore /mnt/backups/varve --from tenant-acme --as copy-acme --exact --pause-timers"
     })
 public final class LogRestoreCommand extends ClientCommand {
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
@@ -108,6 +109,18 @@ public final class LogRestoreCommand extends ClientCommand {
           "Restore the log even if it has moved to another cluster, whose erasures are not repeated.")
   private boolean force;
 
+  @Option(
+      names = "--pause-timers",
+      description =
+          "With --exact: the copy fires no timers until 'varve timer resume'. Needs format level 7.")
+  private boolean pauseTimers;
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Create nothing; name the groups that would consume the copy, and count its timers.")
+  private boolean dryRun;
+
   public LogRestoreCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -126,6 +139,9 @@ public final class LogRestoreCommand extends ClientCommand {
     if (until.point().recordedMicros() != Long.MAX_VALUE && !exact) {
       throw new UsageException("--until-time needs --exact");
     }
+    if (pauseTimers && !exact) {
+      throw new UsageException("--pause-timers needs --exact: other copies have no timers");
+    }
     if (exact && (LogNames.isDefault(from) || LogNames.isSystem(from))) {
       throw new UsageException(
           "--exact cannot copy the log " + from + ", which keeps the cluster's records");
@@ -140,6 +156,7 @@ public final class LogRestoreCommand extends ClientCommand {
       RestorePointOptions.requireTime(backup, until.point());
       Optional<ExactCopy> copy =
           exact ? Optional.of(new ExactCopy(client, as, force)) : Optional.empty();
+      announceGroups(client, output);
       try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output)) {
         RestoredStore.endMoves(scratch.store());
         if (copy.isPresent()) {
@@ -155,6 +172,27 @@ public final class LogRestoreCommand extends ClientCommand {
       return ExitCode.DONE;
     } catch (IOException e) {
       throw at.failed(e);
+    }
+  }
+
+  /** Comes before the download, while the operator can still interrupt. */
+  private void announceGroups(VarveClient client, Output output) {
+    List<String> names;
+    try {
+      names =
+          MoveSide.of(client, as).prefixGroups().stream()
+              .map(group -> group.getName().getName())
+              .toList();
+    } catch (PermissionDeniedException reportedByWarnOfGroups) {
+      return;
+    }
+    if (!names.isEmpty()) {
+      output.remark(
+          "Warning: these groups will consume "
+              + as
+              + " as soon as it exists, and repeat side effects such as payments: "
+              + String.join(", ", names)
+              + ". A name outside their prefixes avoids that.");
     }
   }
 
@@ -188,6 +226,9 @@ public final class LogRestoreCommand extends ClientCommand {
     try (StoreCore store = open(directory)) {
       ErasureReplay replay = new ErasureReplay(store);
       Restoration.noteInLog(store, from, cut, lineage, replay);
+      if (pauseTimers) {
+        new OfflineCommands(store).pauseTimers(from);
+      }
       toRepeat = replayErasures(store, replay, backup, target, client);
       if (replay.sharesToReview().contains(from)) {
         output.remark(RestoreReport.reviewShares(List.of(as)));
@@ -198,15 +239,20 @@ public final class LogRestoreCommand extends ClientCommand {
       List<String> groups =
           warnOfGroups(
               client, GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
-      warnOfReactions(GroupImages.names(store.reader(), store.logs(), from, as), output);
+      List<String> continuing = GroupImages.names(store.reader(), store.logs(), from, as);
+      warnOfReactions(continuing, output);
       RestoredTimers timers = RestoredTimers.of(reader(store, backup), cut.cut() > 0);
-      if (timers.pending() > 0) {
+      if (timers.pending() > 0 && timers.pausedLogs() == 0) {
         output.remark(
             "Warning: "
                 + as
                 + " gets "
                 + Counts.of(timers.pending(), "pending timer")
-                + ". If the original is still served, both logs will fire them.");
+                + ". If the original is still served, both logs will fire them, and a group of both will handle each twice. --pause-timers prevents that.");
+      }
+      if (dryRun) {
+        RestoreReport.printDryRun(as, continuing, groups, timers, output);
+        return;
       }
       RestoreReport.printExact(
           backup, from, as, cut, copy.send(store, from, output), toRepeat, groups, timers, output);
@@ -266,6 +312,10 @@ public final class LogRestoreCommand extends ClientCommand {
     }
     if (log.sharesFrom().isPresent()) {
       output.remark("Warning: this copy leaves shares out. --exact keeps them.");
+    }
+    if (dryRun) {
+      RestoreReport.printDryRun(as, List.of(), groups, RestoredTimers.NONE, output);
+      return;
     }
     client.logs().create(as);
     new LogCopy(log, cut, position)

@@ -58,6 +58,11 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Keep this log even if it was dropped after the backup. May be repeated.")
   private Set<String> spared = new HashSet<>();
 
+  @Option(
+      names = "--pause-timers",
+      description = "Fire no timers until 'varve timer resume'. Activates format level 7.")
+  private boolean pauseTimers;
+
   private final GlobalOptions globals;
   private final Console console;
 
@@ -111,7 +116,8 @@ public final class RestoreCommand implements Callable<Integer> {
           },
           until,
           revocations,
-          spared);
+          spared,
+          pauseTimers);
     } catch (UncheckedIOException e) {
       throw new IOException(
           e.getCause().getMessage() + ". Run the same command again to resume", e);

@@ -1,6 +1,7 @@
 package io.varve.cli.backup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Counts;
@@ -122,6 +123,31 @@ final class RestoreReport {
             + toRepeat(toRepeat));
   }
 
+  /** Prints what would act on a copy. */
+  static void printDryRun(
+      String as,
+      List<String> continuing,
+      List<String> fromStart,
+      RestoredTimers timers,
+      Output output) {
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "would-restore");
+          out.writeStringField("log", as);
+          Json.writeTexts(out, "groupsContinuing", continuing);
+          Json.writeTexts(out, "groupsFromStart", fromStart);
+          writeTimers(out, timers);
+        },
+        "Dry run: "
+            + as
+            + " was not created. It would be consumed by "
+            + (continuing.isEmpty() && fromStart.isEmpty()
+                ? "no group"
+                : String.join(", ", Iterables.concat(continuing, fromStart)))
+            + "."
+            + timersText(timers, List.of()));
+  }
+
   private static void writeCut(JsonGenerator out, Backup backup, String name, RestoreResult log)
       throws IOException {
     out.writeNumberField("position", log.position());
@@ -145,6 +171,7 @@ final class RestoreReport {
   private static void writeTimers(JsonGenerator out, RestoredTimers timers) throws IOException {
     out.writeNumberField("pendingTimers", timers.pending());
     out.writeNumberField("overdueTimers", timers.overdue());
+    out.writeNumberField("pausedLogs", timers.pausedLogs());
   }
 
   private static String timersText(RestoredTimers timers, List<ErasureReplay.ToRepeat> toRepeat) {
@@ -154,10 +181,16 @@ final class RestoreReport {
                 + timers.pending()
                 + ", of which "
                 + timers.overdue()
-                + " are overdue and fire at once."
+                + " are overdue and fire at once"
+                + (timers.pausedLogs() > 0 ? " unless paused." : ".")
                 + (toRepeat.isEmpty()
                     ? ""
                     : " Some may hold erased data: keep consumers stopped until you have repeated the erasures."))
+        + (timers.pausedLogs() > 0
+            ? "\nTimers are paused in "
+                + Counts.of(timers.pausedLogs(), "log")
+                + ", until 'varve timer resume'."
+            : "")
         + (timers.anyCut()
             ? "\nTimers that the cut reactions had set are not set again, because groups do not repeat them."
             : "");

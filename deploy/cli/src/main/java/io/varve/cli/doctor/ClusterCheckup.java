@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -217,17 +216,19 @@ public final class ClusterCheckup {
 
   private void node(SurveyedNode node) {
     String notReady = node.report().notReady();
-    Map<Boolean, List<String>> aboutClocks =
-        node.report().remarks().stream()
-            .collect(Collectors.partitioningBy(remark -> remark.contains("'s clock")));
-    aboutClocks
-        .get(true)
-        .forEach(
-            remark ->
-                findings.add(
-                    Finding.problem(
-                        "clocks", node.id(), remark, "docs/runbook.md#a-clock-was-ahead")));
-    List<String> remarks = aboutClocks.get(false);
+    List<String> remarks = new ArrayList<>();
+    for (String remark : node.report().remarks()) {
+      if (remark.contains("'s clock")) {
+        findings.add(
+            Finding.problem("clocks", node.id(), remark, "docs/runbook.md#a-clock-was-ahead"));
+      } else if (remark.startsWith("timers are paused")) {
+        findings.add(
+            Finding.warning(
+                "timers", node.id(), remark, "run 'varve timer resume'; docs/timers.md#pausing"));
+      } else {
+        remarks.add(remark);
+      }
+    }
     if (!notReady.isEmpty()) {
       findings.add(
           Finding.problem(

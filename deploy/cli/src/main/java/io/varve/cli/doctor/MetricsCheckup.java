@@ -34,7 +34,7 @@ final class MetricsCheckup {
           new Rule(
               "varve_timers_late_seconds",
               60,
-              "timers are overdue and have not fired",
+              "timers are overdue, or delayed by a recorded time in the future",
               "docs/timers.md#if-timers-are-late"),
           new Rule(
               "varve_scrub_damaged_files_total",

@@ -39,6 +39,8 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
     requireVacant(log.getName(), to, source.clusterId());
     if (from.getContext().getHasShares()) {
       target.requireLevel(Capability.SHARES);
+    } else if (from.getContext().getTimersPaused()) {
+      target.requireLevel(Capability.PAUSED_TIMERS);
     } else if (from.getContext().getHasTimers()) {
       target.requireLevel(Capability.TIMERS);
     }

@@ -44,6 +44,9 @@ public final class ResultText {
   }
 
   private static String appended(Appended appended) {
+    if (appended.causeErased()) {
+      return "nothing appended: the event reacted to was erased";
+    }
     if (appended.doneBefore()) {
       return "done before, nothing appended: a reaction to that event was already committed";
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "timer",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Set, cancel and list timers.")
+    description = "Set, cancel, list, import and pause timers.")
 public final class TimerCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -6,12 +6,15 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.client.ListTimersOptions;
 import io.varve.client.Paged;
 import io.varve.client.PendingTimer;
+import io.varve.client.TimersPage;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
 import io.varve.client.json.TimerJson;
 import io.varve.client.text.Printable;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,6 +42,7 @@ public final class TimerListCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+
     try (Paged<PendingTimer> timers =
         source == null ? client.listTimers() : client.listTimers(source)) {
       for (PendingTimer timer : timers) {
@@ -54,6 +58,15 @@ public final class TimerListCommand extends EventsCommand {
           break;
         }
       }
+    }
+    ListTimersOptions first =
+        new ListTimersOptions(source == null ? "" : source, Instant.EPOCH, 0, 1);
+    if (client
+        .listTimersPageAsync(first)
+        .thenApply(TimersPage::paused)
+        .exceptionally(failure -> false)
+        .join()) {
+      output.remark("Warning: this log's timers are paused, until 'varve timer resume'.");
     }
     return ExitCode.DONE;
   }

@@ -125,7 +125,7 @@ public final class ExportCommand extends EventsCommand {
     try (Paged<PendingTimer> timers = client.listTimers(selection.source().orElse(""))) {
       if (timers.iterator().hasNext()) {
         output.remark(
-            "Warning: an export leaves timers out; 'varve timer list' shows the pending ones.");
+            "Warning: an export leaves timers out; carry the pending ones over with 'varve timer list --json' and 'varve timer import'.");
       }
     } catch (PermissionDeniedException e) {
       output.remark("Warning: an export leaves timers out, and this token cannot list them.");

@@ -249,7 +249,7 @@ class TenantsTest {
           case "CreateLogs" -> "names: 'LOG'";
           case "Erase" -> "log: 'LOG' reason: 'asked' dry_run: true";
           case "SetRule" -> "log: 'LOG' rule {} dry_run: true";
-          case "ListRules" -> "log: 'LOG'";
+          case "ListRules", "SetTimersPaused" -> "log: 'LOG'";
           case "Trim" -> "log: 'LOG' source: 'own' up_to_version: 1 dry_run: true";
           case "DropLog" -> "name: 'LOG'";
           default -> {

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -223,6 +224,95 @@ class TimerCommandsTest {
           .contains("Pending timers: 1,", "keep consumers stopped");
       node.start().awaitReady();
       assertThat(run("timer list --json").done().get("source").asText()).isEqualTo("b");
+    }
+  }
+
+  @Test
+  void pausedRestoreAndCopyFireNothingUntilResumed() throws IOException {
+    Path backups = directory.resolve("backups");
+    clockBehind = Duration.ofHours(2);
+    try (TestCluster node = start()) {
+      run("log create shop-1 --json").done();
+      run("group create billing --log-prefix shop- --json").done();
+      run("timer set t --log shop-1 --source a --type T --in 1h --json").done();
+      run("backup " + backups + " --json").done();
+      String id = node.ids().get(0);
+      node.stop();
+      node.wipe(id);
+      clockBehind = Duration.ZERO;
+      assertThat(
+              run("restore " + backups + " --pause-timers --config " + node.configFile(id)).out())
+          .contains("1 are overdue", "paused in 2 logs");
+      node.start().awaitReady();
+      String copy = "log restore " + backups + " --from shop-1 --as shop-2 --exact ";
+      assertThat(run(copy + "--dry-run").out())
+          .contains("not created", "consumed by billing", "1 are overdue");
+      assertThat(run(copy + "--pause-timers").err()).contains("will consume shop-2", "billing");
+
+      // A later timer of another log has fired, so these have had their turn.
+      run("timer resume --json").done();
+      run("timer set t --source a --type T --in 0s --json").done();
+      Eventually.holds(() -> run("timer list").out().isEmpty());
+      for (String log : List.of("shop-1", "shop-2")) {
+        assertThat(run("read --source a --log " + log).out()).isEmpty();
+        assertThat(run("timer list --log " + log).err()).contains("are paused");
+      }
+      assertThat(run("doctor").out()).contains("timers are paused in shop-1, shop-2");
+      Eventually.holds(
+          () ->
+              metrics(node)
+                  .containsAll(
+                      List.of("varve_timers_paused_logs 2", "varve_timers_late_seconds 0")));
+
+      assertThat(run("timer resume --all-logs").lines()).hasSize(3);
+      Eventually.holds(
+          () ->
+              metrics(node)
+                  .containsAll(
+                      List.of("varve_timers_paused_logs 0", "varve_timers_fired_total 3")));
+    }
+  }
+
+  @Test
+  void listedTimersAreImportedOnce() throws IOException {
+    try (TestCluster unused = start()) {
+      run("log create copy --json").done();
+      run("timer pause --json").done();
+      run("timer set due --source a --type T --in 0s --json").done();
+      run("timer set far --source a --type T --tag x --data [1.10,\"é\"] --in 9d --json").done();
+      List<String> listed = run("timer list --json").lines();
+      Path file = Files.writeString(directory.resolve("timers"), listed.get(0) + "\n{}\n");
+      assertThat(run("timer import --log copy " + file).err())
+          .contains("line 2: a timer is an object");
+      Eventually.holds(() -> run("timer list --log copy").out().isEmpty());
+
+      Files.write(file, listed, StandardCharsets.UTF_16);
+      assertThat(run("timer import --log copy " + file).out())
+          .contains("set 1 timer, and skipped 1");
+      assertThat(run("timer list --log copy --json").lines())
+          .containsExactly(
+              listed
+                  .get(1)
+                  .replace(
+                      "\"position\":"
+                          + run("source _varve/timers/a --json").done().get("lastPosition"),
+                      "\"position\":4"));
+    }
+  }
+
+  @Test
+  void timersBehindARecordedTimeInTheFutureCountAsLate() {
+    clockBehind = Duration.ofHours(-2);
+    try (TestCluster node = start()) {
+      run("log create shop --json").done();
+      run("append --log shop --source a --type T --json").done();
+      clockBehind = Duration.ZERO;
+      run("timer set t --log shop --source a --type T --in 2s --json").done();
+
+      Eventually.holds(
+          () ->
+              metrics(node).stream()
+                  .anyMatch(line -> line.matches("varve_timers_late_seconds 7\\d{3}.*")));
     }
   }
 }

@@ -1,11 +1,7 @@
 package io.varve.statemachine.store.column;
 
-import io.varve.proto.v1.Filter;
-import io.varve.proto.v1.FilterItem;
-import io.varve.sources.TimerRecords;
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.codec.ChainHasher;
@@ -17,7 +13,6 @@ import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.PrefixScan;
 import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
@@ -34,8 +29,10 @@ public final class RemovalsColumn extends Column {
   /** The kind of a source's expiry mark. The other kinds are {@link LabelKind} codes. */
   public static final int SOURCE = 6;
 
-  /** A prefix with more sources falls back to the whole log's newest expired position. */
-  private static final int MAX_SOURCES = 1_000;
+  /**
+   * With {@link LabelKind#TAG}, names the mark of intents that had stream labels or custom tags.
+   */
+  public static final String LABELLED_INTENTS = "";
 
   public RemovalsColumn(Family meta, int log) {
     super(meta, KeyRange.prefixed(log));
@@ -165,62 +162,6 @@ public final class RemovalsColumn extends Column {
     }
   }
 
-  /** The newest expired position that a filter may have matched; 0 = none. */
-  public long mark(Filter filter, ReadOptions options) {
-    long ofLog = totals(options).newestExpired();
-    long newest = 0;
-    for (FilterItem item : ofLog == 0 ? List.<FilterItem>of() : filter.getAnyOfList()) {
-      long ofItem =
-          item.getTypesList().stream()
-              .mapToLong(type -> mark(LabelKind.EVENT_TYPE.code(), type, options))
-              .max()
-              .orElseGet(() -> item.getTagsCount() > 0 ? markOfTagged(ofLog, options) : ofLog);
-      if (!item.getSource().isEmpty()) {
-        ofItem = Math.min(ofItem, mark(SOURCE, item.getSource(), options));
-      }
-      if (!item.getSourceType().isEmpty()) {
-        ofItem =
-            Math.min(ofItem, mark(LabelKind.SOURCE_TYPE.code(), item.getSourceType(), options));
-      }
-      newest = Math.max(newest, ofItem);
-    }
-    return newest;
-  }
-
-  /** Timer records have no tags, so their housekeeping must not fail reads by tag. */
-  private long markOfTagged(long ofLog, ReadOptions options) {
-    int kind = LabelKind.EVENT_TYPE.code();
-    if (TimerRecords.TYPES.stream().noneMatch(type -> mark(kind, type, options) == ofLog)) {
-      return ofLog;
-    }
-    PrefixScan scan = new PrefixScan(markKey(kind, ""), markKey(kind, ""));
-    long newest = 0;
-    try (RowIterator rows = rows(options)) {
-      for (scan.start(rows); scan.contains(rows); rows.next()) {
-        if (!TimerRecords.TYPES.contains(markName(rows.key()))) {
-          newest = Math.max(newest, Keys.first(rows.value()));
-        }
-      }
-    }
-    return newest;
-  }
-
-  /** See {@link LogReader#newestExpired}. */
-  public long markUnder(String sourcePrefix, ReadOptions options) {
-    PrefixScan scan = sourceMarks(sourcePrefix, "");
-    long newest = 0;
-    int sources = 0;
-    try (RowIterator rows = rows(options)) {
-      for (scan.start(rows); scan.contains(rows); rows.next()) {
-        if (++sources > MAX_SOURCES) {
-          return totals(options).newestExpired();
-        }
-        newest = Math.max(newest, Keys.first(rows.value()));
-      }
-    }
-    return newest;
-  }
-
   /** Selects the marks of the sources of a prefix, after a name. */
   public static PrefixScan sourceMarks(String prefix, String afterSource) {
     return new PrefixScan(markKey(SOURCE, prefix), markKey(SOURCE, afterSource));
@@ -230,7 +171,7 @@ public final class RemovalsColumn extends Column {
     return new String(key, 2, key.length - 2, StandardCharsets.UTF_8);
   }
 
-  private static byte[] markKey(int kind, String name) {
+  public static byte[] markKey(int kind, String name) {
     return ("" + (char) MARK + (char) kind + name).getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -21,6 +21,7 @@ import org.rocksdb.ReadOptions;
 public final class TimersColumn extends Column {
   private static final byte[] STATE_KEY = {12};
   private static final byte SLOT = 13;
+  private static final byte[] PAUSED_KEY = {15};
   private static final int SLOT_BYTES = 1 + 2 * Long.BYTES;
   private static final int STATE_BYTES = 3 * Long.BYTES;
 
@@ -30,7 +31,7 @@ public final class TimersColumn extends Column {
 
   /** Whether a log's {@code meta} key belongs to this column. */
   static boolean has(byte[] key) {
-    return key.length == 1 ? key[0] == STATE_KEY[0] : isSlot(key);
+    return key.length == 1 ? key[0] == STATE_KEY[0] || key[0] == PAUSED_KEY[0] : isSlot(key);
   }
 
   private static boolean isSlot(byte[] key) {
@@ -38,7 +39,7 @@ public final class TimersColumn extends Column {
   }
 
   static boolean isWellFormed(byte[] key, byte[] value) {
-    return has(key) && value.length == (isSlot(key) ? 0 : STATE_BYTES);
+    return has(key) && value.length == (key[0] == STATE_KEY[0] ? STATE_BYTES : 0);
   }
 
   /** The state; empty if the log has never had a timer record. */
@@ -60,6 +61,18 @@ public final class TimersColumn extends Column {
 
   public void delete(Batch batch, TimerSlot slot) {
     delete(batch, key(slot));
+  }
+
+  public boolean isPaused() {
+    return get(PAUSED_KEY) != null;
+  }
+
+  public void putPaused(Batch batch, boolean paused) {
+    if (paused) {
+      putEncoded(batch, PAUSED_KEY, new byte[0]);
+    } else {
+      delete(batch, PAUSED_KEY);
+    }
   }
 
   /** Deletes the state and all slots. */

@@ -263,6 +263,11 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
+  public boolean timersPaused() {
+    return readingUnbounded(log.timers()::isPaused);
+  }
+
+  @Override
   public List<TimerSlot> timers(String source, TimerSlot after, int max) {
     return readingUnbounded(() -> TimerScans.page(log, source, after, max));
   }
@@ -291,12 +296,12 @@ public final class CommittedLog implements LogReader {
 
   @Override
   public long newestExpired(String sourcePrefix) {
-    return reading(() -> log.gone().markUnder(sourcePrefix, log.store().listReads()));
+    return reading(() -> new ExpiryBounds(log, log.store().listReads()).under(sourcePrefix));
   }
 
   @Override
   public long newestExpired(Filter filter) {
-    return reading(() -> log.gone().mark(filter, log.store().listReads()));
+    return reading(() -> new ExpiryBounds(log, log.store().listReads()).of(filter, List.of()));
   }
 
   @Override
@@ -347,9 +352,9 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public EventCursor log(long fromPosition, Direction direction) {
+  public EventCursor log(long fromPosition, Direction direction, boolean allGaps) {
     long head = head();
-    return opening(() -> new LogCursor(log, head, fromPosition, direction));
+    return opening(() -> new LogCursor(log, head, fromPosition, direction, allGaps));
   }
 
   @Override

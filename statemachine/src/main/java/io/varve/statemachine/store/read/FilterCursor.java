@@ -67,22 +67,15 @@ final class FilterCursor extends StoreCursor {
     this.index = new CommittedIndex(log, view(), head, direction);
     this.position = start(fromPosition, head, direction);
     this.selective = filter.getAnyOfCount() > 0 || !prefixes.isEmpty();
-    long ofFilter =
-        filter.getAnyOfCount() > 0
-            ? log.gone().mark(filter, view().reads())
-            : log.gone().totals(view().reads()).newestExpired();
+    ExpiryBounds expired = new ExpiryBounds(log, view().reads());
+    long ofFilter = expired.of(filter, prefixes);
     boolean meetsHoles = ofFilter >= (direction == Direction.FORWARD ? position : 1);
     this.holes = meetsHoles ? log.gone().holes(view().reads()) : null;
-    this.newestExpired = meetsHoles ? Math.min(head, Math.min(ofFilter, markUnder(prefixes))) : 0;
+    long ofPrefixes =
+        meetsHoles ? prefixes.stream().mapToLong(expired::under).max().orElse(head) : 0;
+    this.newestExpired = Math.min(head, Math.min(ofFilter, ofPrefixes));
     this.missing = missingFrom(position);
     this.matches = new FilterWalk(items(filter, restrictions), direction, STEPS_AT_A_TIME);
-  }
-
-  private long markUnder(List<String> prefixes) {
-    return prefixes.stream()
-        .mapToLong(prefix -> log().gone().markUnder(prefix, view().reads()))
-        .max()
-        .orElse(Long.MAX_VALUE);
   }
 
   private List<List<Walk>> items(Filter filter, List<Walk> restrictions) {

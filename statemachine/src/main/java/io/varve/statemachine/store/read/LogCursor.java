@@ -14,6 +14,7 @@ final class LogCursor extends StoreCursor {
 
   private final Direction direction;
   private final LogColumns log;
+  private final boolean allGaps;
 
   /** The position of the event that comes next. */
   private long position;
@@ -24,9 +25,11 @@ final class LogCursor extends StoreCursor {
   // Opened only if the log has holes, to seek past them instead of scanning their tombstones.
   private RemovalsColumn.@Nullable Holes holes;
   private Optional<Hole> nextHole = Optional.empty();
+  private @Nullable ExpiryBounds expired;
 
-  LogCursor(LogColumns log, long head, long fromPosition, Direction direction) {
+  LogCursor(LogColumns log, long head, long fromPosition, Direction direction, boolean allGaps) {
     super(log, head);
+    this.allGaps = allGaps;
     this.direction = direction;
     this.log = log;
     this.position = start(fromPosition, head, direction);
@@ -34,12 +37,21 @@ final class LogCursor extends StoreCursor {
 
   @Override
   Optional<StoredEvent> advance() {
-    if (position < 1 || position > head()) {
-      return Optional.empty();
+    while (position >= 1 && position <= head()) {
+      StoredEvent event = started ? read() : readFirst();
+      position = event.position() + direction.step();
+      if (allGaps || !event.isMissing() || concernsApplication(event)) {
+        return Optional.of(event);
+      }
     }
-    StoredEvent event = started ? read() : readFirst();
-    position = event.position() + direction.step();
-    return Optional.of(event);
+    return Optional.empty();
+  }
+
+  private boolean concernsApplication(StoredEvent marker) {
+    if (expired == null) {
+      expired = new ExpiryBounds(log, view().reads());
+    }
+    return GapMarkers.firstPosition(marker) <= expired.ofApplication();
   }
 
   /** Uses a point lookup: many callers need one event, and an iterator costs several times more. */

@@ -60,6 +60,7 @@ public final class EraseOperation {
     EraseOperation erasing = new EraseOperation(log);
     erasing.find(erase);
     erasing.replace(erase, encoded);
+    log.timers().erased(erase.getPositionsList());
     record.run();
     erasing.derived.remove();
   }

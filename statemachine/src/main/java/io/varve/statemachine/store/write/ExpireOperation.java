@@ -3,6 +3,9 @@ package io.varve.statemachine.store.write;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
+import io.varve.sources.Intents;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
@@ -11,6 +14,7 @@ import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.Landing;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.index.LongList;
@@ -52,6 +56,10 @@ public final class ExpireOperation {
   private final DerivedRows derived;
   private final RemovalTotals before;
   private final Map<String, Loss> bySource = new HashMap<>();
+
+  /** The new expiry marks of labels. */
+  private final Map<Label, Long> marks = new HashMap<>();
+
   private long count;
   private long bytes;
   private long newest;
@@ -115,14 +123,7 @@ public final class ExpireOperation {
     closeHole();
     derived.remove();
     removeFromSources();
-    derived
-        .labels()
-        .forEach(
-            (label, positions) -> {
-              if (label.kind() == LabelKind.EVENT_TYPE || label.kind() == LabelKind.SOURCE_TYPE) {
-                raiseMark(label.kind().code(), label.value(), positions.last());
-              }
-            });
+    marks.forEach((label, position) -> raiseMark(label.kind().code(), label.value(), position));
     log.gone().put(batch, before.and(new RemovalTotals(count, newest, 0, 0, 0)));
   }
 
@@ -207,7 +208,7 @@ public final class ExpireOperation {
   }
 
   private void take(StoredEvent event) {
-    derived.add(event);
+    derived.add(event).forEach(label -> mark(label, event));
     Loss loss =
         bySource.computeIfAbsent(event.source(), name -> new Loss(staged.sources().find(name)));
     loss.versions.add(event.version());
@@ -220,6 +221,22 @@ public final class ExpireOperation {
     count++;
     bytes += event.size();
     newest = event.position();
+  }
+
+  private void mark(Label label, StoredEvent event) {
+    boolean isSystem =
+        Capability.SYSTEM_EXPIRY_MARKS.isIn(staged.formatLevel())
+            && SystemSource.isReserved(event.source());
+    if (isSystem && event.type().equals(SystemType.NOTICE.type())) {
+      return;
+    }
+    if (label.kind() == LabelKind.EVENT_TYPE || label.kind() == LabelKind.SOURCE_TYPE) {
+      marks.put(label, event.position());
+    } else if (isSystem
+        && Intents.areIn(event.source())
+        && !SystemSource.isReserved(label.value())) {
+      marks.put(new Label(LabelKind.TAG, RemovalsColumn.LABELLED_INTENTS), event.position());
+    }
   }
 
   private void closeHole() {

@@ -31,7 +31,7 @@ public final class FireOperation {
   public Appended apply(StagedLog log) {
     long first = log.head() + 1;
     TimerSlot from = log.timers().state().next();
-    if (from.dueMicros() <= command.getDueMicros()) {
+    if (from.dueMicros() <= command.getDueMicros() && !log.columns().timers().isPaused()) {
       fired = 0;
       LogColumns columns = log.columns();
       TimerSlot next =

@@ -1,5 +1,6 @@
 package io.varve.statemachine.store.write;
 
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Timer;
 import io.varve.sources.TimerRecords;
@@ -8,6 +9,7 @@ import io.varve.statemachine.StoredTimer;
 import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
 import io.varve.statemachine.store.LogColumns;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,21 @@ public final class StagedTimers {
     StoredTimer.of(newestOfKey)
         .filter(any -> state().pending() > 0)
         .ifPresent(timer -> state = without(state(), timer.slot()));
+  }
+
+  /** Keeps an erased timer's due time out of the state. The next firing finds the real bound. */
+  void erased(Collection<Long> positions) {
+    TimerState now = state();
+    if (Capability.ERASURE_OF_SAGAS.isIn(staged.formatLevel())
+        && now.next().dueMicros() > staged.recordedMicros()
+        && positions.contains(now.next().position())) {
+      state = new TimerState(now.pending(), new TimerSlot(staged.recordedMicros(), 0));
+    }
+  }
+
+  /** Pauses or resumes firing, from the next entry on. */
+  public void pause(boolean paused) {
+    log.timers().putPaused(staged.batch(), paused);
   }
 
   /** Records that the first timers have fired, and their rows are deleted. */

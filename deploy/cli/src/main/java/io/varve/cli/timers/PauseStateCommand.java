@@ -1,0 +1,59 @@
+package io.varve.cli.timers;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.LogDescription;
+import io.varve.client.Logs;
+import io.varve.client.VarveClient;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** Pauses or resumes the timers of one log, or of all. */
+abstract class PauseStateCommand extends EventsCommand {
+  private final boolean paused;
+
+  @Option(names = "--all-logs", description = "Every log that this cluster serves to you.")
+  private boolean allLogs;
+
+  PauseStateCommand(GlobalOptions globals, Console console, boolean paused) {
+    super(globals, console);
+    this.paused = paused;
+  }
+
+  @Override
+  protected void check() {
+    if (allLogs && logFlag().isPresent()) {
+      throw new UsageException("--log and --all-logs exclude each other");
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Logs logs = client.logs();
+    String outcome = paused ? "paused" : "resumed";
+    for (String name :
+        allLogs
+            ? logs.list("").stream()
+                .filter(log -> log.movedTo().isEmpty())
+                .map(LogDescription::name)
+                .toList()
+            : List.of(client.logName())) {
+      if (paused) {
+        logs.pauseTimers(name);
+      } else {
+        logs.resumeTimers(name);
+      }
+      output.result(
+          out -> {
+            out.writeStringField("outcome", outcome);
+            out.writeStringField("log", name);
+          },
+          "the timers of " + name + " are " + outcome);
+    }
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,153 @@
+package io.varve.statemachine.store.read;
+
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
+import io.varve.sources.TimerRecords;
+import io.varve.statemachine.condition.LabelKind;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.column.RemovalsColumn;
+import io.varve.statemachine.store.rocksdb.Keys;
+import io.varve.statemachine.store.rocksdb.PrefixScan;
+import io.varve.statemachine.store.rocksdb.RowIterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.rocksdb.ReadOptions;
+
+/**
+ * Finds the newest expired position that a read may have selected, or 0, from a log's expiry marks.
+ * Events of system sources and projections' leases count only for reads that name them, so that
+ * their retention fails no other.
+ */
+final class ExpiryBounds {
+  private static final List<String> BOOKKEEPING = List.of(SystemSource.PREFIX, SystemSource.LEASES);
+
+  /** With more sources, the marks of event types give a coarser bound. */
+  private static final int MAX_SOURCES = 1_000;
+
+  private static final String NOTICE = SystemType.NOTICE.type();
+  private static final int TYPE = LabelKind.EVENT_TYPE.code();
+
+  private final RemovalsColumn marks;
+  private final ReadOptions reads;
+  private final long ofLog;
+
+  /** Negative until it is needed. */
+  private long ofApplication = -1;
+
+  ExpiryBounds(LogColumns log, ReadOptions reads) {
+    this.marks = log.gone();
+    this.reads = reads;
+    this.ofLog = marks.totals(reads).newestExpired();
+  }
+
+  long ofApplication() {
+    if (ofApplication < 0) {
+      ofApplication = ofSources("", BOOKKEEPING).orElseGet(this::ofTypes);
+    }
+    return ofApplication;
+  }
+
+  long under(String prefix) {
+    boolean hasTimers = TimerRecords.areIn(prefix) || TimerRecords.SOURCES.startsWith(prefix);
+    return ofSources(prefix, List.of()).orElseGet(() -> hasTimers ? ofLog : ofTypes());
+  }
+
+  /** The bound of a filter's items, for a read that is restricted to these prefixes, if any. */
+  long of(Filter filter, List<String> prefixes) {
+    if (ofLog == 0) {
+      return 0;
+    }
+    boolean underBookkeeping = prefixes.stream().anyMatch(ExpiryBounds::isBookkeeping);
+    return filter.getAnyOfList().stream()
+        .mapToLong(item -> of(item, underBookkeeping || isBookkeeping(item.getSource())))
+        .max()
+        .orElse(ofLog);
+  }
+
+  private long of(FilterItem item, boolean namesBookkeeping) {
+    long bound = ofLog;
+    if (!item.getSource().isEmpty()) {
+      bound = Math.min(bound, marks.mark(RemovalsColumn.SOURCE, item.getSource(), reads));
+    }
+    if (!item.getSourceType().isEmpty()) {
+      bound =
+          Math.min(bound, marks.mark(LabelKind.SOURCE_TYPE.code(), item.getSourceType(), reads));
+    }
+    if (item.getTypesCount() > 0) {
+      return Math.min(
+          bound,
+          item.getTypesList().stream()
+              .mapToLong(
+                  type ->
+                      type.equals(NOTICE)
+                          ? ofNotices(item, namesBookkeeping)
+                          : marks.mark(TYPE, type, reads))
+              .max()
+              .orElseThrow());
+    }
+    if (namesBookkeeping || !item.getSource().isEmpty() || !item.getSourceType().isEmpty()) {
+      return bound;
+    }
+    // Intents and verdicts have their user's tag.
+    return item.getTagsList().stream().anyMatch(SystemSource::isReserved)
+        ? ofSources("", List.of(TimerRecords.SOURCES, SystemSource.LEASES)).orElseGet(this::ofTypes)
+        : Math.max(
+            ofApplication(),
+            marks.mark(LabelKind.TAG.code(), RemovalsColumn.LABELLED_INTENTS, reads));
+  }
+
+  /** Notices in system sources raise their type's mark only below level 7. */
+  private long ofNotices(FilterItem item, boolean namesBookkeeping) {
+    if (namesBookkeeping) {
+      return ofLog;
+    }
+    long mark = marks.mark(TYPE, NOTICE, reads);
+    return mark == 0 || !item.getSource().isEmpty() ? mark : Math.min(mark, ofApplication());
+  }
+
+  /** Empty if there are too many sources. */
+  private OptionalLong ofSources(String prefix, List<String> excluded) {
+    PrefixScan scan = RemovalsColumn.sourceMarks(prefix, "");
+    long newest = 0;
+    int sources = 0;
+    try (RowIterator rows = marks.rows(reads)) {
+      for (scan.start(rows); scan.contains(rows) && newest < ofLog; ) {
+        Optional<String> skipped =
+            excluded.stream().filter(RemovalsColumn.markName(rows.key())::startsWith).findAny();
+        if (skipped.isPresent()) {
+          byte[] end = RemovalsColumn.markKey(RemovalsColumn.SOURCE, skipped.get());
+          end[end.length - 1]++;
+          rows.seek(end);
+        } else if (++sources > MAX_SOURCES) {
+          return OptionalLong.empty();
+        } else {
+          newest = Math.max(newest, Keys.first(rows.value()));
+          rows.next();
+        }
+      }
+    }
+    return OptionalLong.of(newest);
+  }
+
+  /** Covers all but timer records, and stubs, whose notices follow them. */
+  private long ofTypes() {
+    byte[] first = RemovalsColumn.markKey(TYPE, "");
+    PrefixScan scan = new PrefixScan(first, first);
+    long newest = 0;
+    try (RowIterator rows = marks.rows(reads)) {
+      for (scan.start(rows); scan.contains(rows); rows.next()) {
+        if (!TimerRecords.TYPES.contains(RemovalsColumn.markName(rows.key()))) {
+          newest = Math.max(newest, Keys.first(rows.value()));
+        }
+      }
+    }
+    return newest;
+  }
+
+  private static boolean isBookkeeping(String source) {
+    return BOOKKEEPING.stream().anyMatch(source::startsWith);
+  }
+}
