@@ -43,7 +43,9 @@ final class GroupEvents {
     for (FormerFilter one : history.getFormerList()) {
       former.putIfAbsent(
           one.getUpTo(),
-          one.hasFilter() ? Selections.matching(one.getFilter(), true) : new Selection.WholeLog(false));
+          one.hasFilter()
+              ? Selections.matching(one.getFilter(), true)
+              : new Selection.WholeLog(false));
     }
   }
 

@@ -204,6 +204,11 @@ final class BackupOperations {
     log.timers.erase(
         change ->
             removals.erasedTimers.contains(change)
+                || log.erased.stream()
+                    .anyMatch(
+                        fired ->
+                            fired.position() == change.position() + 1
+                                && fired.request().events().isEmpty())
                 || (stubs.contains(change.position())
                     && change
                         .recorded()

@@ -12,6 +12,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.faults.whole.ExpectedLog.Written;
 import io.varve.faults.whole.ExpectedTimers.Change;
+import io.varve.sources.TimerRecords;
 import io.varve.testing.ByteSearch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +22,16 @@ import java.util.TreeMap;
 
 /** Compares the cluster with the model. */
 final class Checks {
+  private static final List<Filter> FILTERS =
+      List.of(
+          Filter.tags("user:0"),
+          Filter.types("Noted"),
+          Filter.sourceType("Person"),
+          Filter.streamType("Notes"),
+          Filter.anyEvent().except("Noted"),
+          Filter.anyEvent().under("person-1"),
+          Filter.tags("user:1").under("person-"));
+
   private Checks() {}
 
   /** Every way of reading a log returns exactly its live events. */
@@ -42,13 +53,23 @@ final class Checks {
                         .stream()
                         .map(Written::position),
                     log.timers.changes.stream()
-                        .filter(log.timers.erased::contains)
+                        .filter(
+                            one ->
+                                log.timers.erased.contains(one)
+                                    && !log.timers.expired.contains(one))
                         .map(Change::position),
                     log.shares.changes.stream()
                         .filter(log.shares.erased::contains)
                         .map(ExpectedShares.Change::position))
                 .sorted()
                 .toList());
+    assertThat(
+            all.stream()
+                .filter(event -> TimerRecords.TYPES.contains(event.type()))
+                .map(Event::position))
+        .as("timer records of %s", log.name)
+        .containsExactlyElementsOf(
+            log.timers.changes.stream().filter(log.timers::isLive).map(Change::position).toList());
     try (Paged<PendingTimer> pending = client.listTimers()) {
       assertThat(pending.stream().map(timer -> timer.position() + " " + timer.event().id()))
           .as("pending timers of %s", log.name)
@@ -61,11 +82,20 @@ final class Checks {
         .as("shares of %s", log.name)
         .containsExactlyInAnyOrderElementsOf(
             log.shares.current().stream().map(ExpectedShares.Change::share).toList());
-    Filter tagged = Filter.tags("user:0");
-    assertThat(World.read(client, ReadOptions.builder().filter(tagged)))
-        .as("tagged events of %s", log.name)
-        .filteredOn(World::isOfApplication)
-        .isEqualTo(live.stream().filter(tagged::matches).toList());
+    boolean hasGaps =
+        World.SOURCES.stream()
+            .flatMap(source -> World.read(client, ReadOptions.builder().source(source)).stream())
+            .anyMatch(Event::isMissing);
+    for (Filter filter : FILTERS) {
+      for (ReadOptions.Builder read :
+          List.of(ReadOptions.builder(), ReadOptions.builder().tellErasures())) {
+        assertThat(World.read(client, read.filter(filter)))
+            .as("events of %s in %s", filter, log.name)
+            .allMatch(event -> hasGaps || !event.isMissing())
+            .filteredOn(World::isOfApplication)
+            .isEqualTo(live.stream().filter(filter::matches).toList());
+      }
+    }
     for (String source : World.SOURCES) {
       source(
           client,

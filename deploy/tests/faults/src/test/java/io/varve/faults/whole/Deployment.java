@@ -1,7 +1,9 @@
 package io.varve.faults.whole;
 
+import io.varve.proto.v1.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -28,4 +30,9 @@ interface Deployment {
 
   /** Causes a fault and ends it. Clients may be calling meanwhile. */
   void disturb(SplittableRandom random);
+
+  /** Applies a rule once, as if it were this time. Returns false if the nodes cannot. */
+  default boolean expireAt(Instant time, String log, Rule rule) {
+    return false;
+  }
 }

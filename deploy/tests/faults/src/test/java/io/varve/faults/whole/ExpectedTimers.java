@@ -23,27 +23,51 @@ final class ExpectedTimers {
 
   final List<Change> changes = new ArrayList<>();
   final Set<Change> erased = new HashSet<>();
+  final Set<Change> expired = new HashSet<>();
 
   void copyFrom(ExpectedTimers other) {
     changes.addAll(other.changes);
     erased.addAll(other.erased);
+    expired.addAll(other.expired);
+  }
+
+  boolean isLive(Change change) {
+    return !erased.contains(change) && !expired.contains(change);
+  }
+
+  /** The record from which a record's age counts; empty for a pending timer. */
+  Optional<Change> endOf(Change change) {
+    return change.event.isEmpty() || erased.contains(change)
+        ? Optional.of(change)
+        : changes.stream().filter(change::isOrPrecedes).skip(1).findFirst();
   }
 
   List<Change> pending() {
     return changes.stream()
-        .filter(one -> one.event.isPresent() && !erased.contains(one))
+        .filter(one -> one.event.isPresent() && isLive(one))
         .filter(one -> changes.stream().filter(one::isOrPrecedes).count() == 1)
         .toList();
   }
 
   /**
-   * Erases the selected records and their timers' earlier ones, and returns those that were left.
+   * Erases the selected records with their timers' earlier and finishing ones, and returns those
+   * that were left.
    */
   List<Change> erase(Predicate<Change> selected) {
-    List<Change> newest = changes.stream().filter(selected).toList();
+    List<Change> newest =
+        changes.stream()
+            .filter(selected.and(this::isLive))
+            .map(
+                one ->
+                    changes.stream()
+                        .filter(one::isOrPrecedes)
+                        .skip(1)
+                        .takeWhile(later -> later.event.isEmpty())
+                        .reduce(one, (earlier, later) -> later))
+            .toList();
     List<Change> covered =
         changes.stream()
-            .filter(one -> !erased.contains(one) && newest.stream().anyMatch(one::isOrPrecedes))
+            .filter(one -> isLive(one) && newest.stream().anyMatch(one::isOrPrecedes))
             .toList();
     erased.addAll(covered);
     return covered;

@@ -2,9 +2,17 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.cluster.ClusterNode;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.read.ReadLimits;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Rule;
+import io.varve.statemachine.expiry.ExpiryPass;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -70,6 +78,19 @@ final class InProcessNodes implements Deployment, AutoCloseable {
       cluster.stop(id);
       start();
     }
+  }
+
+  @Override
+  public boolean expireAt(Instant time, String log, Rule rule) {
+    ClusterNode node = cluster.node(cluster.awaitLeader());
+    LeaderContext leader = new LeaderContext(node, node.reader(), node.logs(), node.clock());
+    leader.catchUp();
+    ExpiryPass pass = new ExpiryPass(leader.log(log), List.of(rule), time, () -> {});
+    for (List<Stretch> due = pass.next(); !due.isEmpty(); due = pass.next()) {
+      leader.replicate(
+          Command.newBuilder().setExpire(Expire.newBuilder().setLog(log).addAllStretches(due)));
+    }
+    return true;
   }
 
   @Override

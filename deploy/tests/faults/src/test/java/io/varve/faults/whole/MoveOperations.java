@@ -71,6 +71,8 @@ final class MoveOperations {
       home.destroyed.addAll(away.destroyed);
       backups.backUp();
       InterceptedCalls.repeatWhileKilled(faulty(away, home, log)::finish);
+      // Otherwise a restore would take the move for unfinished.
+      backups.backUp();
       log.written.forEach(event -> away.destroyed.add(event.marker()));
       new RemovalOperations(away).purge();
     }

@@ -40,6 +40,7 @@ final class RandomHistory {
     add(6, "set a timer", true, timers::set);
     add(2, "cancel a timer", true, timers::cancel);
     add(4, "fire a timer", true, timers::fire);
+    add(3, "expire timer records", false, timers::expire);
     ShareOperations shares = new ShareOperations(world);
     add(12, "change shares", true, shares::change);
     add(2, "erase shares", true, shares::erase);

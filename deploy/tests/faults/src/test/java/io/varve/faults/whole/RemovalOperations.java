@@ -92,10 +92,7 @@ final class RemovalOperations {
             .map(one -> one.position() - 1)
             .toList();
     List<Change> timers =
-        log.timers.erase(
-            one ->
-                !log.timers.erased.contains(one)
-                    && (selectedTimers.test(one) || beforeFired.contains(one.position())));
+        log.timers.erase(one -> selectedTimers.test(one) || beforeFired.contains(one.position()));
     world.unrecorded.erasedTimers.addAll(timers);
     // An earlier timer's fired event is not erased with its records.
     timers.stream()

@@ -9,9 +9,11 @@ import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.faults.whole.ExpectedLog.Written;
 import io.varve.faults.whole.ExpectedTimers.Change;
+import io.varve.proto.v1.Rule;
 import io.varve.testing.ByteSearch;
 import io.varve.testing.Eventually;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +56,25 @@ final class TimerOperations {
             timer.name(),
             Optional.empty()));
     log.written.add(new Written(fired.position(), fired.recorded(), event, request));
+  }
+
+  /** Applies the housekeeping rule at the moment when a random record reaches its age. */
+  void expire(ExpectedLog log) {
+    if (log.timers.changes.isEmpty()) {
+      return;
+    }
+    Instant old = world.pick(log.timers.changes).recorded();
+    Duration age = Duration.ofDays(30);
+    Rule.Builder rule = Rule.newBuilder().setPrefix("_varve/timers/");
+    rule.getMaxAgeBuilder().setSeconds(age.toSeconds());
+    if (world.nodes.expireAt(old.plus(age), log.name, rule.build())) {
+      log.timers.changes.stream()
+          .filter(
+              change ->
+                  log.timers.endOf(change).filter(end -> !end.recorded().isAfter(old)).isPresent())
+          .forEach(log.timers.expired::add);
+      world.note("  expired", log.timers.expired.stream().map(Change::position).sorted().toList());
+    }
   }
 
   private AppendRequest apply(ExpectedLog log, Timer timer) {

@@ -39,7 +39,7 @@ class WholeSystemUnderFaultsTest {
 
     assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 2, 100))
         .cause()
-        .hasMessageFindingMatch("\\[(tagged )?events of ");
+        .hasMessageFindingMatch("\\[events of ");
   }
 
   @Test

@@ -313,6 +313,8 @@ final class WriteOperations {
               .id(marker)
               .data('"' + marker + '"')
               .key(world.pick(List.of("", "a", "b")))
+              .sourceType(world.pick(List.of("", "Person")))
+              .streamType(world.pick(List.of("", "Notes")))
               .tag("user:" + world.random.nextInt(5))
               .build());
     }
