@@ -502,11 +502,13 @@ public final class GroupConsumer implements AutoCloseable {
       }
       TypedHandlers.Builder<Delivered> handlers = TypedHandlers.builder(codec);
       typed.forEach(one -> one.accept(handlers));
+      TypedHandlers<Delivered> forIntents = handlers.build();
       if (defers) {
         handlers.deferUnknownTypes();
       }
       GroupConsumer consumer =
-          new GroupConsumer(this, new HandlerDispatch(handlers.build(), onMissing, onErased));
+          new GroupConsumer(
+              this, new HandlerDispatch(handlers.build(), forIntents, onMissing, onErased));
       consumer.startHandlers(concurrency);
       consumer.reader.start();
       return consumer;

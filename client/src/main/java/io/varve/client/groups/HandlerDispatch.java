@@ -3,13 +3,20 @@ package io.varve.client.groups;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.projections.TypedHandlers;
+import io.varve.sources.Intents;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Dispatches an event to its handler. Immutable. */
+/**
+ * Dispatches an event to its handler. Immutable.
+ *
+ * @param forIntents like {@code typed}, but never deferring, which would skip intents as system
+ *     events
+ */
 record HandlerDispatch(
     TypedHandlers<Delivered> typed,
+    TypedHandlers<Delivered> forIntents,
     Optional<GroupConsumer.RawHandler> onMissing,
     Optional<GroupConsumer.Handler<ErasureNotice>> onErased)
     implements GroupConsumer.RawHandler {
@@ -31,7 +38,7 @@ record HandlerDispatch(
             event.source(),
             event.data().toUtf8());
       }
-      typed.handle(event, delivered);
+      (Intents.areIn(event.source()) ? forIntents : typed).handle(event, delivered);
     }
   }
 }

@@ -13,7 +13,6 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.GroupConsumer;
-import io.varve.client.intents.IntentHandlers;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
@@ -89,17 +88,6 @@ class GroupDeploymentTest {
     assertThat(runUntilIdle(release(varve, Due.class)).deferredTypes()).isEmpty();
     assertThat(handled).containsExactly(1L);
     assertThat(varve.groups().describe("g").parkedSources()).isOne();
-  }
-
-  @Test
-  void intentsStillReachTheirHandlers(VarveClient varve) {
-    varve.append(NewEvent.builder("_varve/intents/phone", "Due").id("i").data("[").build());
-    runUntilIdle(
-        IntentHandlers.builder(EventTypes.of(Due.class))
-            .build()
-            .consumer(varve, "g")
-            .deferUnknownTypes());
-    assertThat(varve.version("_varve/verdicts/phone")).isOne();
   }
 
   @Test

@@ -68,6 +68,16 @@ public final class GroupImages {
         .toList();
   }
 
+  /** Whether a group's progress in a log has former filters, which older releases would ignore. */
+  public static boolean hasFormerFilters(LogReader defaultLog, LogCatalog logs, String log) {
+    return GroupRecords.of(defaultLog, logs).stream()
+        .flatMap(
+            records ->
+                groups(records, log, log)
+                    .map(group -> records.progress(GroupRecords.progressPrefix(group) + log)))
+        .anyMatch(progress -> progress.filters().getFormerCount() > 0);
+  }
+
   private static Stream<Group> groups(GroupRecords records, String log, String as) {
     return Stream.concat(records.ofLog(log), records.ofPrefixesOf(log))
         .filter(group -> as.startsWith(group.getName().getLogPrefix()));

@@ -145,6 +145,8 @@ public final class MoveStatus {
           .setTimersPaused(leader.readable(name).filter(LogReader::timersPaused).isPresent())
           .setHasTimers(leader.readable(name).flatMap(LogReader::timerState).isPresent())
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
+          .setHasFormerFilters(
+              GroupImages.hasFormerFilters(leader.defaultLog(), leader.logs(), name))
           .addAllPrefixSchemas(schemas.inherited(name));
       if (log.filter(CatalogEntry::isReadable).isPresent()) {
         addLinks(name, response.getContextBuilder());

@@ -61,9 +61,14 @@ class FilterChangesTest extends CoordinatorFixture {
     appendTypes("", "C");
 
     assertThat(describe().getGroup().hasFilter()).isFalse();
+    assertThat(hasFormerFilters()).isTrue();
     assertThat(describe().getParkedEvents()).isEqualTo(4);
     assertThat(resumeOnNewLeader()).containsExactly("A1", "A3", "B5", "C6");
-    assertThat(image("default").getProgress().getFilters().getFormerList()).isEmpty();
+    assertThat(hasFormerFilters()).isFalse();
+  }
+
+  private boolean hasFormerFilters() {
+    return GroupImages.hasFormerFilters(world.core.reader(), world.core.logs(), "default");
   }
 
   @Test

@@ -72,6 +72,9 @@ final class ExactCopy {
     if (store.logs().reader(log).timersPaused()) {
       cluster.requireLevel(Capability.PAUSED_TIMERS);
     }
+    if (GroupImages.hasFormerFilters(store.reader(), store.logs(), from)) {
+      cluster.requireLevel(Capability.GROUP_FILTERS);
+    }
     if (!from.equals(as)) {
       store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));
     }

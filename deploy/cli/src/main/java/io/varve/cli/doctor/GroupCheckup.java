@@ -26,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds consumer groups that are stalled or have parked sources. Findings go into support bundles,
- * so they name no sources and no handler errors.
+ * Finds consumer groups that are stalled or have parked or deferred sources. Findings go into
+ * support bundles, so they name no sources and no handler errors.
  */
 final class GroupCheckup {
   private static final String CHECK = "groups";
@@ -101,7 +101,7 @@ final class GroupCheckup {
 
   private static Optional<Finding> judge(GroupStatus status) {
     if (status.parkedSources() == 0) {
-      return Optional.empty();
+      return judgeDeferred(status);
     }
     Group group = status.group();
     String seen =
@@ -125,6 +125,21 @@ final class GroupCheckup {
                 todo));
   }
 
+  private static Optional<Finding> judgeDeferred(GroupStatus status) {
+    // Only a deferral lists a source without an attempt.
+    if (status.failing().stream().allMatch(source -> source.attempts() > 0)) {
+      return Optional.empty();
+    }
+    Group group = status.group();
+    return Optional.of(
+        Finding.warning(
+            CHECK,
+            "",
+            "%s of %s has deferred events".formatted(group.name(), GroupText.logs(group)),
+            "start a consumer that knows the types that '%s' shows; docs/groups.md#rolling-deployments"
+                .formatted(GroupText.describeCommand(group))));
+  }
+
   private static List<Finding> summarize(
       List<Finding> found, List<String> unchecked, String total) {
     List<Finding> findings =
@@ -133,7 +148,8 @@ final class GroupCheckup {
             .limit(MAX_NAMED)
             .collect(Collectors.toCollection(ArrayList::new));
     if (found.size() > MAX_NAMED) {
-      String seen = Counts.of(found.size() - MAX_NAMED, "more group") + " with parked sources";
+      String seen =
+          Counts.of(found.size() - MAX_NAMED, "more group") + " with parked or deferred sources";
       findings.add(Finding.warning(CHECK, "", seen, METRICS));
     }
     if (!unchecked.isEmpty()) {

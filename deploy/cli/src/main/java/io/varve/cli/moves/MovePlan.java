@@ -44,6 +44,9 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
     } else if (from.getContext().getHasTimers()) {
       target.requireLevel(Capability.TIMERS);
     }
+    if (from.getContext().getHasFormerFilters()) {
+      target.requireLevel(Capability.GROUP_FILTERS);
+    }
     List<String> risks = new ArrayList<>();
     if (to.getMove().getState() != MoveState.MOVE_STATE_ARRIVING) {
       target.lackOfSpace(log.getBytes()).ifPresent(risks::add);

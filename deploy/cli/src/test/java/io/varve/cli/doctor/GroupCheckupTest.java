@@ -52,7 +52,7 @@ class GroupCheckupTest {
         .startsWith(
             "PROBLEM g29 of t-* has 2 parked sources and is stalled in 1 log",
             "WARNING g0 of t-* has 2 parked sources")
-        .endsWith("WARNING 10 more groups with parked sources");
+        .endsWith("WARNING 10 more groups with parked or deferred sources");
   }
 
   @Test
@@ -65,5 +65,26 @@ class GroupCheckupTest {
     } finally {
       never.cancel(false);
     }
+  }
+
+  @Test
+  void deferredEventsAreAWarning() throws InterruptedException {
+    GroupStatus deferring =
+        new GroupStatus(
+            GROUPS.get(0),
+            1,
+            false,
+            Optional.empty(),
+            OptionalLong.empty(),
+            List.of(),
+            0,
+            0,
+            List.of(),
+            List.of(),
+            1,
+            List.of(new GroupStatus.Failing("t-a", "s", 1, 1, 0, "deferred: unknown")));
+    assertThat(GroupCheckup.of(GROUPS.subList(0, 1), group -> deferring, Eventually.TIMEOUT))
+        .extracting(Finding::seen)
+        .containsExactly("g0 of t-* has deferred events");
   }
 }
