@@ -39,6 +39,7 @@ import io.varve.proto.v1.GetAppendRequest;
 import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
+import io.varve.proto.v1.Group;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.Join;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -642,22 +643,19 @@ class FieldLimitsTest {
     GroupName group = GroupName.newBuilder().setName("g").build();
     Join join = Join.newBuilder().setGroup(group).build();
     Answer answer = Answer.newBuilder().setVerdict(Verdict.VERDICT_ACKNOWLEDGE).build();
+    Group.Builder definition = Group.newBuilder().setName(group);
+    if (path.size() > 2 && path.get(1).getName().equals("filter")) {
+      definition
+          .setFilter(filter(path.subList(1, path.size())))
+          .getNameBuilder()
+          .setName("g" + named(path).hashCode());
+    }
     if (empty instanceof CreateGroupRequest) {
-      CreateGroupRequest.Builder create = CreateGroupRequest.newBuilder();
-      create.getGroupBuilder().setName(group);
-      if (path.size() > 2 && path.get(1).getName().equals("filter")) {
-        create
-            .getGroupBuilder()
-            .setFilter(filter(path.subList(1, path.size())))
-            .getNameBuilder()
-            .setName("g" + named(path).hashCode());
-      }
-      return create.build();
+      return CreateGroupRequest.newBuilder().setGroup(definition).build();
     }
     if (empty instanceof UpdateGroupRequest) {
-      UpdateGroupRequest.Builder update = UpdateGroupRequest.newBuilder();
-      update.getGroupBuilder().setName(group).getBackoffBuilder().setSeconds(1);
-      return update.build();
+      definition.getBackoffBuilder().setSeconds(1);
+      return UpdateGroupRequest.newBuilder().setGroup(definition).build();
     }
     if (named(path).contains("claims[")) {
       join =
@@ -751,9 +749,10 @@ class FieldLimitsTest {
   private static List<List<FieldDescriptor>> fields(MethodDescriptor<?, ?> method) {
     List<List<FieldDescriptor>> found = new ArrayList<>();
     walk(Rpcs.request(method).getDescriptorForType(), List.of(), found);
-    // These calls refuse the field whatever its value.
-    String refused = Map.of("Fetch", "join.claims").get(method.getBareMethodName());
-    found.removeIf(path -> refused != null && named(path).startsWith(refused));
+    // Fetch refuses claims whatever their value.
+    found.removeIf(
+        path ->
+            "Fetch".equals(method.getBareMethodName()) && named(path).startsWith("join.claims"));
     return found;
   }
 
