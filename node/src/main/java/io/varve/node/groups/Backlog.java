@@ -16,6 +16,7 @@ import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredGroups;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class Backlog {
   }
 
   private void add(String logName, LogReader log) {
-    GroupRecords.Stored progress = records.progress(GroupRecords.progressPrefix(group) + logName);
+    GroupRecords.Stored progress = records.progress(StoredGroups.progressPrefix(group) + logName);
     GroupEvents events = new GroupEvents(group, progress.filters(), log);
     Map<String, ParkedSource.Builder> parked = new LinkedHashMap<>();
     counts.setCheckpoint(events.log().head());

@@ -7,6 +7,7 @@ import io.varve.proto.v1.Group;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredGroups;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class BlockedNotices {
             group ->
                 blocks(
                     group,
-                    records.progress(GroupRecords.progressPrefix(group) + name),
+                    records.progress(StoredGroups.progressPrefix(group) + name),
                     log.get(),
                     erased))
         .map(group -> group.getName().getName())

@@ -8,6 +8,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredGroups;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,7 +26,7 @@ final class FilterChanges {
 
   /** Builds the record that retires a filter in a log; empty if the group has no progress there. */
   static Optional<NewEvent> retire(Group previous, String log, GroupRecords records) {
-    String source = GroupRecords.progressPrefix(previous) + log;
+    String source = StoredGroups.progressPrefix(previous) + log;
     GroupRecords.Stored stored = records.progress(source);
     Optional<LogReader> reader = records.log(log);
     if (stored.scanned() == 0 || reader.isEmpty()) {

@@ -27,6 +27,7 @@ import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +143,7 @@ final class GroupChanges {
                   response.putFilterAppliesAfter(
                       log,
                       records
-                          .progress(GroupRecords.progressPrefix(group) + log)
+                          .progress(StoredGroups.progressPrefix(group) + log)
                           .filters()
                           .getCurrentAfter()));
     }
@@ -207,7 +208,7 @@ final class GroupChanges {
     GroupRecords records = coordinator.journal().records();
     List<NewEvent> events = new ArrayList<>();
     for (String name : records.logs(reach).toList()) {
-      String source = GroupRecords.progressPrefix(group) + name;
+      String source = StoredGroups.progressPrefix(group) + name;
       long position = records.log(name).map(log -> position(log, start)).orElse(0L);
       if (position > 0 || records.own().version(source) > 0) {
         events.add(
@@ -315,7 +316,7 @@ final class GroupChanges {
     GroupRecords records = coordinator.journal().records();
     Stream.concat(
             Stream.of(group.getId()),
-            records.sources(GroupRecords.progressPrefix(group)).map(records::markId))
+            records.sources(StoredGroups.progressPrefix(group)).map(records::markId))
         .filter(id -> !id.isEmpty())
         .distinct()
         .forEach(
@@ -339,7 +340,7 @@ final class GroupChanges {
   private void deleteProgress(Group group) {
     GroupRecords records = coordinator.journal().records();
     records
-        .sources(GroupRecords.progressPrefix(group))
+        .sources(StoredGroups.progressPrefix(group))
         .forEach(source -> records.remove(source, leader::replicate));
   }
 
@@ -360,7 +361,7 @@ final class GroupChanges {
     records
         .ofPrefixesOf(log)
         .forEach(
-            group -> records.remove(GroupRecords.progressPrefix(group) + log, leader::replicate));
+            group -> records.remove(StoredGroups.progressPrefix(group) + log, leader::replicate));
   }
 
   private static ErrorException precondition(String why) {

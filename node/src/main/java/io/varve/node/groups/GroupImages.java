@@ -6,10 +6,10 @@ import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Group;
-import io.varve.proto.v1.Reaction;
 import io.varve.sources.GroupFilters;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredGroups;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,30 +51,13 @@ public final class GroupImages {
         .toList();
   }
 
-  /** The name of the group that has set a mark; none if it is deleted or in another cluster. */
-  public static List<String> namesOfMark(LogReader defaultLog, LogCatalog logs, Reaction mark) {
-    String log = mark.getLog();
-    return GroupRecords.of(defaultLog, logs).stream()
-        .flatMap(
-            records ->
-                groups(records, log, log)
-                    .filter(
-                        group ->
-                            mark.getGroupId().equals(group.getId())
-                                || mark.getGroupId()
-                                    .equals(
-                                        records.markId(GroupRecords.progressPrefix(group) + log))))
-        .map(group -> group.getName().getName())
-        .toList();
-  }
-
   /** Whether a group's progress in a log has former filters, which older releases would ignore. */
   public static boolean hasFormerFilters(LogReader defaultLog, LogCatalog logs, String log) {
     return GroupRecords.of(defaultLog, logs).stream()
         .flatMap(
             records ->
                 groups(records, log, log)
-                    .map(group -> records.progress(GroupRecords.progressPrefix(group) + log)))
+                    .map(group -> records.progress(StoredGroups.progressPrefix(group) + log)))
         .anyMatch(progress -> progress.filters().getFormerCount() > 0);
   }
 
@@ -107,7 +90,7 @@ public final class GroupImages {
   }
 
   private static ImageGroup image(GroupRecords records, Group group, String log, String as) {
-    GroupRecords.Stored stored = records.progress(GroupRecords.progressPrefix(group) + log);
+    GroupRecords.Stored stored = records.progress(StoredGroups.progressPrefix(group) + log);
     ByteString markId = log.equals(as) ? stored.markId(group) : idInCopy(stored.markId(group), as);
     ImageGroup.Builder image =
         ImageGroup.newBuilder().setGroup(group).setDeliveryNumber(records.reservedNumbers());

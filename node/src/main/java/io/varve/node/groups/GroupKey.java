@@ -5,6 +5,7 @@ import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.GroupName;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.StoredGroups;
 
 /**
  * Names a group within the cluster.
@@ -33,7 +34,7 @@ record GroupKey(String logs, boolean isPrefix, String name) {
 
   /** The key prefix shared by all groups of the same logs. */
   String storedPrefix() {
-    return logs + (isPrefix ? "* " : " ");
+    return StoredGroups.keyPrefix(logs, isPrefix);
   }
 
   String stored() {

@@ -8,6 +8,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.GroupFilters;
+import io.varve.statemachine.StoredGroups;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,7 +55,7 @@ record GroupMoves(Coordinator coordinator, GroupChanges changes) {
     changes.createGroupsLog();
     coordinator.journal().skipNumbersUpTo(image.getDeliveryNumber());
     NewEvent progress =
-        GroupRecords.progressed(GroupRecords.progressPrefix(here.get()) + log, arrived);
+        GroupRecords.progressed(StoredGroups.progressPrefix(here.get()) + log, arrived);
     return key.isPrefix() ? List.of(progress) : List.of(progress, GroupRecords.defined(group));
   }
 }

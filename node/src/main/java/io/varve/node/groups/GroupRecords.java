@@ -1,5 +1,8 @@
 package io.varve.node.groups;
 
+import static io.varve.statemachine.StoredGroups.DEFINITIONS;
+import static io.varve.statemachine.StoredGroups.PROGRESS;
+
 import com.google.protobuf.ByteString;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.SystemRecords;
@@ -21,13 +24,12 @@ import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredGroups;
 import io.varve.statemachine.expiry.ExpiryPass;
 import io.varve.statemachine.store.write.ExpireOperation;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,14 +45,8 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class GroupRecords {
-  /** Keyed by {@link GroupKey#stored}. */
-  static final String DEFINITIONS = "groups";
-
   /** Each event reserves delivery numbers. The source's version fences earlier writers. */
   static final String NUMBERS = "numbers";
-
-  /** Followed by a group's id, a slash and a log's name. */
-  static final String PROGRESS = "progress/";
 
   /** At least one in this many consecutive progress records is a full state, not a delta. */
   static final int WHOLE_EVERY = 64;
@@ -175,11 +171,8 @@ public final class GroupRecords {
     return entry(log).filter(CatalogEntry::isSealed).isPresent();
   }
 
-  /** See {@code GroupProgress.mark_id}; empty if there is none, or the progress was removed. */
   ByteString markId(String progressSource) {
-    return own.event(own.newest(progressSource).lastPosition()) instanceof StoredEvent newest
-        ? PROGRESSES.decode(newest).orElseThrow().getMarkId()
-        : ByteString.EMPTY;
+    return StoredGroups.markId(own, progressSource);
   }
 
   /** Lists the names of the selected logs, fetching them in pages. */
@@ -260,17 +253,13 @@ public final class GroupRecords {
 
   /** Removes the progress of deleted groups and of dropped logs. */
   void removeOrphans(Consumer<Command.Builder> apply) {
-    Set<String> alive = all("").map(GroupRecords::progressPrefix).collect(Collectors.toSet());
+    Set<String> alive = all("").map(StoredGroups::progressPrefix).collect(Collectors.toSet());
     sources(PROGRESS)
         .filter(
             source ->
                 !alive.contains(source.substring(0, source.lastIndexOf('/') + 1))
                     || entry(logOf(source)).filter(CatalogEntry::hasRows).isEmpty())
         .forEach(source -> remove(source, apply));
-  }
-
-  static String progressPrefix(Group group) {
-    return PROGRESS + HexFormat.of().formatHex(group.getId().toByteArray()) + "/";
   }
 
   static String logOf(String progressSource) {

@@ -13,6 +13,7 @@ import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredGroups;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -103,7 +104,7 @@ final class Lane {
 
   Lane(Group group, String logName, LogReader log, GroupRecords stored) {
     this.logName = logName;
-    this.recordSource = GroupRecords.progressPrefix(group) + logName;
+    this.recordSource = StoredGroups.progressPrefix(group) + logName;
     this.logIdentity = log.logIdentity();
     this.maxBehind = group.getMaxBehind();
     GroupRecords.Stored progress = stored.progress(recordSource);

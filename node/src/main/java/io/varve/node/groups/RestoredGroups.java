@@ -8,6 +8,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredGroups;
 import io.varve.statemachine.core.StoreCore;
 import java.time.Instant;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class RestoredGroups {
         .ifPresent(
             records ->
                 records
-                    .sources(GroupRecords.PROGRESS)
+                    .sources(StoredGroups.PROGRESS)
                     .filter(source -> !records.own().kept(source, 1, 1).isEmpty())
                     .flatMap(source -> cutBack(records, source, heads).stream())
                     .forEach(

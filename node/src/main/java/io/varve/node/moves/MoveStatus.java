@@ -23,6 +23,7 @@ import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogImage;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredGroups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -168,7 +169,7 @@ public final class MoveStatus {
             && linked.size() < MAX_LINKED
             && logs.find(mark.getLog()).filter(CatalogEntry::dropped).isEmpty()) {
           linked.add(heldHere ? mark.getLog() : holder.name());
-          groups.addAll(GroupImages.namesOfMark(leader.defaultLog(), logs, mark));
+          StoredGroups.of(mark, logs).ifPresent(group -> groups.add(group.getName().getName()));
         }
       }
     }

@@ -19,6 +19,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.Verdict;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.StoredGroups;
 import io.varve.testing.GroupChecker;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -193,7 +194,7 @@ final class GroupSchedule {
   private List<AppendOutcome> applyWithBug(Command.Builder command) {
     NewEvent.Builder event =
         command.getAppendBatchBuilder().getAppendsBuilder(0).getEventsBuilder(0);
-    if (!event.getSource().startsWith(GroupRecords.PROGRESS)) {
+    if (!event.getSource().startsWith(StoredGroups.PROGRESS)) {
       return world.apply(command);
     }
     try {

@@ -11,6 +11,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.Intents;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.StoredGroups;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -142,7 +143,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
         .commit(
             List.of(
                 GroupRecords.progressed(
-                    GroupRecords.progressPrefix(describe().getGroup()) + "default", full.build())));
+                    StoredGroups.progressPrefix(describe().getGroup()) + "default", full.build())));
     refuseAll(join(9, 1));
 
     assertThat(node.changes.skip(whole(), "a", 2).getUpToVersion()).isOne();
