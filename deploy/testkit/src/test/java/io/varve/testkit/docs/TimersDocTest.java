@@ -140,6 +140,7 @@ class TimersDocTest {
     return GroupConsumer.builder(varve, "saga")
         .createIfMissing(GroupSettings.defaults())
         .eventTypes(TYPES)
+        .deferUnknownTypes()
         .on(
             PaymentTimedOut.class,
             (timeout, it) -> it.execute(commands, new ReleaseStock(sourceOf(it))))

@@ -1,0 +1,195 @@
+package io.varve.testkit.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStart;
+import io.varve.client.GroupUpdate;
+import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.EventType;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.NewerEventException;
+import io.varve.testing.Eventually;
+import io.varve.testing.SnippetPage;
+import io.varve.testkit.AwaitGroup;
+import io.varve.testkit.VarveTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/** Follows {@code docs/changing-a-service.md}. A release is represented by its event types. */
+@VarveTest(freshLogPerTest = true)
+@SuppressWarnings("try") // Consumers work while their block runs.
+class ChangingAServiceDocTest {
+  private static final String ACCOUNT = "account/1";
+
+  interface Fee {
+    long cents();
+  }
+
+  @EventType
+  record FeeCharged(long cents) implements Fee {}
+
+  @EventType
+  record FeeRefunded(long cents) {}
+
+  @EventType
+  record BonusGranted() {}
+
+  @EventType(value = "FeeCharged", formerly = "FeeBilled")
+  record BeforeRename(long cents) implements Fee {}
+
+  @EventType(value = "FeeBilled", formerly = "FeeCharged")
+  record AfterRename(long cents) implements Fee {}
+
+  @EventType(value = "FeeCharged", generation = 2)
+  record Reshaped(long cents, String currency) implements Fee {}
+
+  private static final EventTypes TYPES = EventTypes.of(FeeCharged.class, FeeRefunded.class);
+  private static final Aggregate<Long> FEES =
+      Aggregate.of(
+          0L,
+          (sum, event) ->
+              event instanceof FeeRefunded refund
+                  ? sum - refund.cents()
+                  : sum + ((Fee) event).cents());
+
+  private final List<String> mailed = new CopyOnWriteArrayList<>();
+
+  @Test
+  void pageShowsTheseSnippets() throws IOException {
+    SnippetPage.assertShows(
+        Path.of("../../docs/changing-a-service.md"),
+        Path.of("src/test/java/io/varve/testkit/docs/ChangingAServiceDocTest.java"));
+  }
+
+  private GroupConsumer.Builder mailer(VarveClient varve, EventTypes types) {
+    // snippet: defer
+    GroupConsumer.Builder mailer =
+        GroupConsumer.builder(varve, "mailer")
+            .createIfMissing(
+                GroupSettings.defaults().withFilter(Filter.anyEvent().under("account/")))
+            .eventTypes(types)
+            .deferUnknownTypes();
+    // end
+    return mailer.otherwise(it -> mailed.add(it.event().type()));
+  }
+
+  private void drain(VarveClient varve, EventTypes types) {
+    try (GroupConsumer consumer = mailer(varve, types).start()) {
+      AwaitGroup.done(varve, "mailer");
+    }
+  }
+
+  private static Aggregates<Long> accounts(VarveClient varve, EventTypes types) {
+    return Aggregates.builder(varve, types, FEES).deferUnknownTypes().build();
+  }
+
+  private static long append(VarveClient varve, String source, Object event) {
+    return varve
+        .append(EventCodec.json(EventTypes.none()).encode(source, event).build())
+        .orThrow()
+        .lastPosition();
+  }
+
+  @Test
+  void addedTypeWaitsForTheNewRelease(VarveClient varve) {
+    append(varve, ACCOUNT, new BonusGranted());
+    try (GroupConsumer old = mailer(varve, TYPES).start()) {
+      Eventually.holds(() -> old.deferredTypes().contains("BonusGranted"));
+      assertThat(mailed).isEmpty();
+      drain(varve, EventTypes.of(FeeCharged.class, BonusGranted.class));
+    }
+    assertThat(mailed).containsExactly("BonusGranted");
+  }
+
+  @Test
+  void bothStepsOfARenameReadEachOthersEvents(VarveClient varve) {
+    Aggregates<Long> first = accounts(varve, EventTypes.of(BeforeRename.class));
+    first.update(ACCOUNT, sum -> List.of(new BeforeRename(1)));
+    assertThat(accounts(varve, TYPES).load(ACCOUNT).state()).isOne();
+
+    accounts(varve, EventTypes.of(AfterRename.class))
+        .update(ACCOUNT, sum -> List.of(new AfterRename(2 * sum)));
+    assertThat(first.load(ACCOUNT).state()).isEqualTo(3);
+  }
+
+  @Test
+  void reshapedTypeAllowsRollbackUntilItIsWritten(VarveClient varve) {
+    Aggregates<Long> old = accounts(varve, TYPES);
+    Aggregates<Long> next =
+        accounts(
+            varve,
+            EventTypes.builder()
+                .upcast(FeeCharged.class, Reshaped.class, fee -> new Reshaped(fee.cents(), "EUR"))
+                .build());
+    next.update(ACCOUNT, sum -> List.of(new FeeCharged(1)));
+    assertThat(old.load(ACCOUNT).state()).isOne();
+
+    next.update(ACCOUNT, sum -> List.of(new Reshaped(2, "EUR")));
+    assertThat(next.load(ACCOUNT).state()).isEqualTo(3);
+    assertThatThrownBy(() -> old.load(ACCOUNT)).isInstanceOf(NewerEventException.class);
+  }
+
+  @Test
+  void widenedGroupRepeatsNothing(VarveClient varve) {
+    append(varve, ACCOUNT, new FeeCharged(1));
+    drain(varve, TYPES);
+    // snippet: widen
+    Filter wider = Filter.anyEvent().under("account/", "card/");
+    varve.groups().update("mailer", GroupUpdate.none().withFilter(wider));
+    // end
+    append(varve, "card/1", new FeeRefunded(1));
+    drain(varve, TYPES);
+    assertThat(mailed).containsExactly("FeeCharged", "FeeRefunded");
+  }
+
+  @Test
+  void rollbackIgnoresAnAbandonedType(VarveClient varve) {
+    append(varve, ACCOUNT, new BonusGranted());
+    append(varve, ACCOUNT, new FeeCharged(1));
+    // snippet: ignore
+    EventTypes types = EventTypes.of(FeeCharged.class, FeeRefunded.class).ignoring("BonusGranted");
+    // end
+    drain(varve, types);
+    assertThat(mailed).containsExactly("FeeCharged");
+    assertThat(accounts(varve, types).load(ACCOUNT).state()).isOne();
+  }
+
+  @Test
+  void correctionCanBeRepeated(VarveClient varve) {
+    Aggregates<Long> accounts = accounts(varve, TYPES);
+    long fixedAt = append(varve, ACCOUNT, new FeeCharged(500));
+    append(varve, ACCOUNT, new FeeCharged(5));
+    for (int run = 0; run < 2; run++) {
+      // snippet: correct
+      GroupConsumer.builder(varve, "refund-fees")
+          .createIfMissing(
+              GroupSettings.defaults().withFilter(Filter.types("FeeCharged").under("account/")))
+          .eventTypes(TYPES)
+          .on(
+              FeeCharged.class,
+              (fee, it) -> {
+                if (it.event().position() <= fixedAt) {
+                  it.update(accounts, state -> List.of(new FeeRefunded(fee.cents())));
+                }
+              })
+          .untilIdle()
+          .start()
+          .done()
+          .join();
+      // end
+      varve.groups().rewind("refund-fees", GroupStart.first());
+    }
+    assertThat(accounts.load(ACCOUNT).state()).isEqualTo(5);
+    assertThat(accounts.loadAsOf(ACCOUNT, fixedAt).state()).isEqualTo(500);
+  }
+}
