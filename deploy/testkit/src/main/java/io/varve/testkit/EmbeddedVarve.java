@@ -185,8 +185,8 @@ public final class EmbeddedVarve implements AutoCloseable {
 
   /**
    * Moves the node's clock forward, and waits until the timers that are then due have fired, in all
-   * logs. It does not wait for their handlers, whose own timers start from the new time. The clock
-   * keeps running, and also decides recorded times and retention.
+   * logs where they are not paused. It does not wait for their handlers, whose own timers start
+   * from the new time. The clock keeps running, and also decides recorded times and retention.
    *
    * @throws IllegalArgumentException if the duration is negative
    * @throws IllegalStateException if the node is closed, or the timers do not fire within 60 s
@@ -210,6 +210,7 @@ public final class EmbeddedVarve implements AutoCloseable {
             Stream.concat(
                     Stream.of(node.cluster().reader()),
                     logs.list("", "", Integer.MAX_VALUE).stream().map(logs::reader))
+                .filter(log -> !log.timersPaused())
                 .flatMap(log -> log.timerState().stream())
                 .allMatch(timers -> timers.next().dueMicros() > micros));
   }

@@ -5,6 +5,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.Commands;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.example.orders.billing.BillingEvent;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -21,7 +22,7 @@ public class OrdersApplication {
   /** How events are written and read: as JSON, by their classes. */
   @Bean
   EventCodec codec() {
-    return EventCodec.json(EventTypes.of(StockEvent.class));
+    return EventCodec.json(EventTypes.of(StockEvent.class, BillingEvent.class));
   }
 
   /**

@@ -2,6 +2,8 @@ package io.varve.example.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.projections.ProjectionRunner;
+import io.varve.testkit.AwaitGroup;
 import io.varve.testkit.EmbeddedVarve;
 import java.io.IOException;
 import java.net.URI;
@@ -14,9 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -33,11 +36,8 @@ class OrdersApplicationTest {
   @DynamicPropertySource
   static void whereTheNodeIs(DynamicPropertyRegistry properties) {
     properties.add("varve.target", VARVE::target);
-  }
-
-  @AfterAll
-  static void stopTheNode() {
-    VARVE.close();
+    // After the context has closed, so that projections can release their leases.
+    SpringApplication.getShutdownHandlers().add(VARVE::close);
   }
 
   // end
@@ -97,6 +97,19 @@ class OrdersApplicationTest {
     // One that was overtaken too often is told to try again, so there may be fewer.
     assertThat(placed).isBetween(1L, 3L);
     assertThat(get("/products/tart/stock").body()).contains("\"quantity\":" + (3 - placed));
+  }
+
+  @Test
+  void billsANewSubscription(@Autowired ProjectionRunner<?> invoices) throws Exception {
+    String ada = "{\"email\": \"ada@example.com\", \"cents\": 900}";
+    assertThat(put("/subscriptions/s-1", ada).statusCode()).isEqualTo(201);
+    assertThat(put("/subscriptions/s-2", ada).statusCode()).isEqualTo(409);
+    assertThat(put("/subscriptions/s-2", "{\"cents\": 900}").statusCode()).isEqualTo(400);
+
+    AwaitGroup.done(VARVE.client(), "billing");
+    invoices.await(VARVE.client().head().position(), Duration.ofMinutes(1));
+    assertThat(get("/subscriptions/s-1/invoices").body())
+        .isEqualTo("[{\"number\":1,\"cents\":900}]");
   }
 
   private HttpResponse<String> get(String path) throws IOException, InterruptedException {

@@ -1,0 +1,57 @@
+package io.varve.example.orders.billing;
+
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.aggregates.UpdateResult;
+import io.varve.client.commands.CommandResult;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.EventSourceId;
+import io.varve.example.orders.billing.BillingEvent.Invoiced;
+import java.time.Clock;
+import java.util.List;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Subscriptions over HTTP. */
+@RestController
+record BillingController(
+    Commands commands, Aggregates<Subscription> subscriptions, JdbcTemplate sql, Clock clock) {
+  record SignUp(String email, long cents) {
+    SignUp {
+      if (email == null || !email.contains("@") || cents < 1) {
+        throw new IllegalArgumentException("a sign-up needs an email address and a positive price");
+      }
+    }
+  }
+
+  @PutMapping("/subscriptions/{id}")
+  ResponseEntity<Void> subscribe(@PathVariable String id, @RequestBody SignUp request) {
+    EventSourceId source = EventSourceId.of(Subscription.PREFIX + id);
+    var result =
+        commands.execute(new Subscribe(source, request.email(), request.cents(), clock.instant()));
+    return new ResponseEntity<>(
+        result instanceof CommandResult.Appended ? HttpStatus.CREATED : HttpStatus.CONFLICT);
+  }
+
+  @DeleteMapping("/subscriptions/{id}")
+  ResponseEntity<Void> cancel(@PathVariable String id) {
+    var result = subscriptions.update(Subscription.PREFIX + id, Subscription::cancel);
+    return new ResponseEntity<>(
+        result instanceof UpdateResult.Conflict ? HttpStatus.CONFLICT : HttpStatus.NO_CONTENT);
+  }
+
+  @GetMapping("/subscriptions/{id}/invoices")
+  List<Invoiced> invoices(@PathVariable String id) {
+    return sql.query(
+        "SELECT number, cents FROM invoice WHERE source = ? ORDER BY version",
+        new DataClassRowMapper<>(Invoiced.class),
+        Subscription.PREFIX + id);
+  }
+}

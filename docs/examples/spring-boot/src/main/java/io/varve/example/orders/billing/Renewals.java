@@ -1,0 +1,16 @@
+package io.varve.example.orders.billing;
+
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.groups.Delivered;
+import io.varve.example.orders.billing.BillingEvent.RenewalDue;
+import io.varve.spring.GroupHandler;
+import org.springframework.stereotype.Component;
+
+/** Bills each month once, in whichever instance receives the timer's event. */
+@Component
+record Renewals(Aggregates<Subscription> subscriptions) {
+  @GroupHandler("billing")
+  void renew(RenewalDue due, Delivered delivered) {
+    delivered.update(subscriptions, Subscription::renew);
+  }
+}
