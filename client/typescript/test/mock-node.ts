@@ -120,7 +120,7 @@ export class MockNode {
     });
     const storeGroup: grpc.handleUnaryCall<{ group: Group }, object> = ({ request: { group } }, answer) => {
       this.groups.push(group);
-      answer(null, { group, created: false });
+      answer(null, { group, created: false, widerFilter: false, filterAppliesAfter: {} });
     };
     server.addService(GroupServiceService, {
       consume: (call: ConsumeCall) => this.onConsume(call),

@@ -9,6 +9,7 @@ import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
+import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
@@ -339,7 +340,7 @@ class HandlerBeansTest {
             GroupProperties::enabled, GroupProperties::batchEvents, GroupProperties::concurrency)
         .containsExactly(false, 3, 4);
     Duration backoff = Duration.ofMinutes(5);
-    assertThat(bound.settings())
+    assertThat(bound.settings(EventTypes.none()))
         .isEqualTo(
             GroupSettings.defaults()
                 .withFilter(Filter.anyEvent().except("A"))
