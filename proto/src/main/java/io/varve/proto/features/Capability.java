@@ -39,7 +39,7 @@ public enum Capability {
   ERASURE_OF_SAGAS(7, "erasing running sagas"),
   /** Expiry marks tell the notices and tags of system sources from the application's. */
   SYSTEM_EXPIRY_MARKS(7, "expiry marks for system sources"),
-  GROUP_FILTERS(7, "changing a group's filter");
+  GROUP_FILTERS(7, "group filter changes");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;

@@ -14,6 +14,7 @@ import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoredTimers;
 import io.varve.proto.v1.ImageSummary;
 import io.varve.sources.LogNames;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
 import java.time.Instant;
@@ -202,7 +203,13 @@ final class RestoreReport {
         : "\nKeys of these sources may be missing, because their value at the restore point has"
             + " expired:"
             + sources.stream()
-                .map(source -> "\n  " + Printable.line(source))
+                .map(
+                    source ->
+                        "\n  "
+                            + Printable.line(source)
+                            + (source.endsWith(TimerRecords.SOURCES)
+                                ? " (timers may be lost: prefer a backup from closer to the restore point)"
+                                : ""))
                 .collect(Collectors.joining());
   }
 

@@ -119,16 +119,19 @@ class TimerCommandsTest {
                 .awaitReady();
         TestCluster node = start()) {
       run("log create shop --json").done();
+      String move = "log move shop --yes --force --to " + older.target();
+      run("timer pause --log shop --json").done();
+      assertThat(run(move).err()).contains("the target needs format level 7");
+      run("timer resume --log shop --json").done();
+      run("group create g --json --target " + older.target()).done();
+      for (String command : List.of("timer pause", "group update g --prefix a")) {
+        assertThat(run(command + " --target " + older.target()).err()).contains("format level 7");
+      }
       run("timer set t --log shop --source a --type T --in 1d --json").done();
 
       assertThat(run("timer cancel t --source a --target " + older.target()).err())
           .contains("format level 6");
-      assertThat(
-              run("log move shop --yes --force --to "
-                      + older.target()
-                      + " --target "
-                      + node.target())
-                  .err())
+      assertThat(run(move + " --target " + node.target()).err())
           .contains("the target needs format level 6");
       run("timer cancel t --log shop --source a --json").done();
     }
@@ -217,6 +220,11 @@ class TimerCommandsTest {
 
       String id = node.ids().get(0);
       node.stop();
+      node.wipe(id);
+      assertThat(
+              run("restore " + backups + " --until-position 2 --config " + node.configFile(id))
+                  .out())
+          .contains("timers may be lost");
       node.wipe(id);
       assertThat(
               run("restore " + backups + " --backup " + first + " --config " + node.configFile(id))

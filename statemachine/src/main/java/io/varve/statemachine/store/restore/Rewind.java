@@ -2,6 +2,7 @@ package io.varve.statemachine.store.restore;
 
 import com.google.protobuf.ByteString;
 import io.varve.sources.SystemType;
+import io.varve.sources.TimerRecords;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.TimerState;
@@ -224,6 +225,14 @@ final class Rewind {
     if (gone.equals(RemovalTotals.NOTHING)) {
       return;
     }
+    if (TimerRecords.TYPES.stream()
+        .anyMatch(
+            type ->
+                log.gone().mark(LabelKind.EVENT_TYPE.code(), type, log.store().listReads())
+                    >= position)) {
+      // A timer that finished after the cut may have left no record at all.
+      lackingKeys.add(TimerRecords.SOURCES);
+    }
     long expired = gone.expired();
     try (RemovalsColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
       for (Optional<Hole> hole = holes.after(position);
@@ -377,7 +386,9 @@ final class Rewind {
       for (; version > 0 && !keys.isEmpty(); version--) {
         long at = versions.find(source, version);
         if (at == 0) {
-          lackingKeys.add(name);
+          if (!TimerRecords.areIn(name)) {
+            lackingKeys.add(name);
+          }
           version = versions.requireGap(source, version).firstVersion();
           continue;
         }
