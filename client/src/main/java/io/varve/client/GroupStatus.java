@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * @param parkedEvents the number of matching events they hold
  * @param parked up to 1,000 parked sources, sorted by log and source
  * @param stalledLogs logs in which delivery has stopped because {@code maxBehind} sources are
- *     parked
+ *     deferred or parked
  * @param failingSources the number of sources that have failed and have attempts left, or are
  *     deferred; 0 from a leader that is too old to report them
  * @param failing up to 100 of them, sorted by log and source

@@ -2,10 +2,12 @@ package io.varve.client.groups;
 
 import io.varve.client.serialization.NewerEventException;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class DeferredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
   private static final int MAX_REPORTED = 1_000;
+  private static final int MAX_CAUSES = 32;
 
   private final String group;
   private final boolean enabled;
@@ -27,8 +30,16 @@ final class DeferredTypes {
 
   /** Returns the reason to defer an event after this failure; empty if it must be refused. */
   Optional<String> defer(Throwable failure) {
+
+    NewerEventException newer =
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .limit(MAX_CAUSES)
+            .filter(NewerEventException.class::isInstance)
+            .map(NewerEventException.class::cast)
+            .findFirst()
+            .orElse(null);
     // A device can invent types that no instance will ever know.
-    if (!enabled || !(failure instanceof NewerEventException newer) || newer.fromDevice()) {
+    if (!enabled || newer == null || newer.fromDevice()) {
       return Optional.empty();
     }
     if (names.size() < MAX_REPORTED && names.add(newer.type())) {

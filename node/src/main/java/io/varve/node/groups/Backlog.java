@@ -107,7 +107,8 @@ final class Backlog {
     }
     addUnscanned(events, progress.scanned(), new SkippedAhead(progress.skipped()), parked);
     parked.values().forEach(this::list);
-    if (parked.size() >= group.getMaxBehind() && counts.getStalledLogsCount() < MAX_LISTED) {
+    if (progress.behind().stream().filter(events::isBlocked).count() >= group.getMaxBehind()
+        && counts.getStalledLogsCount() < MAX_LISTED) {
       counts.addStalledLogs(logName);
     }
   }

@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the groups that cannot deliver an erasure's notices until parked sources are resumed. */
+/**
+ * Finds the groups that cannot deliver an erasure's notices because of parked or deferred sources.
+ */
 final class BlockedNotices {
   private BlockedNotices() {}
 
@@ -41,13 +43,13 @@ final class BlockedNotices {
 
   private static boolean blocks(
       Group group, GroupRecords.Stored progress, LogReader log, Supplier<Set<String>> erased) {
-    List<SourceBehind> parked =
+    List<SourceBehind> blocked =
         progress.behind().stream()
-            .filter(new GroupEvents(group, progress.filters(), log)::staysParked)
+            .filter(new GroupEvents(group, progress.filters(), log)::isBlocked)
             .toList();
-    return parked.size() >= group.getMaxBehind()
+    return blocked.size() >= group.getMaxBehind()
         ? !erased.get().isEmpty()
-        : parked.stream().anyMatch(source -> erased.get().contains(source.getSource()));
+        : blocked.stream().anyMatch(source -> erased.get().contains(source.getSource()));
   }
 
   private static Set<String> sources(LogReader log, EraseRequest erasure) {

@@ -7,7 +7,10 @@ import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.StoredGroups;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,7 +32,11 @@ final class FilterChanges {
     String source = StoredGroups.progressPrefix(previous) + log;
     GroupRecords.Stored stored = records.progress(source);
     Optional<LogReader> reader = records.log(log);
-    if (stored.scanned() == 0 || reader.isEmpty()) {
+    long passed =
+        reader
+            .map(of -> passed(new GroupEvents(previous, stored.filters(), of), stored.scanned()))
+            .orElse(0L);
+    if (passed == 0) {
       return Optional.empty();
     }
     long oldestPending =
@@ -39,7 +46,8 @@ final class FilterChanges {
             .orElse(Long.MAX_VALUE);
     return Optional.of(
         GroupRecords.progressed(
-            source, retire(previous, log, stored.whole().build(), oldestPending)));
+            source,
+            retire(previous, log, stored.whole().setScanned(passed).build(), oldestPending)));
   }
 
   /**
@@ -81,5 +89,33 @@ final class FilterChanges {
     history
         .getFormerBuilderList()
         .forEach(former -> former.setUpTo(Math.min(head, former.getUpTo())));
+  }
+
+  /**
+   * The position before the next event to deliver, or the head. Lanes save such progress only
+   * rarely.
+   */
+  private static long passed(GroupEvents events, long scanned) {
+    long position = scanned;
+    try (EventCursor cursor = events.after(scanned)) {
+      while (position - scanned < Lane.UNSAVED_POSITIONS) {
+        if (!cursor.look()) {
+          position = Math.max(position, cursor.lookedAt());
+          continue;
+        }
+        Optional<StoredEvent> next = cursor.next();
+        if (next.isEmpty()) {
+          return cursor.head();
+        }
+        StoredEvent event = next.get();
+        if (!events.leavesOut(event)) {
+          return Math.max(
+              position,
+              (event.isMissing() ? GapMarkers.firstPosition(event) : event.position()) - 1);
+        }
+        position = event.position();
+      }
+    }
+    return position;
   }
 }

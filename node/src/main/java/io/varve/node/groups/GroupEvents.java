@@ -99,6 +99,11 @@ final class GroupEvents {
     return source.getParkedMicros() != 0 && isAsDelivered(source);
   }
 
+  /** Whether a source waits for an operator or a deployment. */
+  boolean isBlocked(SourceBehind source) {
+    return staysParked(source) || (PendingSource.isDeferred(source) && isAsDelivered(source));
+  }
+
   /** Whether a source's next event has not been erased or expired since it was delivered. */
   boolean isAsDelivered(SourceBehind source) {
     return source.getSource().equals(PendingSource.EXPIRED)

@@ -43,10 +43,15 @@ public final class GroupImages {
                     .map(group -> image(records, group, log, as)));
   }
 
-  /** The names of the groups whose progress a copy of a log keeps, if it is named {@code as}. */
-  public static List<String> names(LogReader defaultLog, LogCatalog logs, String log, String as) {
+  /** The names of the groups whose progress a copy of a log keeps, among these prefix groups. */
+  public static List<String> names(
+      LogReader defaultLog, LogCatalog logs, String log, List<Group> prefixGroups) {
     return GroupRecords.of(defaultLog, logs).stream()
-        .flatMap(records -> groups(records, log, as))
+        .flatMap(records -> groups(records, log, log))
+        .filter(
+            group ->
+                group.getName().getLogPrefix().isEmpty()
+                    || prefixGroups.stream().anyMatch(live -> continuesIn(group, live)))
         .map(group -> group.getName().getName())
         .toList();
   }

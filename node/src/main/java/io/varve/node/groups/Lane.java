@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lane {
   /** Scan progress alone is saved only after this many positions. */
-  private static final long UNSAVED_POSITIONS = 10_000;
+  static final long UNSAVED_POSITIONS = 10_000;
 
   /** Events examined for one delivery before yielding to other lanes. */
   private static final int MAX_SCANNED_PER_TURN = 1_024;
@@ -431,7 +431,8 @@ final class Lane {
   }
 
   /**
-   * Skips a parked source's events up to a version, but no erasure notice that has not failed.
+   * Skips a parked or deferred source's events up to a version, but no erasure notice that has not
+   * failed.
    *
    * @param ahead whether events that the scan has not reached can be skipped
    * @param before called with the first and last version before they are skipped
@@ -439,7 +440,16 @@ final class Lane {
    */
   long skip(String name, long upToVersion, boolean ahead, BiConsumer<Long, Long> before) {
     PendingSource source = behind.get(name);
-    if (source == null || !source.isParked() || source.next > upToVersion) {
+    if (source == null || source.next > upToVersion) {
+      return 0;
+    }
+    if (!source.isParked()
+        && PendingSource.isDeferred(source.message())
+        && (ready.remove(source) || !deferred.takeAll(source::equals).isEmpty())) {
+      source.parkedMicros = events.log().recordedMicros();
+      parked++;
+    }
+    if (!source.isParked()) {
       return 0;
     }
     long last = Math.min(upToVersion, source.last);

@@ -305,7 +305,9 @@ final class OpenDeliveries {
     Lane lane = delivery.lane;
     lanes.unlessDropped(
         lane.logName(),
-        () -> lane.defer(delivery.source, delivery.worker, shortened("deferred: " + reason)));
+        () ->
+            lane.defer(
+                delivery.source, delivery.worker, shortened(PendingSource.DEFERRED + reason)));
     lanes.touch(lane);
   }
 

@@ -8,6 +8,9 @@ final class PendingSource {
   /** Pseudo-source for expired events, whose source is gone. Uses positions as versions. */
   static final String EXPIRED = "";
 
+  /** Begins the stored error of a deferred source. */
+  static final String DEFERRED = "deferred: ";
+
   final String source;
   long next;
   long last;
@@ -77,5 +80,9 @@ final class PendingSource {
         .setSuspect(suspect)
         .setDeliveredAs(deliveredAs)
         .build();
+  }
+
+  static boolean isDeferred(SourceBehind source) {
+    return source.getError().startsWith(DEFERRED);
   }
 }

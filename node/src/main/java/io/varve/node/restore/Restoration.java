@@ -30,6 +30,7 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
@@ -118,6 +119,7 @@ public final class Restoration {
    * @param toRepeat the erasures that only the operator can repeat
    * @param moved the restored logs that are not served, because they have moved or were sealed
    * @param withdrawnAgain the number of restored shares that were withdrawn or reduced again
+   * @param pausedBefore the logs whose timers were already paused in the backup
    */
   public record Result(
       UUID clusterId,
@@ -135,7 +137,8 @@ public final class Restoration {
       List<String> moved,
       RestoredTimers timers,
       long withdrawnAgain,
-      List<String> sharesToReview) {
+      List<String> sharesToReview,
+      List<String> pausedBefore) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -239,11 +242,20 @@ public final class Restoration {
         });
     ErasureReplay replay;
     List<String> moved;
+    List<String> pausedBefore;
     List<String> movedInFork;
     long head;
     RestoredTimers timers = RestoredTimers.NONE;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       note(core, logs, lineages, revoked);
+      pausedBefore =
+          logs.keySet().stream()
+              .filter(
+                  name ->
+                      LeaderContext.find(name, core.reader(), core.logs())
+                          .filter(LogReader::timersPaused)
+                          .isPresent())
+              .toList();
       if (pauseTimers) {
         logs.keySet().forEach(new OfflineCommands(core)::pauseTimers);
       }
@@ -285,7 +297,8 @@ public final class Restoration {
         moved,
         timers,
         replay.withdrawn(),
-        replay.sharesToReview());
+        replay.sharesToReview(),
+        pausedBefore);
   }
 
   /** Read before the logs are cut and get new identities. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Delivery;
+import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.Verdict;
 import io.varve.sources.SystemType;
@@ -83,5 +84,27 @@ class DeferredSourcesTest extends CoordinatorFixture {
       erase("", 1);
     }
     assertThat(drain(old)).extracting(RecordedEvent::getType).endsWith(SystemType.NOTICE.type());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void deferralStallsAndBlocksNoticesUntilItIsSkipped(boolean newLeader) {
+    create(group -> group.setMaxBehind(1));
+    append("a", "b");
+    joinAndDefer();
+    node.settle();
+    assertThat(describe().getStalledLogsList()).containsExactly("default");
+    assertThat(
+            BlockedNotices.groups(
+                node.coordinator.journal().records(),
+                EraseRequest.newBuilder().addWholeSources("a").build()))
+        .hasSize(1);
+    if (newLeader) {
+      node = new SimulatedLeader(world);
+    }
+
+    assertThat(node.changes.skip(whole(), "a", 1).getSkipped()).isTrue();
+    assertThat(describe().getStalledLogsList()).isEmpty();
+    assertThat(describe().getWaiting()).isOne();
   }
 }

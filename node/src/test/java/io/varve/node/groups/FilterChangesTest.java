@@ -138,4 +138,13 @@ class FilterChangesTest extends CoordinatorFixture {
             .setGroup(Group.newBuilder().setName(name).setFilter(filter))
             .build());
   }
+
+  @Test
+  void widerFilterDoesNotGoBackOverPassedEvents() {
+    create(group -> group.setFilter(types("A")));
+    appendTypes("", "B", "B");
+
+    assertThat(change(types("A", "B"))).isEqualTo(Map.of("default", 2L));
+    assertThat(resumeOnNewLeader()).isEmpty();
+  }
 }

@@ -11,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /** Finds the events that one rule expires at a given time. */
@@ -95,7 +94,10 @@ final class DueEvents {
       if (!(log.event(position) instanceof StoredEvent record)) {
         return true;
       }
-      Optional.ofNullable(awaitingEnd.remove(record.key())).ifPresent(visitor::test);
+      Long finished = awaitingEnd.remove(record.key());
+      if (finished != null) {
+        boolean unused = visitor.test(finished);
+      }
       long newest =
           record.type().equals(TimerRecords.SET)
               ? log.newestOfKey(record.source(), record.key())

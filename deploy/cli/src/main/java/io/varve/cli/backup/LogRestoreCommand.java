@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -121,6 +122,9 @@ public final class LogRestoreCommand extends ClientCommand {
           "Create nothing; name the groups that would consume the copy, and count its timers.")
   private boolean dryRun;
 
+  /** The cluster's groups that match the copy's name. */
+  private List<Group> prefixGroups = List.of();
+
   public LogRestoreCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -139,6 +143,9 @@ public final class LogRestoreCommand extends ClientCommand {
     if (until.point().recordedMicros() != Long.MAX_VALUE && !exact) {
       throw new UsageException("--until-time needs --exact");
     }
+    if (dryRun && !LogNames.isName(as)) {
+      throw new UsageException("--as must be " + LogNames.RULE);
+    }
     if (pauseTimers && !exact) {
       throw new UsageException("--pause-timers needs --exact: other copies have no timers");
     }
@@ -156,7 +163,7 @@ public final class LogRestoreCommand extends ClientCommand {
       RestorePointOptions.requireTime(backup, until.point());
       Optional<ExactCopy> copy =
           exact ? Optional.of(new ExactCopy(client, as, force)) : Optional.empty();
-      announceGroups(client, output);
+      prefixGroups = announceGroups(client, output);
       try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output)) {
         RestoredStore.endMoves(scratch.store());
         if (copy.isPresent()) {
@@ -175,25 +182,30 @@ public final class LogRestoreCommand extends ClientCommand {
     }
   }
 
-  /** Comes before the download, while the operator can still interrupt. */
-  private void announceGroups(VarveClient client, Output output) {
-    List<String> names;
+  /** Names the copy's prefix groups before the download, while the operator can still interrupt. */
+  private List<Group> announceGroups(VarveClient client, Output output) {
     try {
-      names =
-          MoveSide.of(client, as).prefixGroups().stream()
-              .map(group -> group.getName().getName())
-              .toList();
-    } catch (PermissionDeniedException reportedByWarnOfGroups) {
-      return;
-    }
-    if (!names.isEmpty()) {
+      List<Group> groups = MoveSide.of(client, as).prefixGroups();
+      if (!groups.isEmpty()) {
+        output.remark(
+            "Warning: these groups will consume "
+                + as
+                + " as soon as it exists, and repeat side effects such as payments: "
+                + String.join(", ", names(groups.stream()))
+                + ". A name outside their prefixes avoids that.");
+      }
+      return groups;
+    } catch (PermissionDeniedException e) {
       output.remark(
-          "Warning: these groups will consume "
+          "Warning: this token cannot list groups. Any prefix group of "
               + as
-              + " as soon as it exists, and repeat side effects such as payments: "
-              + String.join(", ", names)
-              + ". A name outside their prefixes avoids that.");
+              + " gets all its events again.");
+      return List.of();
     }
+  }
+
+  private static List<String> names(Stream<Group> groups) {
+    return groups.map(group -> group.getName().getName()).toList();
   }
 
   private static StoreCore open(Path store) {
@@ -237,9 +249,8 @@ public final class LogRestoreCommand extends ClientCommand {
     // Closing has written the index tails.
     try (StoreCore store = open(directory)) {
       List<String> groups =
-          warnOfGroups(
-              client, GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
-      List<String> continuing = GroupImages.names(store.reader(), store.logs(), from, as);
+          warnOfGroups(GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
+      List<String> continuing = GroupImages.names(store.reader(), store.logs(), from, prefixGroups);
       warnOfReactions(continuing, output);
       RestoredTimers timers = RestoredTimers.of(reader(store, backup), cut.cut() > 0);
       if (timers.pending() > 0 && timers.pausedLogs() == 0) {
@@ -274,18 +285,12 @@ public final class LogRestoreCommand extends ClientCommand {
   /**
    * Names the prefix groups that will get the whole copy: all but those whose progress it keeps.
    */
-  private List<String> warnOfGroups(VarveClient client, List<Group> kept, Output output) {
-    List<String> names = new ArrayList<>();
-    try {
-      MoveSide.of(client, as).prefixGroups().stream()
-          .filter(group -> kept.stream().noneMatch(one -> GroupImages.continuesIn(one, group)))
-          .forEach(group -> names.add(group.getName().getName()));
-    } catch (PermissionDeniedException e) {
-      output.remark(
-          "Warning: this token cannot list groups. Any prefix group of "
-              + as
-              + " gets all its events again.");
-    }
+  private List<String> warnOfGroups(List<Group> kept, Output output) {
+    List<String> names =
+        names(
+            prefixGroups.stream()
+                .filter(
+                    group -> kept.stream().noneMatch(one -> GroupImages.continuesIn(one, group))));
     if (!names.isEmpty()) {
       output.remark(
           "Warning: these groups get every event of "
@@ -306,7 +311,7 @@ public final class LogRestoreCommand extends ClientCommand {
     boolean maySplit = cut.maySplitAppend(position);
     List<ErasureReplay.ToRepeat> toRepeat =
         replayErasures(store, new ErasureReplay(store), backup, target, client);
-    List<String> groups = warnOfGroups(client, List.of(), output);
+    List<String> groups = warnOfGroups(List.of(), output);
     if (log.timerState().isPresent()) {
       output.remark("Warning: this copy leaves timers out. --exact keeps them.");
     }

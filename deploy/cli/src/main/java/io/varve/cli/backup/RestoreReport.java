@@ -66,6 +66,7 @@ final class RestoreReport {
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
           writeToRepeat(out, result.toRepeat());
           writeTimers(out, result.timers());
+          Json.writeTexts(out, "pausedBefore", result.pausedBefore());
           writeLogs(out, backup, result);
           out.writeNumberField("head", result.head());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
@@ -264,6 +265,12 @@ final class RestoreReport {
       text.append(
               "\nLogs that have moved or were sealed, and are kept but not served ('varve log move --finish' deletes one, and --reopen serves it): ")
           .append(String.join(", ", result.moved()))
+          .append('.');
+    }
+    if (!result.pausedBefore().isEmpty()) {
+      text.append(
+              "\nLogs whose timers were already paused ('varve timer resume --all-logs --except LOG' keeps that): ")
+          .append(String.join(", ", result.pausedBefore()))
           .append('.');
     }
     return text

@@ -224,7 +224,10 @@ public final class ClusterCheckup {
       } else if (remark.startsWith("timers are paused")) {
         findings.add(
             Finding.warning(
-                "timers", node.id(), remark, "run 'varve timer resume'; docs/timers.md#pausing"));
+                "timers",
+                node.id(),
+                remark,
+                "unless another log has the same timers, run 'varve timer resume --log NAME'; docs/timers.md#pausing"));
       } else {
         remarks.add(remark);
       }

@@ -115,6 +115,10 @@ final class GroupCheckup {
             .formatted(
                 GroupText.describeCommand(group),
                 group.settings().retryParked().isZero() ? "resume or skip" : "wait for the retry");
+    return finding(status, seen, todo);
+  }
+
+  private static Optional<Finding> finding(GroupStatus status, String seen, String todo) {
     return Optional.of(
         status.stalledLogs().isEmpty()
             ? Finding.warning(CHECK, "", seen, todo)
@@ -126,18 +130,16 @@ final class GroupCheckup {
   }
 
   private static Optional<Finding> judgeDeferred(GroupStatus status) {
-    // Only a deferral lists a source without an attempt.
-    if (status.failing().stream().allMatch(source -> source.attempts() > 0)) {
+    if (status.stalledLogs().isEmpty()
+        && status.failing().stream().noneMatch(GroupText::isDeferred)) {
       return Optional.empty();
     }
     Group group = status.group();
-    return Optional.of(
-        Finding.warning(
-            CHECK,
-            "",
-            "%s of %s has deferred events".formatted(group.name(), GroupText.logs(group)),
-            "start a consumer that knows the types that '%s' shows; docs/groups.md#rolling-deployments"
-                .formatted(GroupText.describeCommand(group))));
+    return finding(
+        status,
+        "%s of %s has deferred events".formatted(group.name(), GroupText.logs(group)),
+        "start a consumer that knows the types that '%s' shows; docs/groups.md#rolling-deployments"
+            .formatted(GroupText.describeCommand(group)));
   }
 
   private static List<Finding> summarize(

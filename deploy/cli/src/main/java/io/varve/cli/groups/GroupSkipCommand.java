@@ -12,10 +12,12 @@ import io.varve.client.GroupStatus.Parked;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.text.Printable;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,7 @@ import picocli.CommandLine.Option;
 public final class GroupSkipCommand extends OneGroupCommand {
   private static final int MAX_PREVIEWED = 20;
 
-  @Option(names = "--source", paramLabel = "S", description = "A parked source.")
+  @Option(names = "--source", paramLabel = "S", description = "A parked or deferred source.")
   private @Nullable String source;
 
   @Option(
@@ -121,6 +123,7 @@ public final class GroupSkipCommand extends OneGroupCommand {
         every.stream()
             .filter(one -> one.source().equals(source))
             .findFirst()
+            .or(() -> deferred(groups))
             .orElseThrow(
                 () ->
                     CommandException.refused(
@@ -131,6 +134,24 @@ public final class GroupSkipCommand extends OneGroupCommand {
           "--up-to-version");
     }
     return List.of(parked);
+  }
+
+  private Optional<Parked> deferred(Groups groups) {
+    return groups.describe(name()).failing().stream()
+        .filter(one -> one.source().equals(source) && GroupText.isDeferred(one))
+        .findFirst()
+        .map(
+            one ->
+                new Parked(
+                    one.log(),
+                    one.source(),
+                    one.version(),
+                    one.position(),
+                    one.attempts(),
+                    one.error(),
+                    Instant.EPOCH,
+                    1,
+                    false));
   }
 
   private Collection<Parked> listParked(Groups groups) {

@@ -87,7 +87,10 @@ public final class GroupText {
                 lines.add(
                     "STALLED in "
                         + log
-                        + ": parked sources have reached --max-behind "
+                        + (status.parkedSources() < settings.maxBehind()
+                            ? ": deferred and parked"
+                            : ": parked")
+                        + " sources have reached --max-behind "
                         + settings.maxBehind()));
     if (status.failingSources() > 0) {
       lines.add(failing(status));
@@ -145,5 +148,10 @@ public final class GroupText {
     return seconds < 120
         ? seconds + " s"
         : seconds < 7_200 ? seconds / 60 + " min" : seconds / 3_600 + " h";
+  }
+
+  /** Whether a failing source waits for a newer consumer. */
+  public static boolean isDeferred(GroupStatus.Failing source) {
+    return source.error().startsWith("deferred: ");
   }
 }

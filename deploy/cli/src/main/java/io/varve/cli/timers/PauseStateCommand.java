@@ -1,5 +1,6 @@
 package io.varve.cli.timers;
 
+import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
@@ -9,6 +10,8 @@ import io.varve.cli.command.UsageException;
 import io.varve.client.LogDescription;
 import io.varve.client.Logs;
 import io.varve.client.VarveClient;
+import io.varve.sources.LogNames;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -19,6 +22,12 @@ abstract class PauseStateCommand extends EventsCommand {
   @Option(names = "--all-logs", description = "Every log that this cluster serves to you.")
   private boolean allLogs;
 
+  @Option(
+      names = "--except",
+      paramLabel = "LOG",
+      description = "With --all-logs: leave this log as it is. May be repeated.")
+  private List<String> except = new ArrayList<>();
+
   PauseStateCommand(GlobalOptions globals, Console console, boolean paused) {
     super(globals, console);
     this.paused = paused;
@@ -26,6 +35,9 @@ abstract class PauseStateCommand extends EventsCommand {
 
   @Override
   protected void check() {
+    if (!allLogs && !except.isEmpty()) {
+      throw new UsageException("--except needs --all-logs");
+    }
     if (allLogs && logFlag().isPresent()) {
       throw new UsageException("--log and --all-logs exclude each other");
     }
@@ -35,13 +47,7 @@ abstract class PauseStateCommand extends EventsCommand {
   protected ExitCode run(VarveClient client, Output output) {
     Logs logs = client.logs();
     String outcome = paused ? "paused" : "resumed";
-    for (String name :
-        allLogs
-            ? logs.list("").stream()
-                .filter(log -> log.movedTo().isEmpty())
-                .map(LogDescription::name)
-                .toList()
-            : List.of(client.logName())) {
+    for (String name : allLogs ? selected(logs) : List.of(client.logName())) {
       if (paused) {
         logs.pauseTimers(name);
       } else {
@@ -55,5 +61,19 @@ abstract class PauseStateCommand extends EventsCommand {
           "the timers of " + name + " are " + outcome);
     }
     return ExitCode.DONE;
+  }
+
+  private List<String> selected(Logs logs) {
+    List<String> served =
+        logs.list("").stream()
+            .filter(log -> log.movedTo().isEmpty())
+            .map(LogDescription::name)
+            .toList();
+    for (String name : except) {
+      if (!served.contains(name)) {
+        throw CommandException.invalid(LogNames.notFound(name), "--except");
+      }
+    }
+    return served.stream().filter(name -> !except.contains(name)).toList();
   }
 }

@@ -139,6 +139,6 @@ public final class TimerImportCommand extends EventsCommand {
         + line
         + ": "
         + cause.getMessage()
-        + "; the timers before it are set, and a rerun continues";
+        + "; the timers before it and maybe some after it are set, and a rerun continues";
   }
 }

@@ -272,6 +272,10 @@ class TimerCommandsTest {
                   .containsAll(
                       List.of("varve_timers_paused_logs 2", "varve_timers_late_seconds 0")));
 
+      assertThat(run("timer resume --all-logs --except shop2").err()).contains("shop2");
+      assertThat(run("timer resume --all-logs --except shop-2").out())
+          .contains("shop-1")
+          .doesNotContain("shop-2");
       assertThat(run("timer resume --all-logs").lines()).hasSize(3);
       Eventually.holds(
           () ->
