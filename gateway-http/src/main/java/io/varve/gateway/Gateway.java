@@ -117,6 +117,7 @@ public final class Gateway implements AutoCloseable {
             logs,
             router,
             config.identity().administrators(),
+            config.identity().tagDevices(),
             config.admin(),
             config.clusterTls(),
             config.limits(),

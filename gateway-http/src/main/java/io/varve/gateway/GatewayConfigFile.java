@@ -289,6 +289,7 @@ public final class GatewayConfigFile {
     return section
         .taken("challengeLifetime", () -> living.withChallengeLifetime(challenge))
         .withSelfRegistration(register)
+        .withTagDevices(flag(section, "tagDevices", false))
         .withCreateSigningKeys(create)
         .withDefaultGrants(new Grants(reading.read(), appending.append(), types, logs))
         .withSecureCookie(secure)

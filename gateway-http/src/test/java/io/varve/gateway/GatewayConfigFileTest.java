@@ -59,6 +59,7 @@ class GatewayConfigFileTest {
           Map.entry("tls.trustedCertificates", "/tls/devices.pem"),
           Map.entry("identity.administrators", "A".repeat(43)),
           Map.entry("identity.shareable", "projects/"),
+          Map.entry("identity.tagDevices", "true"),
           Map.entry("identity.mode", "keys"),
           Map.entry("identity.signingKeys", "/keys/keys.json"),
           Map.entry("identity.createSigningKeys", "true"),
@@ -329,7 +330,8 @@ class GatewayConfigFileTest {
                 SecureCookie.OVER_TLS_OR_FORWARDED,
                 List.of(),
                 Set.of("A".repeat(43)),
-                List.of("projects/")));
+                List.of("projects/"),
+                true));
     assertThat(config.streams().maxStreams()).isEqualTo(77);
     assertThat(config.streams().maxStreamsPerClient()).isEqualTo(7);
     assertThat(config.streams().bufferBytes()).isEqualTo(2 << 20);

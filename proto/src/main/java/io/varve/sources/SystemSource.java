@@ -90,6 +90,11 @@ public enum SystemSource {
     return !isReserved(source) || named(source).map(own -> own.mayExpire).orElse(false);
   }
 
+  /** Whether a source is reserved, or holds a projection's leases. */
+  public static boolean isBookkeeping(String source) {
+    return isReserved(source) || source.startsWith(LEASES);
+  }
+
   /** Whether a source has the system prefix. */
   public static boolean isReserved(String source) {
     return source.startsWith(PREFIX);

@@ -77,8 +77,6 @@ final class UnhandledEvents<T> implements TransactionalHandler<T> {
   }
 
   private static boolean isSystem(Event event) {
-    return SystemType.isSystem(event.type())
-        || SystemSource.isReserved(event.source())
-        || event.source().startsWith(Projection.RESERVED_PREFIX);
+    return SystemType.isSystem(event.type()) || SystemSource.isBookkeeping(event.source());
   }
 }

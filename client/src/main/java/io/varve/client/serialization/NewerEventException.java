@@ -1,6 +1,7 @@
 package io.varve.client.serialization;
 
 import io.varve.client.Event;
+import io.varve.sources.Intents;
 
 /**
  * An event has a newer generation than any that this program has registered for its type. Skipping
@@ -60,6 +61,7 @@ public final class NewerEventException extends EventSerializationException {
     this.position = event.position();
     this.fromDevice =
         !event.clientId().isEmpty()
+            || event.tags().contains(Intents.DEVICE_TAG)
             || event.tags().stream().anyMatch(tag -> tag.startsWith(USER_TAG));
   }
 
@@ -87,8 +89,9 @@ public final class NewerEventException extends EventSerializationException {
   }
 
   /**
-   * Whether the event came from a local buffer or a logged-in user of a gateway. Those can claim
-   * any type or generation, so there may be no newer program.
+   * Whether the event came from a local buffer, a logged-in user of a gateway, or a gateway with
+   * {@code identity.tagDevices}. Those can claim any type or generation, so there may be no newer
+   * program.
    */
   public boolean fromDevice() {
     return fromDevice;

@@ -17,8 +17,11 @@ import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Two releases of a service share a group. */
@@ -81,13 +84,27 @@ class GroupDeploymentTest {
         .containsExactly("deferred: needs a consumer that knows generation 2 of Due");
   }
 
-  @Test
-  void unknownTypeFromAUserParksItsSource(VarveClient varve) {
-    varve.append(NewEvent.builder("phone", "Invented").tags("_varve/user:ada").build());
+  @ParameterizedTest
+  @ValueSource(strings = {"_varve/user:ada", "_varve/device"})
+  void unknownTypeFromOutsideParksItsSource(String tag, VarveClient varve) {
+    varve.append(NewEvent.builder("phone", "Invented").tags(tag).build());
     append(varve, "Due");
     assertThat(runUntilIdle(release(varve, Due.class)).deferredTypes()).isEmpty();
     assertThat(handled).containsExactly(1L);
     assertThat(varve.groups().describe("g").parkedSources()).isOne();
+  }
+
+  @Test
+  void wrappedFailureOnANewerEventDefers(VarveClient varve) {
+    append(varve, "Due");
+    EventCodec older = EventCodec.json(EventTypes.none());
+    GroupConsumer consumer =
+        runUntilIdle(
+            release(varve)
+                .eventTypes(EventTypes.of(Due.class))
+                .otherwise(
+                    it -> CompletableFuture.runAsync(() -> older.requireKnown(it.event())).join()));
+    assertThat(consumer.deferredTypes()).containsExactly("Due");
   }
 
   @Test
@@ -105,7 +122,7 @@ class GroupDeploymentTest {
         release(varve, Due.class, Paid.class).createIfMissing(only("Due", "Paid"));
     assertThat(logOf(newer)).contains("omits events");
 
-    append(varve, "Paid", "Due");
+    append(varve, "Due", "Paid");
     GroupUpdate widen =
         GroupUpdate.none().withFilter(Filter.types("Paid", "Settled", "Due", "Viewed"));
     assertThat(varve.groups().update("g", widen).filterAppliesAfter().values()).containsExactly(1L);

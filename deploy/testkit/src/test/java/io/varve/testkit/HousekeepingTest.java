@@ -89,6 +89,8 @@ class HousekeepingTest {
     log.erasures().erase(new Erasures.Selection.Source("a"), "asked");
     log.append(NewEvent.builder("b", "Kept").tag("of:b").streamType("S").build());
     log.append(NewEvent.builder("$projection/p/0", "Lease").build());
+    // Puts the notice into the history cache.
+    assertThat(read(ReadOptions.builder().filter(Filter.tags("of:b")).tellErasures())).hasSize(2);
     node.advanceClock(DAY);
     expireTimerRecords(DAY);
     log.rules().trim("$projection/p/0", 1);
@@ -98,6 +100,7 @@ class HousekeepingTest {
             Filter.tags("of:b"),
             Filter.streamType("S"),
             Filter.anyEvent().except("Other"),
+            Filter.anyEvent(),
             Filter.types("Kept"),
             Filter.anyEvent().under("b"));
     for (Filter filter : filters) {

@@ -58,8 +58,10 @@ final class AppendEndpoint implements Endpoint {
 
   private final Workers parsing;
   private final AppendMetrics metrics;
+  private final boolean tagDevices;
 
-  AppendEndpoint(Workers parsing, AppendMetrics metrics) {
+  AppendEndpoint(Workers parsing, AppendMetrics metrics, boolean tagDevices) {
+    this.tagDevices = tagDevices;
     this.parsing = parsing;
     this.metrics = metrics;
   }
@@ -204,16 +206,24 @@ final class AppendEndpoint implements Endpoint {
                     .thenApply(result -> answer(client, source, result)));
   }
 
-  private static AppendRequest request(
+  private NewEvent attributed(Caller caller, NewEvent event) {
+    boolean tags =
+        tagDevices && caller.user().isEmpty() && !event.tags().contains(Intents.DEVICE_TAG);
+    return caller.attributed(tags ? event.toBuilder().tag(Intents.DEVICE_TAG).build() : event);
+  }
+
+  private AppendRequest request(
       Caller caller, AppendBody body, List<Condition> conditions, AppendId id) {
     return new AppendRequest(
-        body.events().stream().map(caller::attributed).toList(),
+        body.events().stream().map(event -> attributed(caller, event)).toList(),
         conditions,
         new AppendRequest.Explicit(id),
         Optional.empty(),
         Optional.empty(),
         body.reaction(),
-        body.timers().stream().map(timer -> timer.mapEvent(caller::attributed)).toList());
+        body.timers().stream()
+            .map(timer -> timer.mapEvent(event -> attributed(caller, event)))
+            .toList());
   }
 
   /**

@@ -34,6 +34,7 @@ public final class Routes implements AutoCloseable {
 
   private final ServedLogs logs;
   private final Router router;
+  private final boolean tagDevices;
   private final Limits limits;
   private final AppendMetrics appends;
   private final Workers parsing;
@@ -61,6 +62,7 @@ public final class Routes implements AutoCloseable {
       ServedLogs logs,
       Router router,
       Set<String> administrators,
+      boolean tagDevices,
       List<String> admin,
       Optional<TlsOptions> adminTls,
       Limits limits,
@@ -69,6 +71,7 @@ public final class Routes implements AutoCloseable {
     this.health = new Health(logs.own());
     this.logs = logs;
     this.router = router;
+    this.tagDevices = tagDevices;
     this.limits = limits;
     this.appends = new AppendMetrics(registry);
     this.parsing = new Workers("varve-gateway-parse", "request bodies", PARSERS, QUEUED_PARSES);
@@ -164,7 +167,7 @@ public final class Routes implements AutoCloseable {
                 logs.onAny(
                     Operation.of(
                             "append",
-                            new AppendEndpoint(parsing, appends),
+                            new AppendEndpoint(parsing, appends, tagDevices),
                             AppendEndpoint.PARAMETERS)
                         .repeating("tag")))));
     read(

@@ -29,6 +29,8 @@ import java.util.function.Consumer;
  * @param administrators ids of the clients that may use the administrative HTTP routes, such as
  *     grant and revoke. Default none
  * @param shareable the source prefixes under which shares count. Default none
+ * @param tagDevices whether live appends without a user are tagged as coming from a device. Default
+ *     false
  */
 public record IdentityOptions(
     IdentityMode mode,
@@ -42,7 +44,8 @@ public record IdentityOptions(
     SecureCookie secureCookie,
     List<Issuer> issuers,
     Set<String> administrators,
-    List<String> shareable) {
+    List<String> shareable,
+    boolean tagDevices) {
 
   /** The maximum token lifetime. */
   public static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(24);
@@ -104,7 +107,8 @@ public record IdentityOptions(
         secureCookie,
         List.of(),
         Set.of(),
-        List.of());
+        List.of(),
+        false);
   }
 
   /**
@@ -203,6 +207,11 @@ public record IdentityOptions(
     return with(copy -> copy.shareable = prefixes);
   }
 
+  /** Returns a copy that tags live appends without a user, or does not. */
+  public IdentityOptions withTagDevices(boolean tag) {
+    return with(copy -> copy.tagDevices = tag);
+  }
+
   private static void requireShareable(String prefix) {
     Optional<String> why =
         prefix.contains("{")
@@ -263,6 +272,7 @@ public record IdentityOptions(
     private List<Issuer> issuers;
     private Set<String> administrators;
     private List<String> shareable;
+    private boolean tagDevices;
 
     private Copy(IdentityOptions of) {
       mode = of.mode;
@@ -277,6 +287,7 @@ public record IdentityOptions(
       issuers = of.issuers;
       administrators = of.administrators;
       shareable = of.shareable;
+      tagDevices = of.tagDevices;
     }
 
     private IdentityOptions build() {
@@ -292,7 +303,8 @@ public record IdentityOptions(
           secureCookie,
           issuers,
           administrators,
-          shareable);
+          shareable,
+          tagDevices);
     }
   }
 }

@@ -3,9 +3,11 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.client.ReadOptions;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,11 @@ import org.junit.jupiter.api.Timeout;
 class TimersGatewayTest extends WholeGatewayTest {
   private static final String LATER =
       "{'name':'%s','afterMillis':900000,'event':{'type':'Due','data':1}}";
+
+  @Override
+  IdentityOptions identity() {
+    return super.identity().withTagDevices(true);
+  }
 
   private static Http.Answer send(Http as, String source, String... timers) {
     return as.post(
@@ -78,5 +85,18 @@ class TimersGatewayTest extends WholeGatewayTest {
             (timer, field) ->
                 refused("400 INVALID_ARGUMENT", field, () -> send(asAlice, "canvas/1", timer)));
     refused("400 INVALID_ARGUMENT", "after", () -> asOperator.get("/v1/timers?after=7"));
+  }
+
+  @Test
+  void appendsAndTimersWithoutAUserAreTaggedOnRequest() {
+    String source = fresh("canvas/");
+    asAlice.post(
+        "/v1/events?source=" + source,
+        "{'events':[{'type':'T'}],'timers':[{'name':'t','afterMillis':0,'event':{'type':'Due'}}]}"
+            .replace('\'', '"'));
+    Eventually.holds(() -> log.version(source) == 2);
+
+    assertThat(log.readAsync(ReadOptions.builder().source(source).limit(2).build()).join())
+        .allMatch(event -> event.tags().equals(List.of("_varve/device")));
   }
 }

@@ -2,6 +2,7 @@ package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 import java.util.List;
@@ -20,8 +21,16 @@ final class History {
   private final long[] positions;
   private final ByteString[] events;
   private final long bytes;
+  private final long firstBookkeeping;
 
-  private History(long erased, long upTo, long[] positions, ByteString[] events, long bytes) {
+  private History(
+      long erased,
+      long upTo,
+      long[] positions,
+      ByteString[] events,
+      long bytes,
+      long firstBookkeeping) {
+    this.firstBookkeeping = firstBookkeeping;
     this.erased = erased;
     this.upTo = upTo;
     this.positions = positions;
@@ -35,25 +44,34 @@ final class History {
    * @param erased the log's count of erased events, taken before any event is read
    */
   static History empty(long erased) {
-    return new History(erased, 0, new long[0], new ByteString[0], 0);
+    return new History(erased, 0, new long[0], new ByteString[0], 0, Long.MAX_VALUE);
   }
 
   /** Returns this history, extended by all of its events up to a later position. */
   History plus(List<StoredEvent> later, long newUpTo) {
     if (later.isEmpty()) {
-      return new History(erased, newUpTo, positions, events, bytes);
+      return new History(erased, newUpTo, positions, events, bytes, firstBookkeeping);
     }
     long[] allPositions = Arrays.copyOf(positions, size() + later.size());
     ByteString[] all = Arrays.copyOf(events, allPositions.length);
     long allBytes = bytes;
     int index = size();
+    long bookkeeping = firstBookkeeping;
     for (StoredEvent event : later) {
       allPositions[index] = event.position();
+      if (SystemSource.isBookkeeping(event.source())) {
+        bookkeeping = Math.min(bookkeeping, event.position());
+      }
       // A copy, because the message's array has spare capacity.
       all[index] = UnsafeByteOperations.unsafeWrap(event.message().toByteArray());
       allBytes += all[index++].size() + EVENT_OVERHEAD;
     }
-    return new History(erased, newUpTo, allPositions, all, allBytes);
+    return new History(erased, newUpTo, allPositions, all, allBytes, bookkeeping);
+  }
+
+  /** The position of the first event that can expire without a gap marker, or the maximum. */
+  long firstBookkeeping() {
+    return firstBookkeeping;
   }
 
   long erased() {

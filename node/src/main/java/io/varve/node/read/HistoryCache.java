@@ -79,6 +79,7 @@ final class HistoryCache {
     RemovalTotals gone = reader.gone();
     boolean current =
         gone.erased() == history.erased()
+            && gone.newestExpired() < history.firstBookkeeping()
             && (gone.expired() == 0 || reader.newestExpired(filter) == 0);
     if (!current) {
       histories.invalidate(key);

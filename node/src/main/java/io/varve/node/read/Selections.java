@@ -71,9 +71,7 @@ public final class Selections {
     Selection selection =
         filter.hasPrefixed()
             ? new Selection.Under(filter.getPrefixed().getSourcePrefixesList(), matching)
-            : matching
-                .map(Selection.class::cast)
-                .orElseGet(() -> new Selection.WholeLog(broad.getExceptTypesCount() == 0));
+            : matching.map(Selection.class::cast).orElseGet(() -> new Selection.WholeLog(false));
     Set<String> except = new HashSet<>(broad.getExceptTypesList());
     if (notices) {
       except.remove(SystemType.NOTICE.type());

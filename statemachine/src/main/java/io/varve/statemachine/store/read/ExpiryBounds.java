@@ -60,9 +60,10 @@ final class ExpiryBounds {
     if (ofLog == 0) {
       return 0;
     }
-    boolean underBookkeeping = prefixes.stream().anyMatch(ExpiryBounds::isBookkeeping);
+    boolean underBookkeeping = prefixes.stream().anyMatch(SystemSource::isBookkeeping);
     return filter.getAnyOfList().stream()
-        .mapToLong(item -> of(item, underBookkeeping || isBookkeeping(item.getSource())))
+        .mapToLong(
+            item -> of(item, underBookkeeping || SystemSource.isBookkeeping(item.getSource())))
         .max()
         .orElse(ofLog);
   }
@@ -145,9 +146,5 @@ final class ExpiryBounds {
       }
     }
     return newest;
-  }
-
-  private static boolean isBookkeeping(String source) {
-    return BOOKKEEPING.stream().anyMatch(source::startsWith);
   }
 }
