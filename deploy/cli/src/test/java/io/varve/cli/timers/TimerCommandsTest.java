@@ -287,7 +287,8 @@ class TimerCommandsTest {
 
   @Test
   void listedTimersAreImportedOnce() throws IOException {
-    try (TestCluster unused = start()) {
+    TestCluster node = start();
+    try (node) {
       run("log create copy --json").done();
       run("timer pause --json").done();
       run("timer set due --source a --type T --in 0s --json").done();
