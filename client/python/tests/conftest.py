@@ -13,7 +13,7 @@ import pytest
 
 from varve_client import Client
 from varve_client._blocking.bridge import run
-from varve_client._protocol import rpc
+from varve_client._protocol import pb, rpc
 
 TIMEOUT = 60
 
@@ -74,6 +74,7 @@ def program(client, settings):
 @pytest.fixture
 def trim(client):
     def trim(source, version):
-        run(client._core._cluster.call(rpc.Trim, None, log=client.name, source=source, up_to_version=version))
+        request = pb.TrimRequest(log=client.name, source=source, up_to_version=version)
+        run(client._core._cluster.call(rpc.Method(pb.TrimRequest, pb.TrimResponse), request, None))
 
     return trim

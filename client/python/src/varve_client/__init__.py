@@ -1,24 +1,16 @@
 """The client of the Varve event store: `Client` blocks, and `AsyncClient` is for asyncio."""
 
-from ._append.types import (
-    Appended,
-    AppendId,
-    Condition,
-    ExpectedVersion,
-    FailedCondition,
-    Scope,
-    ShareCheck,
-    SourceExists,
-)
+from ._append.types import Appended, ShareCheck
+from ._append_id import AppendId
 from ._blocking.api import Client, Consumer, Context, Decision, Group, Log, Logs, Projection
 from ._blocking.wrappers import Stream
 from ._client import AsyncClient
+from ._conditions import Condition, ConflictError, ExpectedVersion, FailedCondition, Scope, SourceExists
 from ._decide import AsyncDecision
 from ._erasure import ErasureReport
 from ._errors import (
     AppendIdReusedError,
     ClientClosedError,
-    ConflictError,
     DeadlineExceededError,
     EventsGoneError,
     FailedPreconditionError,

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from ._errors import invalid
 from ._events import ErasureNotice, Event
-from ._filters import Filter, to_selection
+from ._filters import Filter, to_filter
 from ._groups.groups import AsyncGroup
 from ._log import AsyncLog
 from ._logs import AsyncLogs
@@ -107,7 +107,8 @@ class AsyncClient(AsyncLog):
         run: Callable[[Coroutine[Any, Any, Any]], Awaitable[Any]],
     ) -> AsyncProjection:
         at_most_one(log=log, log_prefix=log_prefix)
-        to_selection(None, filter)
+        if filter is not None:
+            to_filter(filter)
         if not callable(handlers.event):
             raise invalid("handler", "must be callable")
         checkpoints = Checkpoints(name, transaction, query, run)

@@ -2,18 +2,18 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import TYPE_CHECKING, Any, Literal, TypeAlias, TypeVar
+from typing import Any, Literal, TypeAlias, TypeVar
 
-from ._append.types import Appended, AppendId, Condition, ExpectedVersion, Scope, to_entries
-from ._errors import AppendIdReusedError, ConflictError, EventsGoneError, VarveError, invalid
+from ._append.types import Appended, to_entries
+from ._append_id import AppendId
+from ._conditions import Condition, ConflictError, ExpectedVersion, Scope
+from ._errors import AppendIdReusedError, EventsGoneError, VarveError, invalid
 from ._events import ERASED, MISSING, Entries, Event
 from ._filters import Filter
-from ._protocol import Message
+from ._log_base import LogBase
+from ._protocol import pb
 from ._values import integer
 from ._waiting import Backoff, resolve
-
-if TYPE_CHECKING:
-    from ._log import AsyncLog
 
 T = TypeVar("T")
 
@@ -38,7 +38,7 @@ class Unfinished:
 class AsyncDecision:
     """Reads for one attempt of a decision. Everything that it reads becomes a condition of the append."""
 
-    def __init__(self, log: "AsyncLog", timeout: float | None) -> None:
+    def __init__(self, log: LogBase, timeout: float | None) -> None:
         self._log, self._timeout = log, timeout
         self._conditions: list[Condition] = []
         self._reads = Unfinished()
@@ -70,7 +70,7 @@ class AsyncDecision:
     async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
         if source is None and filter is None:
             raise invalid("source", "a decision reads a source or a filter")
-        read = self._log._read(source, filter, self._timeout, tell_missing=True)
+        read = self._log._read(source, filter, pb.ReadRequest(tell_missing=True), self._timeout)
         events = await read.all()
         if filter:
             self._require(Scope(filter, read.head or 0))
@@ -109,11 +109,11 @@ AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | 
 
 
 async def decide(
-    log: "AsyncLog",
+    log: LogBase,
     decider: AsyncDecider,
     attempts: int,
     append_id: AppendId | None,
-    reaction: Message | None,
+    reaction: pb.Reaction | None,
     timeout: float | None,
 ) -> Appended | None:
     async def committed() -> Appended | None:

@@ -3,16 +3,14 @@
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from ._errors import FailedPreconditionError, invalid
 from ._events import ERASED, NOTICE, Event, from_new_event
 from ._filters import Filter, require_no_none, to_filter
-from ._protocol import Message, pb, rpc
+from ._log_base import LogBase
+from ._protocol import pb, rpc
 from ._values import at_most_one, collection, integer, non_empty
-
-if TYPE_CHECKING:
-    from ._log import AsyncLog
 
 _TIMERS = "_varve/timers/"
 _APPLICATION_DATA = ("_varve/intents/", "_varve/verdicts/", "_varve/shares/", _TIMERS)
@@ -40,8 +38,8 @@ class ErasureReport:
 
 
 async def erase(
-    log: "AsyncLog",
-    template: Message,
+    log: LogBase,
+    template: pb.EraseRequest,
     source: str | None,
     prefix: str | None,
     filter: Filter | None,
@@ -82,7 +80,7 @@ def _has_system_records(source: str) -> bool:
 
 
 class _Erasure:
-    def __init__(self, log: "AsyncLog", template: Message, timeout: float | None) -> None:
+    def __init__(self, log: LogBase, template: pb.EraseRequest, timeout: float | None) -> None:
         self.found = 0
         self._log, self._template, self._timeout = log, template, timeout
         self._positions: list[int] = []
@@ -95,7 +93,9 @@ class _Erasure:
     async def check(self, positions: list[int]) -> None:
         """Reports a missing right, format level or reason, or an invalid position, before anything is erased."""
         for start in range(0, len(positions) or 1, _MAX_POSITIONS):
-            response = await self._call(dry_run=True, positions=positions[start : start + _MAX_POSITIONS])
+            response = await self._call(
+                pb.EraseRequest(dry_run=True, positions=positions[start : start + _MAX_POSITIONS])
+            )
             self._total.covers_expired = response.covers_expired
 
     async def scan_with_timers(self, scan: Callable[[str], Awaitable[None]], name: str) -> None:
@@ -213,21 +213,23 @@ class _Erasure:
     async def flush(self) -> None:
         if not (self._positions or self._whole_sources or self._may_match_expired):
             return
-        response = await self._call(
-            dry_run=self._template.dry_run,
+        request = pb.EraseRequest(
             positions=self._positions,
             whole_sources=self._whole_sources,
             may_match_expired=self._may_match_expired,
         )
+        response = await self._call(request)
         self._positions, self._bytes, self._whole_sources, self._may_match_expired = [], 0, [], False
         if response.may_match_expired and self._expired == "none":
             self._expired = "unidentified"
         response.erased += self._total.erased
         self._total.MergeFrom(response)
 
-    async def _call(self, **fields: Any) -> Message:
-        fields.update(reason=self._template.reason, by=self._template.by, includes_timers=True, includes_shares=True)
-        return await self._log._cluster.call(rpc.Erase, self._timeout, **self._log._state.fields(), **fields)
+    async def _call(self, request: pb.EraseRequest) -> pb.EraseResponse:
+        request.MergeFrom(self._template)
+        request.log, request.log_identity = self._log.name, self._log._state.identity
+        request.includes_timers = request.includes_shares = True
+        return await self._log._cluster.call(rpc.Erase, request, self._timeout)
 
     def report(self) -> ErasureReport:
         total = self._total

@@ -1,11 +1,9 @@
 """The client's exceptions."""
 
-from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
 
-if TYPE_CHECKING:
-    from ._append.types import AppendId, FailedCondition
+from ._append_id import AppendId
 
 
 class VarveError(Exception):
@@ -35,18 +33,11 @@ class InvalidArgumentError(VarveError, ValueError):
     violation: SchemaViolation | None = None
 
 
-class ConflictError(VarveError):
-    """Conditions did not hold, and nothing was appended."""
-
-    code = "CONFLICT"
-    failed: Sequence["FailedCondition"] = ()
-
-
 class OutcomeUnknownError(VarveError):
     """The append may have committed, or may still commit. Repeat it with `append_id`, and it commits once."""
 
     code = "OUTCOME_UNKNOWN"
-    append_id: "AppendId | None" = None
+    append_id: AppendId | None = None
 
 
 class FateUnknownError(VarveError):

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import Any, TypeAlias
 
 from ._errors import EventsGoneError, invalid
-from ._protocol import Message
+from ._protocol import pb
 from ._shares import Share, to_share
 from ._values import collection, from_timestamp, tags_or_prefixes, text, to_duration, to_timestamp
 
@@ -18,7 +18,6 @@ MISSING = "_varve/Missing"
 #: Bytes are stored as they are, a str as UTF-8, and a dict or list as JSON.
 Payload: TypeAlias = bytes | str | Mapping[str, Any] | Sequence[Any]
 
-_OPTIONAL_NAMES = ("source_type", "stream_type", "stream_id", "key", "content_type", "id")
 _encode_json = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
 
 
@@ -184,45 +183,58 @@ def tags_of(field: str, event: NewEvent) -> list[str]:
     return tags_or_prefixes(f"{field}.tags", event.tags)
 
 
-def to_new_event(field: str, event: object) -> dict[str, Any]:
-    if isinstance(event, Timer):
-        return _to_timer(field, event)
-    if isinstance(event, Share):
-        return {"share": to_share(field, event)}
-    if not isinstance(event, NewEvent):
-        raise invalid(field, f"must be a NewEvent, a Timer or a Share, but is {type(event).__name__}")
-    fields: dict[str, Any] = {
-        "source": text(f"{field}.source", event.source),
-        "type": text(f"{field}.type", event.type),
-        "data": _to_bytes(f"{field}.data", event.data),
-    }
-    for name in _OPTIONAL_NAMES:
-        if (value := getattr(event, name)) != "":
-            fields[name] = text(f"{field}.{name}", value)
-    if event.tags:
-        fields["tags"] = tags_of(field, event)
-    if event.metadata != b"":
-        fields["metadata"] = _to_bytes(f"{field}.metadata", event.metadata)
-    if event.tombstone:
-        fields["tombstone"] = True
-    if event.occurred is not None:
-        fields["occurred"] = to_timestamp(f"{field}.occurred", event.occurred)
-    return fields
-
-
-def _to_timer(field: str, timer: Timer) -> dict[str, Any]:
-    fields: dict[str, Any] = {
-        "source": text(f"{field}.source", timer.source),
-        "name": text(f"{field}.name", timer.name),
-    }
-    if timer.event is None:
-        return {"timer": fields | {"cancel": True}}
-    if isinstance(timer.due, datetime):
-        fields["at"] = to_timestamp(f"{field}.due", timer.due)
+def write_entry(field: str, entry: object, message: pb.NewEvent) -> None:
+    if isinstance(entry, NewEvent):
+        _write_event(field, entry, message)
+    elif isinstance(entry, Timer):
+        _write_timer(field, entry, message)
+    elif isinstance(entry, Share):
+        message.share.CopyFrom(to_share(field, entry))
     else:
-        fields["delay"] = to_duration(f"{field}.due", timer.due)
+        raise invalid(field, f"must be a NewEvent, a Timer or a Share, but is {type(entry).__name__}")
+
+
+def _write_event(field: str, event: NewEvent, message: pb.NewEvent) -> None:
+    message.source = text(f"{field}.source", event.source)
+    message.type = text(f"{field}.type", event.type)
+    message.data = _to_bytes(f"{field}.data", event.data)
+    if event.source_type != "":
+        message.source_type = text(f"{field}.source_type", event.source_type)
+    if event.stream_type != "":
+        message.stream_type = text(f"{field}.stream_type", event.stream_type)
+    if event.stream_id != "":
+        message.stream_id = text(f"{field}.stream_id", event.stream_id)
+    if event.key != "":
+        message.key = text(f"{field}.key", event.key)
+    if event.content_type != "":
+        message.content_type = text(f"{field}.content_type", event.content_type)
+    if event.id != "":
+        message.id = text(f"{field}.id", event.id)
+    if event.tags:
+        message.tags.extend(tags_of(field, event))
+    if event.metadata != b"":
+        message.metadata = _to_bytes(f"{field}.metadata", event.metadata)
+    if event.tombstone:
+        message.tombstone = True
+    if event.occurred is not None:
+        message.occurred.CopyFrom(to_timestamp(f"{field}.occurred", event.occurred))
+
+
+def _write_timer(field: str, timer: Timer, message: pb.NewEvent) -> None:
+    message.timer.source = text(f"{field}.source", timer.source)
+    message.timer.name = text(f"{field}.name", timer.name)
+    if timer.event is None:
+        message.timer.cancel = True
+        return
+    if isinstance(timer.due, datetime):
+        message.timer.at.CopyFrom(to_timestamp(f"{field}.due", timer.due))
+    else:
+        message.timer.delay.CopyFrom(to_duration(f"{field}.due", timer.due))
+    if not isinstance(timer.event, NewEvent):
+        raise invalid(f"{field}.event", f"must be a NewEvent, but is {type(timer.event).__name__}")
+    _write_event(field, timer.event, message)
     # Without a source, a node that predates timers rejects the event instead of appending it at once.
-    return to_new_event(field, timer.event) | {"source": "", "timer": fields}
+    message.source = ""
 
 
 def _to_bytes(field: str, payload: object) -> bytes:
@@ -236,7 +248,7 @@ def _to_bytes(field: str, payload: object) -> bytes:
         raise invalid(field, f"cannot be encoded: {error}") from error
 
 
-def from_recorded(event: Message) -> Event:
+def from_recorded(event: pb.RecordedEvent) -> Event:
     return Event(
         event.position,
         event.source,
@@ -258,7 +270,7 @@ def from_recorded(event: Message) -> Event:
     )
 
 
-def from_new_event(event: Message) -> NewEvent:
+def from_new_event(event: pb.NewEvent) -> NewEvent:
     return NewEvent(
         event.timer.source or event.source,
         event.type,
@@ -267,5 +279,10 @@ def from_new_event(event: Message) -> NewEvent:
         metadata=event.metadata,
         tombstone=event.tombstone,
         occurred=from_timestamp(event.occurred) if event.HasField("occurred") else None,
-        **{name: getattr(event, name) for name in _OPTIONAL_NAMES},
+        source_type=event.source_type,
+        stream_type=event.stream_type,
+        stream_id=event.stream_id,
+        key=event.key,
+        content_type=event.content_type,
+        id=event.id,
     )

@@ -7,6 +7,7 @@ from typing import Any
 
 from ._errors import invalid
 from ._events import Event, NewEvent, tags_of
+from ._protocol import pb
 from ._values import at_most_one, collection, filter_tags_or_prefixes, text, texts
 
 _LABELS = ("source", "source_type", "stream_type", "stream_id")
@@ -83,18 +84,32 @@ def require_no_none(filter: Filter) -> None:
             raise invalid(f"filter.{name}", "is None, which would match any event; leave it out if you mean that")
 
 
-def to_filter(filter: object) -> dict[str, Any]:
+def to_filter(filter: object) -> pb.Filter:
     if not isinstance(filter, Filter):
         raise invalid("filter", f"must be a Filter, but is {type(filter).__name__}")
-    items = [labels for one in filter.any_of or [filter] if (labels := _labels(one))]
-    broad = {"any_of": items, "except_types": filter.except_types or ()}
+    items = [_to_item(one) for one in filter.any_of or [filter] if _labels(one)]
+    if not filter.source_prefixes and not filter.except_types:
+        return pb.Filter(any_of=items)
+    broad = pb.BroadFilter(any_of=items, except_types=filter.except_types)
     if filter.source_prefixes:
-        return {"prefixed": {"source_prefixes": filter.source_prefixes, "of": broad}}
-    return {"broad": broad} if filter.except_types else {"any_of": items}
+        return pb.Filter(prefixed=pb.PrefixFilter(source_prefixes=filter.source_prefixes, of=broad))
+    return pb.Filter(broad=broad)
 
 
-def to_selection(source: str | None, filter: Filter | None) -> dict[str, Any]:
+def _to_item(filter: Filter) -> pb.FilterItem:
+    return pb.FilterItem(
+        types=filter.types,
+        tags=filter.tags,
+        source=filter.source or "",
+        source_type=filter.source_type or "",
+        stream_type=filter.stream_type or "",
+        stream_id=filter.stream_id or "",
+    )
+
+
+def write_selection(source: str | None, filter: Filter | None, request: pb.ReadRequest | pb.SubscribeRequest) -> None:
     at_most_one(source=source, filter=filter)
     if source is not None:
-        return {"source": text("source", source)}
-    return {} if filter is None else {"filter": to_filter(filter)}
+        request.source = text("source", source)
+    elif filter is not None:
+        request.filter.CopyFrom(to_filter(filter))

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from ._errors import UnavailableError
-from ._protocol import Message, pb, rpc
+from ._protocol import pb, rpc
 from ._streams import AsyncStream
 from ._transport.calls import ServerStream
 from ._transport.cluster import Cluster
@@ -48,11 +48,13 @@ class AsyncLogs:
     async def create(self, *names: str, timeout: float | None = None) -> None:
         """Creates the logs that do not exist. A name has 1 to 128 of `A-Za-z0-9._-`, and does not start with `_`."""
         for start in range(0, len(names), _MAX_NAMES):
-            await self._cluster.call(rpc.CreateLogs, timeout, names=texts("names", names[start : start + _MAX_NAMES]))
+            request = pb.CreateLogsRequest(names=texts("names", names[start : start + _MAX_NAMES]))
+            await self._cluster.call(rpc.CreateLogs, request, timeout)
 
     async def drop(self, name: str, *, timeout: float | None = None) -> None:
         """Deletes a log and its events permanently. Its name cannot be reused."""
-        await self._cluster.call(rpc.DropLog, timeout, name=text("name", name))
+        request = pb.DropLogRequest(name=text("name", name))
+        await self._cluster.call(rpc.DropLog, request, timeout)
 
     def list(self, prefix: str = "", *, timeout: float | None = None) -> AsyncStream[LogInfo]:
         """The logs whose names start with the prefix, sorted by name."""
@@ -63,14 +65,15 @@ class AsyncLogs:
         return AsyncStream(_watch(self._cluster, text("prefix", prefix)))
 
 
-def _from_info(info: Message) -> LogInfo:
+def _from_info(info: pb.LogInfo) -> LogInfo:
     return LogInfo(info.name, UUID(bytes=info.log_identity), info.head, info.moved_to or None)
 
 
 async def _list(cluster: Cluster, prefix: str, timeout: float | None) -> AsyncGenerator[list[LogInfo], None]:
     after, more = "", True
     while more:
-        page = await cluster.call(rpc.ListLogs, timeout, prefix=prefix, after_log=after)
+        request = pb.ListLogsRequest(prefix=prefix, after_log=after)
+        page = await cluster.call(rpc.ListLogs, request, timeout)
         after, more = page.logs[-1].name if page.logs else after, page.more
         yield [_from_info(info) for info in page.logs]
 

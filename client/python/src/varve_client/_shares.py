@@ -1,15 +1,19 @@
 """Shares: access to a source prefix through gateways."""
 
 from dataclasses import KW_ONLY, dataclass
-from typing import Any, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from ._errors import invalid
-from ._protocol import Message
+from ._protocol import pb
 from ._values import at_most_one, text
 
 ShareAccess: TypeAlias = Literal["none", "read", "read_and_append"]
 
-_ACCESS: dict[int, ShareAccess] = {1: "none", 2: "read", 3: "read_and_append"}
+_ACCESS: dict[int, ShareAccess] = {
+    pb.SHARE_ACCESS_NONE: "none",
+    pb.SHARE_ACCESS_READ: "read",
+    pb.SHARE_ACCESS_READ_AND_APPEND: "read_and_append",
+}
 
 
 @dataclass(frozen=True)
@@ -42,32 +46,34 @@ class Share:
         return Share(prefix, "none", user=user, client=client)
 
 
-def to_holders(**ids: object) -> list[dict[str, str]]:
-    holders = [{kind: text(kind, id)} for kind, id in ids.items() if id is not None]
+def to_holders(user: str | None = None, client: str | None = None) -> list[pb.ShareHolder]:
+    holders = [] if user is None else [pb.ShareHolder(user=text("user", user))]
+    if client is not None:
+        holders.append(pb.ShareHolder(client=text("client", client)))
     if not holders:
         raise invalid("user", "pass a user or a client that is not None")
     return holders
 
 
-def to_holder(**ids: object) -> dict[str, str]:
-    at_most_one(**ids)
-    return to_holders(**ids)[0]
+def to_holder(user: str | None = None, client: str | None = None) -> pb.ShareHolder:
+    at_most_one(user=user, client=client)
+    return to_holders(user=user, client=client)[0]
 
 
-def to_share(field: str, share: Share) -> dict[str, Any]:
+def to_share(field: str, share: Share) -> pb.Share:
     if share.access not in _ACCESS.values():
         raise invalid(f"{field}.access", f"must be 'none', 'read' or 'read_and_append', but is {share.access!r}")
-    return {
-        "holder": to_holder(user=share.user, client=share.client),
-        "prefix": text(f"{field}.prefix", share.prefix),
-        "access": "SHARE_ACCESS_" + share.access.upper(),
-    }
+    return pb.Share(
+        holder=to_holder(share.user, share.client),
+        prefix=text(f"{field}.prefix", share.prefix),
+        access=pb.ShareAccess.Value("SHARE_ACCESS_" + share.access.upper()),
+    )
 
 
 def from_access(access: int) -> ShareAccess:
     return _ACCESS.get(access, "none")
 
 
-def from_share(share: Message) -> Share:
+def from_share(share: pb.Share) -> Share:
     holder = share.holder
     return Share(share.prefix, from_access(share.access), user=holder.user or None, client=holder.client or None)

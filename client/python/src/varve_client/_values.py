@@ -6,7 +6,7 @@ from inspect import GEN_CLOSED, getgeneratorstate, isgenerator
 from typing import Any
 
 from ._errors import invalid
-from ._protocol import Message
+from ._protocol import pb
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 
@@ -87,25 +87,22 @@ def at_most_one(**arguments: object) -> None:
         raise invalid(given[1], f"cannot be combined with {given[0]}")
 
 
-def to_duration(field: str, value: object) -> dict[str, int]:
+def to_duration(field: str, value: object) -> pb.Duration:
     if not isinstance(value, timedelta) or value < timedelta():
         raise invalid(field, f"must be a timedelta that is not negative, but is {value!r}")
-    return _split(value)
+    return pb.Duration(seconds=value.days * 86_400 + value.seconds, nanos=value.microseconds * 1000)
 
 
-def to_timestamp(field: str, value: object) -> dict[str, int]:
+def to_timestamp(field: str, value: object) -> pb.Timestamp:
     if not isinstance(value, datetime) or value.utcoffset() is None:
         raise invalid(field, f"must be a datetime with a time zone, but is {value!r}")
-    return _split(value - _EPOCH)
+    since = value - _EPOCH
+    return pb.Timestamp(seconds=since.days * 86_400 + since.seconds, nanos=since.microseconds * 1000)
 
 
-def _split(value: timedelta) -> dict[str, int]:
-    return {"seconds": value.days * 86_400 + value.seconds, "nanos": value.microseconds * 1000}
+def from_duration(duration: pb.Duration) -> float:
+    return duration.seconds + duration.nanos / 1e9
 
 
-def from_duration(duration: Message) -> float:
-    return float(duration.seconds + duration.nanos / 1e9)
-
-
-def from_timestamp(timestamp: Message) -> datetime:
+def from_timestamp(timestamp: pb.Timestamp) -> datetime:
     return _EPOCH + timedelta(0, timestamp.seconds, timestamp.nanos // 1000)

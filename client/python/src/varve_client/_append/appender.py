@@ -6,7 +6,7 @@ from collections import deque
 from time import monotonic
 
 from .._errors import FateUnknownError, LogIdentityMismatchError, OverloadedError, UnavailableError, VarveError, invalid
-from .._protocol import Message
+from .._protocol import pb
 from .._transport.cluster import Cluster
 from .._transport.failure import RETRIABLE, from_detail
 from .._transport.log_state import LogState
@@ -27,7 +27,7 @@ class Appender:
 
     def __init__(self, cluster: Cluster, log: LogState) -> None:
         #: The results that callers are waiting for.
-        self.open: set[asyncio.Future[Message]] = set()
+        self.open: set[asyncio.Future[pb.AppendStreamResponse]] = set()
         self.task: asyncio.Task[None] | None = None
         self._cluster, self._log = cluster, log
         self._queue: deque[PendingAppend] = deque()
@@ -41,7 +41,7 @@ class Appender:
         self._backoff = Backoff()
         self._wakeup = Wakeup()
 
-    async def append(self, append: Message, timeout: float | None) -> Message:
+    async def append(self, append: pb.Append, timeout: float | None) -> pb.AppendStreamResponse:
         """Returns the response, which is appended or a conflict."""
         self._cluster.check_usable()
         timeout = self._cluster.timeout(timeout)
@@ -131,7 +131,7 @@ class Appender:
         self._queue = deque(one for one in (*self._rejected, *self._queue) if not one.result.done())
         self._rejected = []
 
-    def _on_result(self, pending: PendingAppend, response: Message) -> None:
+    def _on_result(self, pending: PendingAppend, response: pb.AppendStreamResponse) -> None:
         outcome = response.WhichOneof("outcome")
         if outcome == "error":
             error = from_detail(response.error)

@@ -5,7 +5,7 @@ from time import monotonic
 from typing import NamedTuple
 
 from .._errors import UnavailableError, VarveError
-from .._protocol import Message, pb, rpc
+from .._protocol import pb, rpc
 from .._transport.calls import UnaryCall
 from .._transport.cluster import FIRST_ATTEMPT, Cluster
 from .._transport.failure import RETRIABLE
@@ -17,15 +17,15 @@ _LEADER_WAIT = 0.25
 class Found(NamedTuple):
     address: str
     leads: bool
-    head: Message
+    head: pb.GetHeadResponse
 
 
 async def find_leader(cluster: Cluster, log: str, avoid: str = "") -> Found:
     """Asks all nodes at once. Returns the one that names itself the leader, or else any that responds."""
     # Without an identity: a restored log still knows the appends of its predecessor.
-    request = pb.GetHeadRequest(log=log, consistency={"local": True})
+    request = pb.GetHeadRequest(log=log, consistency=pb.ReadConsistency(local=True))
     asked = {avoid}
-    calls: dict[asyncio.Task[Message | VarveError], UnaryCall] = {}
+    calls: dict[asyncio.Task[pb.GetHeadResponse | VarveError], UnaryCall[pb.GetHeadResponse]] = {}
     best: Found | None = None
     failure: VarveError = UnavailableError("no other node is known")
     deadline = monotonic() + 2 * FIRST_ATTEMPT
@@ -56,7 +56,7 @@ async def find_leader(cluster: Cluster, log: str, avoid: str = "") -> Found:
     return best
 
 
-async def _outcome(call: UnaryCall) -> Message | VarveError:
+async def _outcome(call: UnaryCall[pb.GetHeadResponse]) -> pb.GetHeadResponse | VarveError:
     try:
         return await call.response()
     except VarveError as error:

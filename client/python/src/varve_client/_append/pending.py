@@ -4,6 +4,7 @@ import asyncio
 import os
 from uuid import UUID
 
+from .._append_id import AppendId
 from .._errors import (
     DeadlineExceededError,
     FateUnknownError,
@@ -12,8 +13,7 @@ from .._errors import (
     UnavailableError,
     VarveError,
 )
-from .._protocol import Message
-from .types import AppendId
+from .._protocol import pb
 
 # The most of an append's time that is left for the node's response to arrive in.
 _MAX_MARGIN = 0.25
@@ -22,12 +22,12 @@ _MAX_MARGIN = 0.25
 class PendingAppend:
     """Once an attempt may have committed, it never fails with an error that means "not appended"."""
 
-    def __init__(self, append: Message, deadline: float) -> None:
+    def __init__(self, append: pb.Append, deadline: float) -> None:
         self.append = append
         self.size: int = append.ByteSize()
         self.deadline = deadline
         #: The response, which is appended or a conflict.
-        self.result: asyncio.Future[Message] = asyncio.get_running_loop().create_future()
+        self.result: asyncio.Future[pb.AppendStreamResponse] = asyncio.get_running_loop().create_future()
         self.last_failure: VarveError | None = None
         #: When the response to the last attempt is due.
         self.response_due = deadline

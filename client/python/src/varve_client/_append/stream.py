@@ -7,7 +7,7 @@ from collections.abc import Callable
 from time import monotonic
 
 from .._errors import UnavailableError, VarveError
-from .._protocol import Message, pb, rpc
+from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream
 from .._transport.cluster import Cluster
 from .._transport.log_state import LogState
@@ -36,7 +36,7 @@ class AppendStream:
         cluster: Cluster,
         log: LogState,
         address: str,
-        on_result: Callable[[PendingAppend, Message], None],
+        on_result: Callable[[PendingAppend, pb.AppendStreamResponse], None],
         on_change: Callable[[], None],
     ) -> None:
         #: The appends without a response, oldest first.
@@ -57,7 +57,7 @@ class AppendStream:
         """Sends appends from the front of the queue, as far as the window allows."""
         now = monotonic()
         max_further = _MAX_FRAME - 1 if "frames" in (self.call.features or ()) else 0
-        frames: list[Message] = []
+        frames: list[pb.AppendStreamRequest] = []
         frame_bytes = 0
         while queue:
             if not self.sent:
@@ -71,9 +71,9 @@ class AppendStream:
             self._sent_bytes += pending.size
             frame_bytes += pending.size
             if frames and len(frames[-1].further) < max_further and frame_bytes <= _MAX_FRAME_BYTES:
-                entry = frames[-1].further.add()
+                entry: pb.FurtherAppend | pb.AppendStreamRequest = frames[-1].further.add()
             else:
-                frames.append(entry := pb.AppendStreamRequest(**self._log.fields()))
+                frames.append(entry := pb.AppendStreamRequest(log=self._log.name, log_identity=self._log.identity))
                 frame_bytes = pending.size
             entry.timeout_millis = pending.attempt(known_head, now, min_deadline)
             entry.append.CopyFrom(pending.append)
@@ -110,7 +110,7 @@ class AppendStream:
                     self.call.end(UnavailableError(f"{self.call.address} is silent while {other.address} leads"))
         self._asking, self._asked_at, self._known_leader = None, monotonic(), self._cluster.nodes.leader
 
-    def _receive(self, frame: Message) -> None:
+    def _receive(self, frame: pb.AppendStreamResponse) -> None:
         self._active_at = monotonic()
         self.responded = True
         for response in (frame, *frame.further):

@@ -9,7 +9,8 @@ from functools import partial
 from typing import Any, TypeAlias, TypeVar
 from uuid import UUID
 
-from .._append.types import Appended, AppendId, to_entries
+from .._append.types import Appended, to_entries
+from .._append_id import AppendId
 from .._client import AsyncClient
 from .._decide import AsyncDecider, AsyncDecision
 from .._errors import invalid

@@ -4,17 +4,16 @@ import asyncio
 import math
 from collections.abc import Callable
 from time import monotonic
-from typing import Any
 
 from .._errors import FailedPreconditionError, UnavailableError, VarveError
-from .._protocol import Message, pb, rpc
+from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream
 from .._transport.cluster import Cluster, logger
 from .._transport.failure import RETRIABLE
 from .._values import from_duration
 from .._waiting import Backoff
 from .._worker import Worker
-from .delivery import ACKNOWLEDGE, Delivery
+from .delivery import Delivery
 from .dispatch import Dispatch
 from .pool import HandlerPool
 
@@ -39,7 +38,7 @@ class AsyncConsumer(Worker):
     def __init__(
         self,
         cluster: Cluster,
-        join: Message,
+        join: pb.Join,
         dispatch: Dispatch,
         concurrency: int,
         until_idle: bool,
@@ -57,9 +56,9 @@ class AsyncConsumer(Worker):
         self._stop_deadline = math.inf
         # Raised after a graceful stop.
         self._outcome: BaseException | None = None
-        self._stream: DuplexStream | None = None
+        self._stream: DuplexStream[pb.ConsumeRequest, pb.ConsumeResponse] | None = None
         self._admitted = False
-        self._answers: list[dict[str, Any]] = []
+        self._answers: list[pb.Answer] = []
         self._credit = 0
         self._silence = 0.0
 
@@ -102,7 +101,7 @@ class AsyncConsumer(Worker):
         stream = self._stream = DuplexStream(self._cluster, address, rpc.Consume, self._receive, self._wakeup.set)
         # One message, because a write that races with the node's rejection hides its status (grpc/grpc#36066).
         request = pb.ConsumeRequest(join=self._join, credit=self._credit)
-        request.join.claims.extend(pb.Claim(**delivery.claim()) for delivery in self._deliveries.values())
+        request.join.claims.extend(delivery.claim() for delivery in self._deliveries.values())
         stream.send(request)
         left = False
         while not stream.ended:
@@ -121,7 +120,7 @@ class AsyncConsumer(Worker):
         self._check_deadlines()
         return stream.failure or (None if left else UnavailableError(f"{address} ended the stream"))
 
-    def _serve(self, stream: DuplexStream) -> None:
+    def _serve(self, stream: DuplexStream[pb.ConsumeRequest, pb.ConsumeResponse]) -> None:
         """Starts handlers, and sends answers, renewals and credit."""
         now = monotonic()
         for delivery in self._deliveries.values():
@@ -169,13 +168,13 @@ class AsyncConsumer(Worker):
             for delivery in list(pool.running):
                 pool.abandon(delivery)
 
-    def _answer(self, delivery: Delivery, answer: dict[str, Any]) -> None:
+    def _answer(self, delivery: Delivery, answer: pb.Answer) -> None:
         """Drops the answer while disconnected: a final one is resent if the delivery is kept."""
         if self._is_joined() and self._deliveries.get(delivery.number) is delivery:
             self._answers.append(answer)
             self._wakeup.set()
 
-    def _receive(self, response: Message) -> None:
+    def _receive(self, response: pb.ConsumeResponse) -> None:
         self._silence = 0
         if response.HasField("group"):
             self._admitted, self._grace_deadline = True, math.inf
@@ -208,7 +207,7 @@ class AsyncConsumer(Worker):
             delivery.unconfirmed_renewals -= 1
             return
         del self._deliveries[number]
-        if self._on_confirmed and delivery.final_answer and delivery.final_answer["verdict"] == ACKNOWLEDGE:
+        if self._on_confirmed and delivery.final_answer and delivery.final_answer.verdict == pb.VERDICT_ACKNOWLEDGE:
             try:
                 self._on_confirmed(number)
             except Exception:

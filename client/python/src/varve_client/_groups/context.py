@@ -5,7 +5,8 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from time import monotonic
 from typing import Any, TypeVar
 
-from .._append.types import Appended, Condition
+from .._append.types import Appended
+from .._conditions import Condition
 from .._decide import AsyncDecider, Unfinished, decide
 from .._errors import FailedPreconditionError, FateUnknownError, OutcomeUnknownError
 from .._events import Entries, Event

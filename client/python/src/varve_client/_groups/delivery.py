@@ -4,17 +4,14 @@ import asyncio
 import threading
 from collections.abc import Callable
 from time import monotonic
-from typing import Any
 
-from .._protocol import Message
-
-ACKNOWLEDGE, REFUSE, HAND_BACK, MORE_TIME = 1, 2, 3, 4
+from .._protocol import pb
 
 
 class Delivery:
     """From its arrival until its final answer is confirmed. Times are by `monotonic`."""
 
-    def __init__(self, message: Message, send: Callable[["Delivery", dict[str, Any]], None]) -> None:
+    def __init__(self, message: pb.Delivery, send: Callable[["Delivery", pb.Answer], None]) -> None:
         self.message = message
         self.number: int = message.number
         #: Identifies its source among all groups and logs.
@@ -28,14 +25,14 @@ class Delivery:
         self.handled = 0
         #: The node confirms these before the final answer.
         self.unconfirmed_renewals = 0
-        self.final_answer: dict[str, Any] | None = None
+        self.final_answer: pb.Answer | None = None
         self.cancelled = threading.Event()
         self.task: asyncio.Task[None] | None = None
         self._send = send
 
-    def claim(self) -> dict[str, Any]:
+    def claim(self) -> pb.Claim:
         versions = [event.version if event.source else event.position for event in self.message.events]
-        return {"delivery": self.number, "log": self.message.log, "versions": versions}
+        return pb.Claim(delivery=self.number, log=self.message.log, versions=versions)
 
     def cancel(self) -> None:
         if not self.cancelled.is_set():
@@ -46,7 +43,7 @@ class Delivery:
     def renew(self) -> None:
         self.renewed_at = monotonic()
         self.unconfirmed_renewals += 1
-        self._send(self, {"delivery": self.number, "verdict": MORE_TIME})
+        self._send(self, pb.Answer(delivery=self.number, verdict=pb.VERDICT_MORE_TIME))
 
     def resume(self) -> None:
         """Continues on a new stream, whose node has kept the delivery."""
@@ -57,9 +54,9 @@ class Delivery:
     def finish(self) -> None:
         """Acknowledges the handled events, and hands back the others."""
         if self.handled == len(self.message.events):
-            self._answer(verdict=ACKNOWLEDGE)
+            self._answer(pb.Answer(verdict=pb.VERDICT_ACKNOWLEDGE))
         else:
-            self._answer(verdict=HAND_BACK, handled=self.handled)
+            self._answer(pb.Answer(verdict=pb.VERDICT_HAND_BACK, handled=self.handled))
 
     def refuse(self, error: str) -> None:
         """Fails the current event, unless its handler was cancelled: that is not the event's fault."""
@@ -67,9 +64,14 @@ class Delivery:
             self.finish()
         else:
             # Nodes keep 400 bytes.
-            self._answer(verdict=REFUSE, handled=self.handled, error=error[:400].encode(errors="replace").decode())
+            self._answer(
+                pb.Answer(
+                    verdict=pb.VERDICT_REFUSE, handled=self.handled, error=error[:400].encode(errors="replace").decode()
+                )
+            )
 
-    def _answer(self, **fields: Any) -> None:
+    def _answer(self, answer: pb.Answer) -> None:
         if not self.final_answer:
-            self.final_answer = {"delivery": self.number, **fields}
+            answer.delivery = self.number
+            self.final_answer = answer
             self._send(self, self.final_answer)

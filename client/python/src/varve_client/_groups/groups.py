@@ -5,13 +5,13 @@ import socket
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from .._errors import invalid
 from .._events import ErasureNotice, Event
 from .._filters import Filter, to_filter
 from .._log import AsyncLog
-from .._protocol import Message, Method, pb, rpc
+from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 from .._values import integer, text, to_duration, to_timestamp
 from .consumer import AsyncConsumer
@@ -52,7 +52,7 @@ class GroupStatus:
 class AsyncGroup:
     """The handle of a consumer group. Calls other than `create` raise `GroupNotFoundError` if it does not exist."""
 
-    def __init__(self, cluster: Cluster, logs: Callable[[str], AsyncLog], name: Message) -> None:
+    def __init__(self, cluster: Cluster, logs: Callable[[str], AsyncLog], name: pb.GroupName) -> None:
         self._cluster, self._logs, self._name = cluster, logs, name
 
     async def create(
@@ -76,20 +76,25 @@ class AsyncGroup:
         At most `max_behind` (4,096) sources per log are in flight, failing or parked. With `update`, an existing group
         takes these settings, and the defaults for the others.
         """
-        durations = {
-            "time_to_answer": ack_timeout,
-            "backoff": backoff,
-            "max_backoff": max_backoff,
-            "retry_parked": retry_parked,
-        }
-        counts = {"attempts": attempts, "max_behind": max_behind}
+
+        def duration(field: str, value: timedelta | None) -> pb.Duration | None:
+            return None if value is None else to_duration(field, value)
+
+        def count(field: str, value: int | None) -> int:
+            return 0 if value is None else integer(field, value, 1, 1_000_000)
+
         group = pb.Group(
             name=self._name,
             filter=None if filter is None else to_filter(filter),
-            **{name: to_duration(name, value) for name, value in durations.items() if value is not None},
-            **{name: integer(name, value, 1, 1_000_000) for name, value in counts.items() if value is not None},
+            time_to_answer=duration("time_to_answer", ack_timeout),
+            backoff=duration("backoff", backoff),
+            max_backoff=duration("max_backoff", max_backoff),
+            retry_parked=duration("retry_parked", retry_parked),
+            attempts=count("attempts", attempts),
+            max_behind=count("max_behind", max_behind),
         )
-        result = await self._cluster.call(rpc.CreateGroup, timeout, group=group, start=_to_start(start), update=update)
+        request = pb.CreateGroupRequest(group=group, start=_to_start(start), update=update)
+        result = await self._cluster.call(rpc.CreateGroup, request, timeout)
         if result.wider_filter:
             logger.warning("the group %s keeps its wider filter, so its handlers get other events too", self._name.name)
 
@@ -126,7 +131,8 @@ class AsyncGroup:
         return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
 
     async def describe(self, *, timeout: float | None = None) -> GroupStatus:
-        status = await self._call(rpc.DescribeGroup, timeout)
+        request = pb.DescribeGroupRequest(group=self._name)
+        status = await self._cluster.call(rpc.DescribeGroup, request, timeout)
         failing, parked = (
             [FailedSource(one.log, one.source, one.version, one.attempts, one.error) for one in sources]
             for sources in (status.failing, status.parked)
@@ -138,30 +144,32 @@ class AsyncGroup:
     async def resume(self, source: str | None = None, *, timeout: float | None = None) -> int:
         """Delivers a parked source again, or all of them. Returns how many were parked."""
         source = None if source is None else text("source", source)
-        return int((await self._call(rpc.ResumeSources, timeout, source=source)).resumed)
+        request = pb.ResumeSourcesRequest(group=self._name, source=source)
+        return (await self._cluster.call(rpc.ResumeSources, request, timeout)).resumed
 
     async def skip(self, source: str, up_to_version: int, *, timeout: float | None = None) -> bool:
         """Skips a parked source's events up to a version. Returns False unless it is parked at or below it."""
-        fields = {"source": text("source", source), "up_to_version": integer("up_to_version", up_to_version)}
-        return bool((await self._call(rpc.SkipEvents, timeout, **fields)).skipped)
+        request = pb.SkipEventsRequest(
+            group=self._name, source=text("source", source), up_to_version=integer("up_to_version", up_to_version)
+        )
+        return (await self._cluster.call(rpc.SkipEvents, request, timeout)).skipped
 
     async def rewind(self, start: GroupStart, *, timeout: float | None = None) -> None:
         """Moves the group to an earlier or later start, and unparks all sources. Reactions do not commit again."""
-        await self._call(rpc.RewindGroup, timeout, start=_to_start(start))
+        request = pb.RewindGroupRequest(group=self._name, start=_to_start(start))
+        await self._cluster.call(rpc.RewindGroup, request, timeout)
 
     async def delete(self, *, timeout: float | None = None) -> bool:
         """Deletes the group with its progress. Returns whether it existed."""
-        return bool((await self._call(rpc.DeleteGroup, timeout)).deleted)
-
-    async def _call(self, method: Method, timeout: float | None, **fields: Any) -> Message:
-        return await self._cluster.call(method, timeout, group=self._name, **fields)
+        request = pb.DeleteGroupRequest(group=self._name)
+        return (await self._cluster.call(rpc.DeleteGroup, request, timeout)).deleted
 
 
-def _to_start(start: GroupStart) -> dict[str, Any]:
+def _to_start(start: GroupStart) -> pb.GroupStart:
     if isinstance(start, datetime):
-        return {"after_time": to_timestamp("start", start)}
+        return pb.GroupStart(after_time=to_timestamp("start", start))
     if isinstance(start, int):
-        return {"after_position": integer("start", start)}
+        return pb.GroupStart(after_position=integer("start", start))
     if start not in ("first", "head"):
         raise invalid("start", f"must be 'first', 'head', a position or a datetime, but is {start!r}")
-    return {"after_head": True} if start == "head" else {}
+    return pb.GroupStart(after_head=True) if start == "head" else pb.GroupStart()

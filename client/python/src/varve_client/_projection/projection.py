@@ -12,6 +12,7 @@ from .._events import Event
 from .._filters import Filter
 from .._log import AsyncLog
 from .._logs import AsyncLogs, LogInfo
+from .._protocol import pb
 from .._transport.cluster import logger
 from .._transport.failure import RETRIABLE
 from .._transport.log_state import LogState
@@ -196,8 +197,8 @@ class AsyncProjection(Worker):
         limit = self._batch_sizes.pop(info.name, _MAX_BATCH)
         log = AsyncLog(self._cluster, self._log._batches, LogState(info.name, info.identity))
         tell_missing = self._handlers.missing is not None
-        fields = {"from_position": after + 1, "limit": limit, "tell_missing": tell_missing, "tell_erasures": True}
-        read = log._read(None, self._filter or _ALL_BUT_TIMERS, None, **fields)
+        request = pb.ReadRequest(from_position=after + 1, limit=limit, tell_missing=tell_missing, tell_erasures=True)
+        read = log._read(None, self._filter or _ALL_BUT_TIMERS, request, None)
         try:
             events = await read.all()
         except (LogNotFoundError, LogMovedError):

@@ -4,7 +4,7 @@ import asyncio
 from time import monotonic
 
 from .._errors import VarveError
-from .._protocol import Message, pb, rpc
+from .._protocol import pb, rpc
 from .._transport.calls import UnaryCall
 from .._transport.cluster import Cluster
 from .._transport.failure import RETRIABLE
@@ -22,7 +22,7 @@ class ReadBatches:
         # Apart, so that local reads do not wait for a read index, which a minority never gets.
         self._local, self._linearizable = _Queue(cluster, self.supported), _Queue(cluster, self.supported)
 
-    async def first_page(self, request: Message, timeout: float) -> Message | None:
+    async def first_page(self, request: pb.ReadRequest, timeout: float) -> pb.SmallAnswer | None:
         """Returns the answer, or None if the read needs a call of its own, which also reports its errors."""
         self._cluster.check_usable()
         if self._cluster.nodes.any() not in self.supported:
@@ -35,12 +35,12 @@ class _Queue:
 
     def __init__(self, cluster: Cluster, supported: set[str]) -> None:
         self._cluster, self._supported = cluster, supported
-        self._waiting: list[tuple[Message, float, asyncio.Future[Message | None]]] = []
+        self._waiting: list[tuple[pb.ReadRequest, float, asyncio.Future[pb.SmallAnswer | None]]] = []
         self._senders: set[asyncio.Task[None]] = set()
 
-    async def read(self, request: Message, timeout: float) -> Message | None:
+    async def read(self, request: pb.ReadRequest, timeout: float) -> pb.SmallAnswer | None:
         loop = asyncio.get_running_loop()
-        answer: asyncio.Future[Message | None] = loop.create_future()
+        answer: asyncio.Future[pb.SmallAnswer | None] = loop.create_future()
         self._waiting.append((request, timeout, answer))
         if len(self._senders) < _MAX_CALLS and len(self._waiting) % _MAX_READS == 1:
             self._start_sender()
@@ -66,7 +66,11 @@ class _Queue:
         batch, self._waiting = wanted[:_MAX_READS], wanted[_MAX_READS:]
         if not batch:
             return
-        request = pb.ReadBatchRequest(reads=[{"events": read, "first_page": True} for read, _, _ in batch])
+        request = pb.ReadBatchRequest()
+        for read, _, _ in batch:
+            small = request.reads.add()
+            small.events.CopyFrom(read)
+            small.first_page = True
         address = self._cluster.nodes.any()
         began, longest = monotonic(), max(timeout for _, timeout, _ in batch)
         try:
@@ -82,6 +86,6 @@ class _Queue:
                 _settle(future, None)
 
 
-def _settle(future: asyncio.Future[Message | None], answer: Message | None) -> None:
+def _settle(future: asyncio.Future[pb.SmallAnswer | None], answer: pb.SmallAnswer | None) -> None:
     if not future.done():
         future.set_result(answer)

@@ -4,7 +4,7 @@ from collections.abc import AsyncGenerator
 
 from .._errors import OutOfRangeError, VarveError
 from .._events import MISSING, Event, from_recorded
-from .._protocol import Message, rpc
+from .._protocol import pb, rpc
 from .._streams import LastPage
 from .._transport.calls import ServerStream
 from .._transport.cluster import Cluster, Retries
@@ -28,7 +28,7 @@ class Read:
     """Ends at the head that its first response names."""
 
     def __init__(
-        self, cluster: Cluster, batches: ReadBatches, log: LogState, request: Message, timeout: float | None
+        self, cluster: Cluster, batches: ReadBatches, log: LogState, request: pb.ReadRequest, timeout: float | None
     ) -> None:
         #: The head at which the read is served, once a node has responded.
         self.head: int | None = None
@@ -71,7 +71,7 @@ class Read:
             finally:
                 stream.end()
 
-    def _accept(self, response: Message) -> list[Event]:
+    def _accept(self, response: pb.ReadResponse) -> list[Event]:
         """Returns the events that belong to the read, and moves the point to resume from past them."""
         rest, selector = self._rest, self._rest.WhichOneof("selector")
         self._log.learn(response.log_identity, response.head)

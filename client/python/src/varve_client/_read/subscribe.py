@@ -5,7 +5,7 @@ from collections.abc import AsyncGenerator
 
 from .._errors import UnavailableError, VarveError
 from .._events import Event, from_recorded
-from .._protocol import Message, rpc
+from .._protocol import pb, rpc
 from .._transport.calls import ServerStream
 from .._transport.cluster import Cluster, logger
 from .._transport.failure import RETRIABLE
@@ -19,7 +19,7 @@ _SILENCE = 5
 _PROGRESS_WAIT = 2
 
 
-async def subscribe(cluster: Cluster, log: LogState, request: Message) -> AsyncGenerator[list[Event], None]:
+async def subscribe(cluster: Cluster, log: LogState, request: pb.SubscribeRequest) -> AsyncGenerator[list[Event], None]:
     selector = request.WhichOneof("selector")
     reached: int = request.after_position
     backoff = Backoff()
@@ -54,10 +54,13 @@ async def subscribe(cluster: Cluster, log: LogState, request: Message) -> AsyncG
         await asyncio.sleep(delay)
 
 
-async def _receive_unless_behind(cluster: Cluster, log: LogState, stream: ServerStream, reached: int) -> Message | None:
+async def _receive_unless_behind(
+    cluster: Cluster, log: LogState, stream: ServerStream[pb.SubscribeResponse], reached: int
+) -> pb.SubscribeResponse | None:
     while not await stream.wait(_SILENCE):
+        request = pb.GetHeadRequest(log=log.name, log_identity=log.identity)
         try:
-            if (await cluster.call(rpc.GetHead, None, **log.fields())).head > reached:
+            if (await cluster.call(rpc.GetHead, request, None)).head > reached:
                 break
         except RETRIABLE as error:
             logger.warning("a subscription to the log %s may be behind; no node reports the head: %s", log.name, error)

@@ -2,25 +2,37 @@
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any, Generic, Protocol
 
 import grpc
 
 from .._errors import UnavailableError, VarveError
-from .._protocol import Message, Method
+from .._protocol.rpc import Method, Request, Response
+from .channels import Channels
 from .failure import from_status
-
-if TYPE_CHECKING:
-    from .cluster import Cluster
+from .node_watch import NodeWatch
 
 
-class _Call:
+class CallOwner(Protocol):
+    """What a call needs from the client that makes it."""
+
+    channels: Channels
+    watch: NodeWatch
+    headers: list[tuple[str, str]]
+    calls: set["Call[Any]"]
+
+    def check_usable(self) -> None: ...
+
+    def learn(self, address: str, headers: dict[str, Any]) -> str | None: ...
+
+
+class Call(Generic[Response]):
     """Learns from a call's headers, and ends it for a reason."""
 
     def __init__(
-        self, cluster: "Cluster", address: str, kind: str, method: Method, request: Any, **options: Any
+        self, owner: CallOwner, address: str, kind: str, method: Method[Request, Response], request: Any, **options: Any
     ) -> None:
-        cluster.check_usable()
+        owner.check_usable()
         self.address = address
         #: The leader and the optional features that the response headers name.
         self.leader: str | None = None
@@ -28,35 +40,35 @@ class _Call:
         self.ended = False
         #: Why the call ended; None if the node ended it normally.
         self.failure: VarveError | None = None
-        self._cluster = cluster
-        self._channel = cluster.channels.take(address)
+        self._owner = owner
+        self._channel = owner.channels.take(address)
         start = getattr(self._channel.grpc, kind)(
             method.path, method.request.SerializeToString, method.response.FromString
         )
-        self._call = start(request, metadata=cluster.headers, **options)
-        cluster.calls.add(self)
+        self._call = start(request, metadata=owner.headers, **options)
+        owner.calls.add(self)
 
     def end(self, failure: VarveError | None = None) -> None:
         if not self.ended:
             self.ended, self.failure = True, failure
             self._call.cancel()
             self._channel.calls -= 1
-            self._cluster.calls.discard(self)
+            self._owner.calls.discard(self)
 
-    async def _next(self, response: Any) -> Message | None:
+    async def _next(self, response: Any) -> Response | None:
         """Returns the next response, or None once the call has ended."""
         try:
             if self.features is None:
                 headers = dict(tuple(await self._call.initial_metadata() or ()))
-                self.leader = self._cluster.learn(self.address, headers)
+                self.leader = self._owner.learn(self.address, headers)
                 self.features = headers.get("varve-features", "").replace(" ", "").split(",")
-            message = await response()
+            message: Response = await response()
             if message is not grpc.aio.EOF:
                 return message
             self.end()
         except grpc.RpcError as status:
             trailers = dict(tuple(status.trailing_metadata() or ()))
-            self.leader = self._cluster.learn(self.address, trailers) or self.leader
+            self.leader = self._owner.learn(self.address, trailers) or self.leader
             self.end(from_status(self.address, status, trailers))
         except asyncio.CancelledError:
             # gRPC also raises this for a call that `end` has cancelled.
@@ -66,11 +78,13 @@ class _Call:
         return None
 
 
-class UnaryCall(_Call):
-    def __init__(self, cluster: "Cluster", address: str, method: Method, request: Message, timeout: float) -> None:
-        super().__init__(cluster, address, "unary_unary", method, request, timeout=timeout)
+class UnaryCall(Call[Response]):
+    def __init__(
+        self, owner: CallOwner, address: str, method: Method[Request, Response], request: Request, timeout: float
+    ) -> None:
+        super().__init__(owner, address, "unary_unary", method, request, timeout=timeout)
 
-    async def response(self) -> Message:
+    async def response(self) -> Response:
         message = await self._next(lambda: self._call)
         self.end()
         if message is None:
@@ -78,17 +92,17 @@ class UnaryCall(_Call):
         return message
 
 
-class ServerStream(_Call):
+class ServerStream(Call[Response]):
     """Responses are fetched as they are taken, so that a slow reader slows the node."""
 
-    def __init__(self, cluster: "Cluster", address: str, method: Method, request: Message) -> None:
-        super().__init__(cluster, address, "unary_stream", method, request)
-        self._reading: asyncio.Task[Message | None] | None = None
-        cluster.watch.add(self.end, address)
+    def __init__(self, owner: CallOwner, address: str, method: Method[Request, Response], request: Request) -> None:
+        super().__init__(owner, address, "unary_stream", method, request)
+        self._reading: asyncio.Task[Response | None] | None = None
+        owner.watch.add(self.end, address)
 
     def end(self, failure: VarveError | None = None) -> None:
         super().end(failure)
-        self._cluster.watch.remove(self.end)
+        self._owner.watch.remove(self.end)
 
     async def wait(self, timeout: float) -> bool:
         """Whether a response arrives, or the call ends, in time."""
@@ -96,7 +110,7 @@ class ServerStream(_Call):
         done, _ = await asyncio.wait([self._reading], timeout=timeout)
         return bool(done)
 
-    async def receive(self, timeout: float) -> Message | None:
+    async def receive(self, timeout: float) -> Response | None:
         """Returns the next response, or None if the node has ended the call normally."""
         if not await self.wait(timeout):
             raise UnavailableError(f"{self.address} is silent")
@@ -107,24 +121,24 @@ class ServerStream(_Call):
         return message
 
 
-class DuplexStream(_Call):
+class DuplexStream(Call[Response], Generic[Request, Response]):
     """Passes each response to a callback, which ends the call by raising a `VarveError`."""
 
     def __init__(
         self,
-        cluster: "Cluster",
+        owner: CallOwner,
         address: str,
-        method: Method,
-        on_response: Callable[[Message], None],
+        method: Method[Request, Response],
+        on_response: Callable[[Response], None],
         on_change: Callable[[], None],
     ) -> None:
-        self._requests: asyncio.Queue[Message | None] = asyncio.Queue()
-        super().__init__(cluster, address, "stream_stream", method, self._outgoing())
+        self._requests: asyncio.Queue[Request | None] = asyncio.Queue()
+        super().__init__(owner, address, "stream_stream", method, self._outgoing())
         self._on_change = on_change
         self._reader = asyncio.create_task(self._read(on_response))
         self._reader.add_done_callback(lambda _: self.end(UnavailableError(f"the call to {address} was cancelled")))
 
-    def send(self, request: Message) -> None:
+    def send(self, request: Request) -> None:
         self._requests.put_nowait(request)
 
     def half_close(self) -> None:
@@ -135,11 +149,11 @@ class DuplexStream(_Call):
         self.half_close()
         self._on_change()
 
-    async def _outgoing(self) -> AsyncIterator[Message]:
+    async def _outgoing(self) -> AsyncIterator[Request]:
         while (request := await self._requests.get()) is not None:
             yield request
 
-    async def _read(self, on_response: Callable[[Message], None]) -> None:
+    async def _read(self, on_response: Callable[[Response], None]) -> None:
         while (message := await self._next(self._call.read)) is not None and not self.ended:
             try:
                 on_response(message)

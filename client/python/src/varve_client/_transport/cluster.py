@@ -9,10 +9,11 @@ from time import monotonic
 from typing import Any
 
 from .._errors import ClientClosedError, FailedPreconditionError, OverloadedError, VarveError, invalid
-from .._protocol import Message, Method, pb, rpc
+from .._protocol import pb, rpc
+from .._protocol.rpc import Method, Request, Response
 from .._values import seconds
 from .._waiting import Backoff
-from .calls import UnaryCall
+from .calls import Call, UnaryCall
 from .channels import Channels, Tls
 from .failure import RETRIABLE
 from .node_watch import PROBE_SECONDS, NodeWatch
@@ -52,7 +53,7 @@ class Cluster:
             if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
                 raise invalid("token", "must be a str of printable ASCII without spaces")
             self.headers.append(("authorization", f"Bearer {token}"))
-        self.calls: set[Any] = set()
+        self.calls: set[Call[Any]] = set()
         #: For each running consumer and projection, its end and how to stop it.
         self.workers: dict[asyncio.Future[None], Callable[[], None]] = {}
         self.closed = False
@@ -71,9 +72,8 @@ class Cluster:
                 raise FailedPreconditionError("this client was first used on another event loop; create one per loop")
             self._loop = asyncio.get_running_loop()
 
-    async def call(self, method: Method, timeout: float | None, /, **fields: Any) -> Message:
+    async def call(self, method: Method[Request, Response], request: Request, timeout: float | None) -> Response:
         """Calls one node after the other until one responds, the error is permanent, or the timeout passes."""
-        request = method.request(**fields)
         retries = Retries(self, timeout)
         while True:
             address = self.nodes.any()

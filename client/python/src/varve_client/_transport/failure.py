@@ -13,11 +13,12 @@ from .._errors import (
     UnavailableError,
     VarveError,
 )
-from .._protocol import ERROR_CODES, Message, pb
+from .._protocol import pb
 from .._values import from_duration
 
 RETRIABLE = (UnavailableError, OverloadedError, OutcomeUnknownError, DeadlineExceededError)
 
+_CODE_NAMES = {number: name.removeprefix("ERROR_CODE_") for name, number in pb.ErrorCode.items()}
 _BY_CODE = {kind.code: kind for kind in VarveError.__subclasses__() if kind.__module__ == VarveError.__module__}
 _BY_CODE["EVENTS_MISSING"] = EventsGoneError
 
@@ -26,8 +27,8 @@ _BY_STATUS = {name: _BY_CODE[name] for name in ("UNIMPLEMENTED", "PERMISSION_DEN
 _BY_STATUS |= {"INVALID_ARGUMENT": InvalidArgumentError, "RESOURCE_EXHAUSTED": OverloadedError}
 
 
-def from_detail(detail: Message) -> VarveError:
-    names = (ERROR_CODES.get(detail.precise_code), ERROR_CODES.get(detail.code))
+def from_detail(detail: pb.Error) -> VarveError:
+    names = (_CODE_NAMES.get(detail.precise_code), _CODE_NAMES.get(detail.code))
     kind = next((_BY_CODE[name] for name in names if name in _BY_CODE), VarveError)
     error = kind(
         detail.message + (": pass tell_missing, or on_missing to a projection" if kind is EventsGoneError else "")

@@ -1,6 +1,5 @@
 """What the client has learned of a log."""
 
-from typing import Any
 from uuid import UUID
 
 from .._errors import LogIdentityMismatchError
@@ -13,10 +12,6 @@ class LogState:
         self.identity = identity.bytes if identity else b""
         #: The newest head in any response.
         self.head: int | None = None
-
-    def fields(self) -> dict[str, Any]:
-        """The fields by which a request names the log."""
-        return {"log": self.name, "log_identity": self.identity}
 
     def differs(self, identity: bytes) -> bool:
         return identity != self.identity and bool(identity and self.identity)

@@ -1,0 +1,3 @@
+"""The clock for timeouts."""
+
+from time import monotonic as monotonic

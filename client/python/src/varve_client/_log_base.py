@@ -1,0 +1,348 @@
+"""Appends to one log, and reads it."""
+
+from collections.abc import AsyncGenerator, Coroutine, Iterable, Sequence
+from datetime import datetime
+from types import EllipsisType
+from typing import Any, TypeVar
+from uuid import UUID, uuid4
+
+from ._append.appender import Appender
+from ._append.types import Appended, ShareCheck, from_appended, to_append, to_append_id, to_entries
+from ._append_id import AppendId
+from ._conditions import Condition, ExpectedVersion, FailedCondition, Scope, conflict
+from ._errors import FailedPreconditionError, InvalidArgumentError, ScopeTooWideError, UnimplementedError, invalid
+from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_recorded
+from ._filters import Filter, write_selection
+from ._protocol import pb, rpc
+from ._protocol.rpc import Method
+from ._read.batches import ReadBatches
+from ._read.read import Read
+from ._read.subscribe import subscribe
+from ._shares import Share, from_access, from_share, to_holder, to_holders
+from ._streams import AsyncStream
+from ._transport.cluster import Cluster
+from ._transport.log_state import LogState
+from ._values import at_most_one, collection, from_timestamp, integer, text, to_timestamp
+
+# What commits between two reads of a scope is not what makes it too wide, so more would not help.
+_MAX_NARROWINGS = 3
+
+_Query = TypeVar(
+    "_Query",
+    bound=pb.CheckShareRequest
+    | pb.GetAppendRequest
+    | pb.GetHeadRequest
+    | pb.GetPositionRequest
+    | pb.GetSourceRequest
+    | pb.ListSharesRequest
+    | pb.ListSourcesRequest
+    | pb.ListTimersRequest
+    | pb.ReadLatestRequest,
+)
+_Result = TypeVar(
+    "_Result",
+    bound=pb.CheckShareResponse
+    | pb.GetAppendResponse
+    | pb.GetHeadResponse
+    | pb.GetPositionResponse
+    | pb.GetSourceResponse
+    | pb.ListSharesResponse
+    | pb.ListSourcesResponse
+    | pb.ListTimersResponse
+    | pb.ReadLatestResponse,
+)
+
+
+class LogBase:
+    """The part of `AsyncLog` that decisions and erasures build on."""
+
+    def __init__(self, cluster: Cluster, batches: ReadBatches, state: LogState) -> None:
+        self._cluster, self._batches, self._state = cluster, batches, state
+        self._appender = Appender(cluster, state)
+
+    @property
+    def name(self) -> str:
+        return self._state.name
+
+    @property
+    def identity(self) -> UUID | None:
+        """The log's identity, once a node has named it. A log with another one raises `LogIdentityMismatchError`."""
+        return UUID(bytes=self._state.identity) if self._state.identity else None
+
+    def forget_identity(self) -> None:
+        """Accepts whichever log responds next, as after a restore. Earlier positions may then mean other events."""
+        self._state.identity, self._state.head = b"", None
+
+    def append(
+        self,
+        events: Entries,
+        *,
+        expected_version: int | None = None,
+        conditions: Iterable[Condition] = (),
+        append_id: AppendId | None = None,
+        timeout: float | None = None,
+    ) -> Coroutine[Any, Any, Appended]:
+        """Atomically appends up to 4,096 events, timers and shares of 4 MiB in total, and retries under one append id.
+
+        `expected_version` is the version that the events' only source must have; 0 means that it has no event.
+        Raises `ConflictError` if a condition does not hold, and `OutcomeUnknownError` if the append may have
+        committed. An append that is cancelled or interrupted may commit too; with `append_id`, you can repeat it.
+        """
+        return self._append(*self._conditional(events, expected_version, conditions), append_id, None, timeout)
+
+    async def new_append_id(self, *, timeout: float | None = None) -> AppendId:
+        """Returns an id for an append that you may repeat yourself, for example after a restart."""
+        return AppendId(uuid4(), await self.head(timeout=timeout))
+
+    async def get_append(self, append_id: AppendId, *, timeout: float | None = None) -> Appended | None:
+        """Returns the result of the append with this id, or None if it has not committed so far."""
+        request = pb.GetAppendRequest(append_id=to_append_id(append_id))
+        response = await self._call(rpc.GetAppend, request, timeout)
+        return from_appended(response.appended) if response.HasField("appended") else None
+
+    def read(
+        self,
+        source: str | None = None,
+        *,
+        filter: Filter | None = None,
+        from_position: int | None = None,
+        from_version: int | None = None,
+        backward: bool = False,
+        limit: int | None = None,
+        tell_missing: bool = False,
+        tell_erasures: bool = False,
+        local: bool = False,
+        at_least: int = 0,
+        timeout: float | None = None,
+    ) -> AsyncStream[Event]:
+        """The events of a source, of a filter or of the whole log that exist when the iteration begins.
+
+        The start is inclusive. Expired events raise `EventsGoneError`, unless `tell_missing` asks for gap markers.
+        `tell_erasures` lets erasure notices pass the filter. With `local`, a node may serve stale data, but not before
+        it has the position `at_least`. The timeout applies to each wait for the nodes.
+        """
+        at_most_one(from_position=from_position, from_version=from_version)
+        request = pb.ReadRequest(backward=backward, tell_missing=tell_missing, tell_erasures=tell_erasures)
+        request.consistency.local, request.consistency.at_least = bool(local), integer("at_least", at_least)
+        if from_position is not None:
+            request.from_position = integer("from_position", from_position)
+        if from_version is not None:
+            request.from_version = integer("from_version", from_version)
+        if limit is not None:
+            request.limit = integer("limit", limit, 1)
+        return AsyncStream(self._read(source, filter, request, timeout).pages())
+
+    def subscribe(
+        self,
+        source: str | None = None,
+        *,
+        filter: Filter | None = None,
+        after_position: int | None = None,
+        after_version: int | None = None,
+        tell_missing: bool = False,
+        tell_erasures: bool = False,
+        name: str = "",
+    ) -> AsyncStream[Event]:
+        """Existing and then new events, selected as in `read`, without gaps or duplicates.
+
+        It retries through any outage and logs warnings meanwhile; other errors raise. For new events only, start after
+        `head()`. Operators see the `name` in metrics.
+        """
+        at_most_one(after_position=after_position, after_version=after_version)
+        request = pb.SubscribeRequest(
+            log=self.name,
+            tell_missing=tell_missing,
+            tell_erasures=tell_erasures,
+            name=text("name", name),
+        )
+        write_selection(source, filter, request)
+        if after_position is not None:
+            request.after_position = integer("after_position", after_position)
+        if after_version is not None:
+            request.after_version = integer("after_version", after_version)
+        return AsyncStream(subscribe(self._cluster, self._state, request))
+
+    async def head(self, *, timeout: float | None = None) -> int:
+        """Returns the position of the newest event; 0 if the log is empty."""
+        request = pb.GetHeadRequest()
+        return (await self._call(rpc.GetHead, request, timeout)).head
+
+    async def version(self, source: str, *, timeout: float | None = None) -> int:
+        """Returns a source's version; 0 if it has no event."""
+        request = pb.GetSourceRequest(source=text("source", source))
+        return (await self._call(rpc.GetSource, request, timeout)).version
+
+    async def position_at(self, time: datetime, *, timeout: float | None = None) -> int:
+        """Returns the newest position recorded at or before a time; 0 if there is none."""
+        request = pb.GetPositionRequest(recorded=to_timestamp("time", time))
+        return (await self._call(rpc.GetPosition, request, timeout)).position
+
+    def list_sources(self, prefix: str = "", *, timeout: float | None = None) -> AsyncStream[str]:
+        """The names of the sources that start with the prefix, sorted."""
+
+        async def pages() -> AsyncGenerator[list[str], None]:
+            after, more = "", True
+            while more:
+                request = pb.ListSourcesRequest(prefix=text("prefix", prefix), after_source=after)
+                page = await self._call(rpc.ListSources, request, timeout)
+                after, more = page.sources[-1].source if page.sources else after, page.more
+                yield [one.source for one in page.sources]
+
+        return AsyncStream(pages())
+
+    def read_latest(self, source: str, *, key_prefix: str = "", timeout: float | None = None) -> AsyncStream[Event]:
+        """The newest event of each of a source's keys, sorted by key, without tombstones."""
+
+        async def pages() -> AsyncGenerator[list[Event], None]:
+            request = pb.ReadLatestRequest(source=text("source", source), key_prefix=text("key_prefix", key_prefix))
+            more = True
+            while more:
+                page = await self._call(rpc.ReadLatest, request, timeout)
+                request.after_key, request.as_of, more = page.last_key, page.as_of, page.more
+                yield list(map(from_recorded, page.events))
+
+        return AsyncStream(pages())
+
+    def list_timers(self, source: str = "", *, timeout: float | None = None) -> AsyncStream[PendingTimer]:
+        """The pending timers of a source or of the whole log, soonest first."""
+
+        async def pages() -> AsyncGenerator[list[PendingTimer], None]:
+            request = pb.ListTimersRequest(source=text("source", source))
+            more = True
+            while more:
+                page = await self._call(rpc.ListTimers, request, timeout)
+                if more := page.more:
+                    request.after_due.CopyFrom(page.timers[-1].due)
+                    request.after_position = page.timers[-1].position
+                yield [
+                    PendingTimer(one.name, from_timestamp(one.due), from_new_event(one.event)) for one in page.timers
+                ]
+
+        return AsyncStream(pages())
+
+    def list_shares(
+        self,
+        under: str = "",
+        *,
+        user: str | EllipsisType = ...,
+        client: str | EllipsisType = ...,
+        timeout: float | None = None,
+    ) -> AsyncStream[Share]:
+        """The shares whose prefixes start with `under`: a user's, a client's, or everyone's at a lookup per holder."""
+        # None, as left by a failed lookup, must not select everyone's.
+        ids = {kind: id for kind, id in (("user", user), ("client", client)) if id is not ...}
+        under, holder = text("under", under), to_holder(**ids) if ids else None
+
+        async def pages() -> AsyncGenerator[list[Share], None]:
+            after, more = "", True
+            while more:
+                request = pb.ListSharesRequest(under=under, holder=holder, after=after)
+                page = await self._call_shares(rpc.ListShares, request, timeout)
+                after, more = page.next, bool(page.next)
+                yield list(map(from_share, page.shares))
+
+        return AsyncStream(pages())
+
+    async def check_share(
+        self, source: str, *, user: str | None = None, client: str | None = None, timeout: float | None = None
+    ) -> ShareCheck:
+        """Returns what a caller's shares allow for a source, or for all under a prefix. It ignores other grants.
+
+        Pass the caller's user, its client, or both.
+        """
+        holders = to_holders(user=user, client=client)
+        request = pb.CheckShareRequest(holders=holders, source=text("source", source))
+        response = await self._call_shares(rpc.CheckShare, request, timeout)
+        conditions = [ExpectedVersion(one.source, one.exactly) for one in response.conditions]
+        return ShareCheck(from_access(response.access), conditions)
+
+    def _read(self, source: str | None, filter: Filter | None, request: pb.ReadRequest, timeout: float | None) -> Read:
+        request.log = self.name
+        write_selection(source, filter, request)
+        return Read(self._cluster, self._batches, self._state, request, timeout)
+
+    async def _call(self, method: Method[_Query, _Result], request: _Query, timeout: float | None) -> _Result:
+        request.log, request.log_identity = self.name, self._state.identity
+        response = await self._cluster.call(method, request, timeout)
+        self._state.learn(response.log_identity, getattr(response, "head", 0))
+        return response
+
+    async def _call_shares(self, method: Method[_Query, _Result], request: _Query, timeout: float | None) -> _Result:
+        try:
+            return await self._call(method, request, timeout)
+        except UnimplementedError as error:
+            raise UnimplementedError(_predates("shares")) from error
+
+    @staticmethod
+    def _conditional(
+        events: Entries, expected_version: int | None, conditions: Iterable[Condition]
+    ) -> tuple[list[Entry], list[Condition]]:
+        entries = to_entries(events)
+        required = collection("conditions", conditions, "conditions")
+        if expected_version is None:
+            return entries, required
+        sources = {getattr(entry, "source", "") for entry in entries if not isinstance(entry, Share)}
+        if len(sources) != 1:
+            raise invalid(
+                "expected_version", f"needs events of one source, not {len(sources)}; pass conditions instead"
+            )
+        return entries, [*required, ExpectedVersion(sources.pop(), expected_version)]
+
+    def _append(
+        self,
+        events: Sequence[Entry],
+        conditions: Sequence[Condition],
+        append_id: AppendId | None,
+        reaction: pb.Reaction | None,
+        timeout: float | None,
+    ) -> Coroutine[Any, Any, Appended]:
+        """Encodes at once, so that the caller may reuse its objects."""
+        append = to_append(events, conditions, append_id)
+        if reaction:
+            append.reaction.CopyFrom(reaction)
+        return self._send(append, conditions, timeout)
+
+    async def _send(self, append: pb.Append, conditions: Sequence[Condition], timeout: float | None) -> Appended:
+        for narrowings in range(_MAX_NARROWINGS + 1):
+            try:
+                response = await self._appender.append(append, timeout)
+                break
+            except ScopeTooWideError:
+                if narrowings == _MAX_NARROWINGS:
+                    raise
+                await self._narrow_scopes(append, conditions, timeout)
+            except InvalidArgumentError as error:
+                if feature := _unsupported_feature(error, append):
+                    raise FailedPreconditionError(_predates(feature)) from error
+                raise
+        if response.HasField("appended"):
+            return from_appended(response.appended)
+        failed = response.conflict.failed
+        raise conflict(
+            [FailedCondition(conditions[one.index], one.found_version, one.newest.position) for one in failed]
+        )
+
+    async def _narrow_scopes(self, append: pb.Append, conditions: Sequence[Condition], timeout: float | None) -> None:
+        """Reads through scopes that take the log too long to check, and lets them start at the head instead."""
+        head = await self.head(timeout=timeout)
+        for index, scope in enumerate(conditions):
+            if not isinstance(scope, Scope) or scope.after >= head:
+                continue
+            matches = self.read(filter=scope.filter, from_position=scope.after + 1, tell_missing=True, timeout=timeout)
+            async with matches:
+                async for event in matches:
+                    if not event.is_missing:
+                        raise conflict([FailedCondition(scope, 0, event.position)])
+            append.conditions[index].concurrency_scope.after = head
+
+
+def _unsupported_feature(error: InvalidArgumentError, append: pb.Append) -> str | None:
+    """A node that predates timers or shares takes one for an event without a source."""
+    for index, entry in enumerate(append.events):
+        if error.field == f"append.events[{index}].source" and "an event needs a source" in str(error):
+            return "shares" if entry.HasField("share") else "timers" if entry.timer.source else None
+    return None
+
+
+def _predates(feature: str) -> str:
+    return f"this node predates {feature}: upgrade all nodes, then run 'varve cluster activate'"
