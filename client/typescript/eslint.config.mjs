@@ -19,4 +19,15 @@ export default [
       ],
     },
   },
+  {
+    files: ['src/**/*.ts'],
+    rules: {
+      'no-restricted-globals': [
+        'error',
+        ...['performance', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate'].map(
+          (name) => ({ name, message: 'Use clock.ts, which ignores fake timers.' }),
+        ),
+      ],
+    },
+  },
 ];

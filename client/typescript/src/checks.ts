@@ -1,4 +1,5 @@
 // Checks what the wire would cut or change in silence. The nodes check their own limits.
+import { types } from 'node:util';
 import { VarveError } from './errors.js';
 
 const MAX_POSITION = 2n ** 63n - 1n;
@@ -40,7 +41,23 @@ export function text(field: string, value: unknown): string {
 export function list<T, R>(field: string, values: readonly T[], each: (field: string, value: T) => R): R[] {
   const given: unknown = values;
   if (!Array.isArray(given)) throw invalid(field, `must be an array, but is of the type ${typeof values}`);
-  return values.map((value, index) => each(`${field}[${index}]`, value));
+  // Unlike map(), this visits the holes of a sparse array.
+  return Array.from(values, (value, index) => each(`${field}[${index}]`, value));
+}
+
+/** `Object.entries` alone would find a `Map` empty. */
+export function record<T>(field: string, values: Readonly<Record<string, T>>): Map<string, T> {
+  if (!isRecord(values)) throw invalid(field, 'must be a plain object');
+  return new Map(Object.entries(values));
+}
+
+/** Whether a value is an object that keeps its content in properties. */
+export function isRecord(value: unknown): value is object {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !(Symbol.iterator in value || Symbol.asyncIterator in value || types.isPromise(value))
+  );
 }
 
 export function uuid(field: string, value: string): Buffer {

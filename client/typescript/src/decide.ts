@@ -3,6 +3,7 @@ import type { Appended, AppendId, AppendOptions, Condition } from './append/type
 import { atMostOne, integer, invalid } from './checks.js';
 import { ConflictError, hasCode, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
+import { copyFilter } from './filter-messages.js';
 import type { Filter, Selection } from './filters.js';
 import type { CallOptions } from './options.js';
 import type { Read, ReadOptions } from './read/read.js';
@@ -65,7 +66,7 @@ class Attempt implements Decision {
     return this.track(async () => {
       checkShape('what', what, SHAPES.decisionRead);
       atMostOne(what as Selection, 'source', 'filter');
-      const selection = 'filter' in what ? { filter: what.filter } : { source: what.source };
+      const selection = 'filter' in what ? { filter: copyFilter(what.filter) } : { source: what.source };
       if (!selection.filter && !selection.source) throw invalid('source', 'a decision reads a source or a filter');
       const { signal, timeoutMs, includeGone } = this.options;
       const read = this.log.read({ ...selection, signal, timeoutMs, tellMissing: true });

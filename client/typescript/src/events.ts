@@ -1,5 +1,6 @@
 import { atMostOne, invalid, list, text } from './checks.js';
 import type * as pb from './generated/varve/v1/event.js';
+import { type JsonOptions, parseExactly } from './json-numbers.js';
 import { bytesToJson, integerToJson, toJson } from './json.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { asBuffer, NO_BYTES, toDate, toMillis, toTimestamp } from './wire.js';
@@ -36,7 +37,10 @@ export interface NewEvent extends Partial<EventFields> {
   type: string;
   /** The payload, at most 1 MiB. */
   data?: Uint8Array | string;
-  /** Instead of `data`: a value for `JSON.stringify`. What that would lose, such as `NaN` or a `Map`, is refused. */
+  /**
+   * Instead of `data`: a value for `JSON.stringify`. What that would lose, such as `NaN` or a `Map`, is refused. A bigint
+   * or a `JsonNumber` is written as an exact number.
+   */
   json?: unknown;
   /** At most 16 KiB; by convention a JSON object. */
   metadata?: Uint8Array | string;
@@ -57,7 +61,10 @@ export interface RecordedEvent extends Readonly<EventFields> {
   readonly metadata: Buffer;
   /** Which device wrote it, if it is a local-first event. */
   readonly origin: { clientId: string; bufferId: string; sequence: bigint } | undefined;
-  /** Parses the payload. Throws a `SyntaxError` if it is not JSON. */
+  /** Parses the payload as a `T` without rounding: `parseNumber` gets the digits of each number. */
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows the type
+  json<T>(options: JsonOptions): T;
+  /** Parses the payload, rounding numbers to doubles. Throws a `SyntaxError` if it is not JSON. */
   json(): unknown;
   /** Parses the payload as a `T`. The type is not checked at run time: a schema can enforce it. */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows the type
@@ -168,8 +175,8 @@ function toJSON(this: RecordedEvent): object {
   };
 }
 
-function json(this: RecordedEvent): unknown {
-  return JSON.parse(this.data.toString());
+function json(this: RecordedEvent, options?: JsonOptions): unknown {
+  return options ? parseExactly(this.data.toString(), options) : JSON.parse(this.data.toString());
 }
 
 /** @internal */

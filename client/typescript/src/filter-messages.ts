@@ -22,7 +22,20 @@ export function toFilter(field: string, filter: Filter): pb.Filter {
   if (!exceptTypes && !sourcePrefixes) return { anyOf: items };
   const broad = { anyOf: items, exceptTypes: list(`${field}.exceptTypes`, exceptTypes ?? [], text) };
   if (!sourcePrefixes) return { anyOf: [], broad };
-  return { anyOf: [], prefixed: { sourcePrefixes: list(`${field}.sourcePrefixes`, sourcePrefixes, text), of: broad } };
+  return {
+    anyOf: [],
+    prefixed: { sourcePrefixes: alternatives(`${field}.sourcePrefixes`, sourcePrefixes, text), of: broad },
+  };
+}
+
+/**
+ * Validates and copies a filter for later use, since its owner may change it meanwhile.
+ *
+ * @internal
+ */
+export function copyFilter(filter: Filter): Filter {
+  toFilter('filter', filter);
+  return JSON.parse(JSON.stringify(filter, [...SHAPES.filter.known, ...SHAPES.filterItem.known])) as Filter;
 }
 
 function toItem(field: string, item: FilterItem): pb.FilterItem {

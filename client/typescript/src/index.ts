@@ -18,6 +18,7 @@ export type { Filter, FilterItem, Selection } from './filters.js';
 export type { Groups } from './groups/groups.js';
 export type * from './groups/types.js';
 export { type Intent, type IntentDecider, type IntentOptions, type Intents, Refusal, typedDecider } from './intents.js';
+export { JsonNumber, type JsonOptions } from './json-numbers.js';
 export type { Log, SourceState } from './log.js';
 export type { LogChanges, LogDescription, Logs } from './logs.js';
 export type { ClientOptions, ClusterOptions, TlsOptions } from './client-options.js';

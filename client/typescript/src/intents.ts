@@ -1,4 +1,4 @@
-import { integer, invalid } from './checks.js';
+import { integer, invalid, record } from './checks.js';
 import type { ClientContext } from './client-context.js';
 import type { Decider, Decision } from './decide.js';
 import { hasCode, VarveError } from './errors.js';
@@ -148,9 +148,9 @@ class IntentHandler {
     deciders: Readonly<Record<string, IntentDecider>>,
     private readonly options: IntentOptions,
   ) {
-    this.deciders = new Map(Object.entries(deciders));
+    this.deciders = record('deciders', deciders);
     if (this.deciders.size === 0) throw invalid('deciders', 'must have a function for at least one type');
-    this.generations = new Map(Object.entries(options.generations ?? {}));
+    this.generations = record('generations', options.generations ?? {});
     for (const [type, newest] of this.generations) {
       if (!this.deciders.has(type)) throw invalid(`generations.${type}`, 'this type has no decider');
       integer(`generations.${type}`, newest, 1, MAX_GENERATION);

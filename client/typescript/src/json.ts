@@ -1,6 +1,7 @@
 // Writes payloads and recorded events as JSON without losing data.
 import { types } from 'node:util';
 import { invalid } from './checks.js';
+import { stringifyExactly } from './json-numbers.js';
 
 /** The kinds of object whose content JSON.stringify drops. */
 const OPAQUE =
@@ -8,17 +9,16 @@ const OPAQUE =
 
 export function toJson(field: string, value: unknown): Buffer {
   try {
-    return Buffer.from(JSON.stringify(value, refuseLoss));
+    return Buffer.from(stringifyExactly(value, refuseLoss));
   } catch (error) {
     throw invalid(field, `cannot be written as JSON: ${String(error)}`);
   }
 }
 
-/** A replacer. It gets `value` after any `toJSON()`. */
-function refuseLoss(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  const lost = value === null && types.isDate(this[key]) ? 'invalid Date' : lossIn(value);
+/** Gets `value` after any `toJSON()`. */
+function refuseLoss(holder: object, key: string, value: unknown): void {
+  const lost = value === null && types.isDate(Reflect.get(holder, key)) ? 'invalid Date' : lossIn(value);
   if (lost) throw new TypeError(`the ${lost}${key && ` at "${key}"`} would be lost`);
-  return value;
 }
 
 function lossIn(value: unknown): string | undefined {

@@ -3,6 +3,7 @@ import { Erasures } from './admin/erasures.js';
 import { Rules } from './admin/rules.js';
 import { Schemas } from './admin/schemas.js';
 import { Appender } from './append/appender.js';
+import { warnIfPendingAtExit } from './append/exit-warning.js';
 import { toAppend, toAppended, toAppendId, unsupportedFeature } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
@@ -243,15 +244,19 @@ export class Log {
     options: AppendOptions,
   ): Promise<Appended> {
     const append = toAppend(events, options, reaction);
-    return this.cluster.tracing.append(this.name, append.events.length, () => this.send(append, options));
+    return warnIfPendingAtExit(
+      this.cluster.tracing.append(this.name, append.events.length, () => this.send(append, options)),
+    );
   }
 
   private async send(append: Append, options: AppendOptions): Promise<Appended> {
     const traceparent = options.appendId ? options.appendId.traceparent : this.cluster.tracing.traceparent();
     if (traceparent) injectTraceparent(append.events, traceparent);
+    const remaining = this.cluster.startTimeout(options);
+    const conditions = [...(options.conditions ?? [])];
     for (let looks = 0; ; looks++) {
       try {
-        return await this.appender.append(append, options);
+        return await this.appender.append(append, { conditions, ...remaining() });
       } catch (error) {
         // The caller's retry must send the same metadata.
         if (traceparent && error instanceof OutcomeUnknownError) Object.assign(error.appendId, { traceparent });
@@ -259,11 +264,8 @@ export class Log {
         if (feature) throw new VarveError('FAILED_PRECONDITION', predates(feature));
         if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
       }
-      const conditions = await narrowScopes(this, options.conditions ?? [], {
-        signal: options.signal,
-        timeoutMs: options.timeoutMs,
-      });
-      append.conditions = toAppend([], { conditions }).conditions;
+      const read = (what: ReadOptions) => new Read(this.route, this.state, { ...what, ...remaining() }).events('read');
+      await narrowScopes(append, conditions, await this.head(remaining()), read);
     }
   }
 

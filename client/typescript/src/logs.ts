@@ -1,5 +1,6 @@
 import { Schemas } from './admin/schemas.js';
 import { invalid, list, text } from './checks.js';
+import { clock } from './clock.js';
 import { hasCode } from './errors.js';
 import { ClusterServiceService } from './generated/varve/v1/cluster_service.js';
 import { type LogInfo, LogServiceService } from './generated/varve/v1/log_service.js';
@@ -46,7 +47,8 @@ export class Logs {
 
   /**
    * Makes logs; those that exist stay as they are. A name has 1 to 128 characters of `A-Za-z0-9._-` and does not begin
-   * with `_`. Returns the names that were new to the attempt that was answered.
+   * with `_`. Returns the names that were new to the attempt that was answered. `timeoutMs` applies to each
+   * lookup, and to each batch of 1,000 names.
    *
    * With several clusters, all must be reachable. New logs go to the first, or to this one of `client.clusters`.
    */
@@ -91,7 +93,8 @@ export class Logs {
   async drop(name: string, options: CallOptions = {}): Promise<void> {
     checkShape('options', options, SHAPES.call);
     const request = { name: text('name', name) };
-    const dropVia = (route: Route) => callVia(route, ClusterServiceService.dropLog, request, options);
+    const remaining = this.scope[0].startTimeout(options);
+    const dropVia = (route: Route) => callVia(route, ClusterServiceService.dropLog, request, remaining());
     try {
       await dropVia(this.router.newRoute(name));
     } catch (error) {
@@ -125,7 +128,7 @@ export class Logs {
   private async exists(name: string, options: CallOptions): Promise<boolean> {
     const route = this.router.newRoute(name);
     try {
-      await route.locate(route.home.signals(options), performance.now() + route.home.timeout(options));
+      await route.locate(route.home.signals(options), clock.now() + route.home.timeout(options));
       // Other calls read the empty name as `default`; here the node must refuse it.
       return name !== '';
     } catch (error) {

@@ -1,5 +1,5 @@
 // Refuses properties that a call would ignore although the caller relies on them. Other extra properties are accepted.
-import { invalid } from './checks.js';
+import { invalid, isRecord } from './checks.js';
 
 /** The properties of one kind of argument. */
 export interface Shape {
@@ -193,13 +193,7 @@ const FLAGS = new Set(
  * @param implied properties that are harmless if they have these values, such as the log that the call is about anyway
  */
 export function checkShape(field: string, given: unknown, { known, mistaken }: Shape, implied: object = {}): void {
-  if (
-    typeof given !== 'object' ||
-    given === null ||
-    Symbol.iterator in given ||
-    given instanceof Promise ||
-    given instanceof AbortSignal
-  )
+  if (!isRecord(given) || given instanceof AbortSignal)
     throw invalid(field, `must be an object with properties among ${known.join(', ')}`);
   const values = given as Record<string, unknown>;
   for (const name of Object.keys(values)) {
@@ -224,6 +218,9 @@ function isBorrowed(given: object): boolean {
 
 function wrongType(name: string, value: unknown): string | undefined {
   if (name === 'signal' && !('aborted' in Object(value))) return 'must be an AbortSignal';
+  // An empty string, or the 0 of `list.length && list`, would pass for an absent restriction.
+  if (name === 'filter' && !value) return 'must be an object';
+  if ((name === 'sourcePrefixes' || name === 'exceptTypes') && !value && value !== false) return 'must be an array';
   if (name.startsWith('on') && typeof value !== 'function') return 'must be a function';
   if (FLAGS.has(name) && typeof value === 'string' && /^(false|no|off|0)$/i.test(value))
     return `must be a boolean, but is the string "${value}"`;

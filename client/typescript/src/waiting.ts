@@ -1,4 +1,5 @@
 // Waiting that an AbortSignal can end.
+import { clock } from './clock.js';
 import { VarveError } from './errors.js';
 
 /** The signals that end a call: the client's own, and those of its caller. */
@@ -40,13 +41,13 @@ export function onAbort(signals: Signals, listener: (error: VarveError) => void)
 export function sleep(millis: number, signals: Signals): Promise<void> {
   return new Promise((resolve, reject) => {
     throwIfAborted(signals);
-    const timer = setTimeout(() => {
+    const timer = clock.setTimeout(() => {
       unlisten();
       resolve();
     }, millis);
     const unlisten = onAbort(signals, (error) => {
       unlisten();
-      clearTimeout(timer);
+      clock.clearTimeout(timer);
       reject(error);
     });
   });
@@ -74,7 +75,7 @@ export class Bell {
   private wake: (() => void) | undefined;
 
   readonly ring = (): void => {
-    if (this.wake) setImmediate(this.wake);
+    if (this.wake) clock.setImmediate(this.wake);
     this.wake = undefined;
   };
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { clock } from '../src/clock.js';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
 import { type Condition, OutcomeUnknownError, Timer, VarveClient } from '../src/index.js';
 import { MockNode, until } from './mock-node.js';
@@ -92,6 +93,26 @@ test('a scope that is too wide is looked through', async (context) => {
   });
 });
 
+test("looking through a wide scope counts toward the append's timeout", async (context) => {
+  const [node, client] = await MockNode.start(context);
+  let now = clock.now();
+  context.mock.method(clock, 'now', () => now);
+  node.head = 900n;
+  node.onAppend = () =>
+    node.appends.length > 1 ? { appended: {} } : { error: { code: ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE } };
+  node.onRead = () => {
+    now += 20_000;
+    return [];
+  };
+
+  await client.append(EVENT, { conditions: [{ filter: { anyOf: [{ tags: ['x'] }] }, after: 0n }] });
+
+  assert.deepEqual(
+    node.frames.map(({ timeoutMillis }) => Math.round(timeoutMillis / 1000)),
+    [60, 40],
+  );
+});
+
 test('bad input is refused by its field, before anything is sent', async (context) => {
   const [node, client] = await MockNode.start(context);
   const event = (fields: object) => client.append({ ...EVENT, ...fields });
@@ -100,7 +121,7 @@ test('bad input is refused by its field, before anything is sent', async (contex
     'append.events[0].source': () => event({ source: 'a\ud800' }),
     'append.events[0].tags': () => event({ tags: 'one' }),
     'append.events[0].data': () => event({ data: { a: 1 } }),
-    'append.events[0].json': () => event({ json: 1n }),
+    'append.events[0].json': () => event({ json: NaN }),
     'append.events[0].occurred': () => event({ occurred: new Date(NaN) }),
     'append.events': () => event({ data: Buffer.alloc(13 << 20) }),
     'append.conditions[0].version': () => condition({ source: 's', version: 1 }),
@@ -143,8 +164,8 @@ test('a node that predates timers rejects them clearly', async (context) => {
 test('after an unknown outcome, the oldest retry does not time out at the node before those behind it', async (context) => {
   const [node, client] = await MockNode.start(context);
   await client.append(EVENT);
-  let now = performance.now();
-  context.mock.method(performance, 'now', () => now);
+  let now = clock.now();
+  context.mock.method(clock, 'now', () => now);
   const acknowledge = node.onAppend;
   node.onAppend = (append) => {
     if (node.frames.length > 2) return acknowledge(append);

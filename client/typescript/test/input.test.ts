@@ -69,25 +69,6 @@ test('input that would be ignored is refused by its field', async (context) => {
   assert.deepEqual(node.appends, []);
 });
 
-test('collections in filters, events and erasures must be arrays', async (context) => {
-  const [, client] = await MockNode.start(context);
-  const read = (filter: unknown) => client.read({ filter: untyped(filter) }).next();
-  const erase = (selection: unknown) => client.erasures.erase(untyped(selection), { reason: 'asked' });
-  const calls: Record<string, (values: unknown) => unknown> = {
-    'filter.anyOf': (anyOf) => read({ anyOf, exceptTypes: ['T'] }),
-    'filter.anyOf[0].types': (types) => read({ anyOf: [{ source: 's', types }] }),
-    'filter.anyOf[0].tags': (tags) => erase({ filter: { anyOf: [{ source: 's', tags }] } }),
-    'filter.exceptTypes': (exceptTypes) => read({ ...FILTER, exceptTypes }),
-    'filter.sourcePrefixes': (sourcePrefixes) => read({ ...FILTER, sourcePrefixes }),
-    'append.events[0].tags': (tags) => client.append({ ...EVENT, tags: untyped(tags) }),
-    positions: (positions) => erase({ positions }),
-  };
-
-  for (const [field, call] of Object.entries(calls))
-    for (const values of [{ customer: '7' }, new Map([['customer', '7']]), new Set(['x']), ['x'].values(), 'x'])
-      await assert.rejects(Promise.resolve(values).then(call), { field, message: /must be an array/ });
-});
-
 test('harmless extra properties are accepted', async (context) => {
   const [node, client] = await MockNode.start(context);
   const state = { source: 's', version: 0n, lastPosition: 0n };

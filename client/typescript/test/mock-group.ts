@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { status } from '@grpc/grpc-js';
+import { clock } from '../src/clock.js';
 import {
   type Answer,
   type ConsumeRequest,
@@ -12,6 +13,7 @@ import {
 import type { ConsumeOptions, Handler, HandlerContext } from '../src/index.js';
 import { toDuration } from '../src/wire.js';
 import { type ConsumeCall, MockNode, until } from './mock-node.js';
+import { mockTimers } from './mock-timers.js';
 
 export const {
   VERDICT_ACKNOWLEDGE: ACKNOWLEDGE,
@@ -96,8 +98,8 @@ export function gated() {
 /** Freezes the clock and the interval timers. Returns the function that advances them. */
 export function simulateTime(context: TestContext): (millis: number) => void {
   let now = 0;
-  context.mock.method(performance, 'now', () => now);
-  context.mock.timers.enable({ apis: ['setInterval'] });
+  context.mock.method(clock, 'now', () => now);
+  mockTimers(context, 'Interval');
   return (millis) => {
     now += millis;
     context.mock.timers.tick(millis);

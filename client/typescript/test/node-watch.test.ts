@@ -4,9 +4,10 @@ import { setImmediate } from 'node:timers/promises';
 import { Metadata } from '@grpc/grpc-js';
 import { NodeWatch } from '../src/transport/node-watch.js';
 import { Nodes } from '../src/transport/nodes.js';
+import { mockTimers } from './mock-timers.js';
 
 test('a thousand streams share one probe, which stops with the last of them', async (context) => {
-  context.mock.timers.enable({ apis: ['setInterval', 'setTimeout'] });
+  mockTimers(context, 'Interval', 'Timeout');
   const probed: string[] = [];
   const watch = new NodeWatch(
     new Nodes('n:1,n:2', false),

@@ -8,6 +8,7 @@ import { type ClientOptions, type ClusterOptions, VarveClient } from '../src/ind
 import { NO_TRACING } from '../src/tracing/tracing.js';
 import { gated } from './mock-group.js';
 import { all, type ConsumeCall, MockNode, statusOf, until } from './mock-node.js';
+import { mockTimers } from './mock-timers.js';
 
 const EVENT = { source: 's', type: 'T' };
 const MOVED = {
@@ -200,7 +201,7 @@ test('a name that is open in two clusters is refused, except default', async (co
   const { a, b, client } = await twoClusters(context);
   set(b, OPEN);
   // The grace period for a slow cluster must not end.
-  context.mock.timers.enable({ apis: ['setTimeout'] });
+  mockTimers(context, 'Timeout');
   await assert.rejects(client.append(EVENT), { code: 'FAILED_PRECONDITION', message: /open in two clusters/ });
   await assert.rejects(client.logs.drop('tenant'), { code: 'FAILED_PRECONDITION' });
   await client.log('default').append(EVENT);

@@ -1,11 +1,11 @@
 import { atMostOne, invalid, list, position, text } from '../checks.js';
 import { VarveError } from '../errors.js';
-import { toFilter } from '../filter-messages.js';
+import { copyFilter } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import { ClusterServiceService as Service } from '../generated/varve/v1/cluster_service.js';
 import type { CallOptions, DryRunOptions } from '../options.js';
 import { callVia, type Route } from '../routing/route.js';
-import { checkShape, SHAPES } from '../shapes.js';
+import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import type { LogState } from '../transport/log-state.js';
 import { toDate } from '../wire.js';
 import { type ErasureReport, ErasureSteps } from './erasure-steps.js';
@@ -84,9 +84,10 @@ export class Erasures {
   /** Members purge erased bytes from their files within a day. `purge` asks them to start now, and does not wait. */
   async status(options: CallOptions & { purge?: boolean } = {}): Promise<ErasureStatus> {
     checkShape('options', options, SHAPES.erasureStatus, { log: this.state.name });
+    const remaining = this.route.home.startTimeout(options);
     // The request names no log, so a cluster that the log has left would answer it too.
-    await this.log.head({ signal: options.signal, timeoutMs: options.timeoutMs });
-    const status = await callVia(this.route, Service.getErasureStatus, { force: Boolean(options.purge) }, options);
+    await this.log.head(remaining());
+    const status = await callVia(this.route, Service.getErasureStatus, { force: Boolean(options.purge) }, remaining());
     return { ...status, gone: status.pending.length === 0, newest: toDate(status.newest) };
   }
 }
@@ -102,19 +103,22 @@ function parse(selection: ErasureSelection): {
   if (source) return { scan: (targets) => targets.scanSource(text('source', source)) };
   if (prefix) return { scan: (targets) => targets.scanPrefix(text('prefix', prefix)) };
   if (filter) {
-    toFilter('filter', filter);
-    for (const part of [filter, ...(filter.anyOf ?? [])]) requireNoEmptyField(part);
-    return { scan: (targets) => targets.scanFilter(filter) };
+    const copy = copyFilter(filter);
+    requireRestrictive(filter, SHAPES.filter);
+    for (const item of filter.anyOf ?? []) requireRestrictive(item, SHAPES.filterItem);
+    return { scan: (targets) => targets.scanFilter(copy) };
   }
   if (!given.positions) throw invalid('selection', 'must have a non-empty source or prefix, a filter, or positions');
   const positions = list('positions', given.positions, position).sort((a, b) => Number(a - b));
   return { scan: (targets) => targets.scanPositions(positions), positions };
 }
 
-/** A variable that happens to be empty must not select everyone's events. */
-function requireNoEmptyField(part: object): void {
+/** Neither a variable that happens to be empty nor an ignored property may select everyone's events. */
+function requireRestrictive(part: object, { known }: Shape): void {
+  if (!known.some((name) => name in part)) throw invalid('filter', `must have one of ${known.join(', ')}`);
   for (const [name, value] of Object.entries(part)) {
-    if (!value || (Array.isArray(value) && value.length === 0))
+    if (!known.includes(name)) throw invalid(`filter.${name}`, `would be ignored; use ${known.join(', ')}`);
+    if (!value || (Array.isArray(value) && (value.length === 0 || value.includes(''))))
       throw invalid(`filter.${name}`, 'is empty, which would match any event; leave it out if you mean that');
   }
 }

@@ -1,4 +1,5 @@
 import type { ClientDuplexStream, Metadata, StatusObject } from '@grpc/grpc-js';
+import { clock } from '../clock.js';
 import type { VarveError } from '../errors.js';
 import {
   type AppendStreamRequest,
@@ -26,7 +27,7 @@ export class AppendStream {
   failure: VarveError | undefined;
   answeredAny = false;
   /** When the node answered last, or was given its first append after a rest. */
-  lastActive = performance.now();
+  lastActive = clock.now();
   private sentBytes = 0;
   private takesFrames = false;
   private readonly call: ClientDuplexStream<AppendStreamRequest, AppendStreamResponse>;
@@ -54,7 +55,7 @@ export class AppendStream {
 
   /** Takes appends from the front of the queue and sends them, as far as the window has room. */
   send(queue: Set<PendingAppend>, knownHead: bigint, minDeadline: number): void {
-    const now = performance.now();
+    const now = clock.now();
     let frame: AppendStreamRequest | undefined;
     let frameBytes = 0;
     for (const pending of queue) {
@@ -84,7 +85,7 @@ export class AppendStream {
   }
 
   private receive(frame: AppendStreamResponse): void {
-    this.lastActive = performance.now();
+    this.lastActive = clock.now();
     for (const answer of [frame, ...frame.further]) {
       if (this.failure) return;
       const pending = this.sent.shift();

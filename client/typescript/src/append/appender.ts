@@ -1,4 +1,5 @@
 import { invalid } from '../checks.js';
+import { clock } from '../clock.js';
 import { VarveError } from '../errors.js';
 import type { Append } from '../generated/varve/v1/append.js';
 import type { AppendStreamResponse } from '../generated/varve/v1/log_service.js';
@@ -54,8 +55,8 @@ export class Appender {
       const signals = this.route.home.signals(options);
       const timeoutMs = this.route.home.timeout(options);
       throwIfAborted(signals);
-      const pending = new PendingAppend(append, options.conditions ?? [], performance.now() + timeoutMs, (outcome) => {
-        clearTimeout(timer);
+      const pending = new PendingAppend(append, options.conditions ?? [], clock.now() + timeoutMs, (outcome) => {
+        clock.clearTimeout(timer);
         unlisten();
         this.waiting.delete(pending);
         this.openCount--;
@@ -64,7 +65,7 @@ export class Appender {
         else resolve(outcome);
       });
       this.admit(pending);
-      const timer = setTimeout(() => {
+      const timer = clock.setTimeout(() => {
         pending.expire(this.trouble);
       }, timeoutMs);
       const unlisten = onAbort(signals, (error) => {
@@ -163,7 +164,7 @@ export class Appender {
    */
   private extendTimeouts(): void {
     for (const { deadline } of this.waiting) this.minDeadline = Math.max(this.minDeadline, deadline);
-    this.minDeadline = Math.min(this.minDeadline, performance.now() + MAX_EXTENSION_MS);
+    this.minDeadline = Math.min(this.minDeadline, clock.now() + MAX_EXTENSION_MS);
   }
 
   private async feed(cluster: Cluster, stream: AppendStream): Promise<void> {

@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import type { Cluster } from '../transport/cluster.js';
 import { unavailable } from '../transport/failure.js';
 import { findLeader, type Found } from '../transport/leader-search.js';
@@ -23,26 +24,26 @@ export function watchStream(
   stream: AppendStream,
   leave: (leader?: Found) => void,
 ): () => void {
-  let askedAt = performance.now();
+  let askedAt = clock.now();
   let askedAbout = cluster.nodes.leader;
   let asking = false;
   let watching = true;
-  const isSilent = () => stream.sent.length > 0 && performance.now() - stream.lastActive >= SILENCE_MS;
+  const isSilent = () => stream.sent.length > 0 && clock.now() - stream.lastActive >= SILENCE_MS;
 
   async function askOthers(): Promise<void> {
     asking = true;
     // If no other node answers, the stream stays where it is.
     const other = await findLeader(cluster, log, stream.address).catch(() => undefined);
     asking = false;
-    askedAt = performance.now();
+    askedAt = clock.now();
     askedAbout = cluster.nodes.leader;
     if (!watching || !other?.leads) return;
     leave(other);
     if (isSilent()) stream.end(unavailable(`${stream.address} is silent while ${other.address} leads`));
   }
 
-  const timer = setInterval(() => {
-    const now = performance.now();
+  const timer = clock.setInterval(() => {
+    const now = clock.now();
     const [oldest] = stream.sent;
     if (oldest && now - oldest.answerDue >= OVERDUE_MS) stream.end(unavailable(`${stream.address} owes answers`));
     else if (!oldest && now - stream.lastActive >= IDLE_MS) leave();
@@ -52,6 +53,6 @@ export function watchStream(
 
   return () => {
     watching = false;
-    clearInterval(timer);
+    clock.clearInterval(timer);
   };
 }

@@ -1,4 +1,5 @@
 import { randomFillSync } from 'node:crypto';
+import { fakeTimersHint } from '../clock.js';
 import { OutcomeUnknownError, VarveError } from '../errors.js';
 import type { Append } from '../generated/varve/v1/append.js';
 import { formatUuid } from '../wire.js';
@@ -32,7 +33,7 @@ export class PendingAppend {
   answerDue = 0;
 
   /**
-   * @param deadline by `performance.now()`
+   * @param deadline by `clock.now()`
    * @param settle is called once
    */
   constructor(
@@ -92,7 +93,7 @@ export class PendingAppend {
   /** @param trouble why the client has no stream, if it has none */
   expire(trouble: VarveError | undefined): void {
     const cause = this.lastFailure ?? trouble;
-    if (!cause) this.giveUp(new VarveError('DEADLINE_EXCEEDED', 'no answer within the timeout'));
+    if (!cause) this.giveUp(new VarveError('DEADLINE_EXCEEDED', `no answer within the timeout${fakeTimersHint()}`));
     else if (cause.code === 'OVERLOADED') this.giveUp(cause);
     else this.giveUp(new VarveError('UNAVAILABLE', `no success within the timeout: ${cause.message}`, { cause }));
   }

@@ -1,5 +1,5 @@
-import { setImmediate } from 'node:timers/promises';
 import { type ClientDuplexStream, status as Status, type StatusObject } from '@grpc/grpc-js';
+import { clock, nextTurn } from '../clock.js';
 import type { VarveError } from '../errors.js';
 import {
   type Answer,
@@ -42,7 +42,7 @@ export class ConsumeStream {
     private readonly changed: () => void,
   ) {
     this.call = cluster.stream(address, GroupServiceService.consume, cluster.signals());
-    const timer = setInterval(() => {
+    const timer = clock.setInterval(() => {
       this.silentSeconds++;
       if (this.silent) this.end(unavailable(`${address} has been silent for ${SILENT_SECONDS} s`));
     }, 1000);
@@ -55,7 +55,7 @@ export class ConsumeStream {
       changed();
     });
     this.call.on('status', (status: StatusObject) => {
-      clearInterval(timer);
+      clock.clearInterval(timer);
       this.end(this.left && status.code === Status.OK ? undefined : fromStatus(address, status));
     });
   }
@@ -86,7 +86,7 @@ export class ConsumeStream {
       credit = 0;
     }
     // The callback of write() comes too early. HTTP/2 writes to the socket within two turns of the event loop.
-    if (hadAnswers) await setImmediate().then(() => setImmediate());
+    if (hadAnswers) await nextTurn().then(nextTurn);
   }
 
   /** Closes the sending side: the node confirms what it has, takes all other deliveries back, and ends the call. */

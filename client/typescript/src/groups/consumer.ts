@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
-import { setImmediate } from 'node:timers/promises';
 import { integer, invalid, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
+import { clock, nextTurn } from '../clock.js';
 import { VarveError } from '../errors.js';
 import { toRecordedEvent } from '../events.js';
 import type { ConsumeResponse, GroupName, Join } from '../generated/varve/v1/group_service.js';
@@ -90,7 +90,7 @@ export class Consumer {
       unlisten();
       this.pool.cancelRunning('the consumer has ended');
       while (this.pool.running.size > 0) await this.bell.rung();
-      clearInterval(this.timer);
+      clock.clearInterval(this.timer);
     }
   }
 
@@ -100,14 +100,14 @@ export class Consumer {
 
   private stop(failure?: VarveError): void {
     this.failure ??= failure;
-    this.stopDeadline = Math.min(this.stopDeadline, performance.now() + this.timeoutMs);
+    this.stopDeadline = Math.min(this.stopDeadline, clock.now() + this.timeoutMs);
     this.bell.ring();
   }
 
   /** A stopping consumer rejoins only while its answers can still take effect. */
   private needsStream(): boolean {
     if (!this.stopping) return true;
-    return this.deliveries.size > 0 && performance.now() < Math.min(this.graceDeadline, this.stopDeadline);
+    return this.deliveries.size > 0 && clock.now() < Math.min(this.graceDeadline, this.stopDeadline);
   }
 
   private mayStartHandlers(): boolean {
@@ -137,7 +137,7 @@ export class Consumer {
       else if (!stream.isJoined() && !this.needsStream()) stream.end(undefined);
       await changed;
     }
-    this.graceDeadline = Math.min(this.graceDeadline, performance.now() + (stream.silent ? 0 : GRACE_MS));
+    this.graceDeadline = Math.min(this.graceDeadline, clock.now() + (stream.silent ? 0 : GRACE_MS));
     this.checkDeadlines();
     return stream;
   }
@@ -154,8 +154,8 @@ export class Consumer {
       this.timeoutMs = toMillis(group.timeToAnswer);
       this.graceDeadline = Infinity;
       this.deliveries.rejoined(new Set(kept));
-      clearInterval(this.timer);
-      this.timer = setInterval(() => this.checkDeadlines(), Math.min(100, this.timeoutMs / 10));
+      clock.clearInterval(this.timer);
+      this.timer = clock.setInterval(() => this.checkDeadlines(), Math.min(100, this.timeoutMs / 10));
     } else {
       // A node that lets the consumer join and fails at once must not reset the backoff.
       this.backoff.reset();
@@ -180,7 +180,7 @@ export class Consumer {
 
   private checkDeadlines(): void {
     const { pool } = this;
-    const now = performance.now();
+    const now = clock.now();
     if (now >= this.graceDeadline) pool.cancelRunning('the consumer is disconnected');
     pool.checkTimeouts(this.timeoutMs);
     if (!this.stopping && pool.abandoned > pool.concurrency + MAX_EXTRA_ABANDONED) {
@@ -194,20 +194,20 @@ export class Consumer {
 
   private async handle(delivery: OpenDelivery): Promise<void> {
     delivery.timeoutMs = this.timeoutMs;
-    const began = performance.now();
+    const began = clock.now();
     let sliceEnd = began + TIME_SLICE_MS;
     for (const event of delivery.message.events) {
-      if (delivery.handled > 0 && performance.now() > sliceEnd) {
+      if (delivery.handled > 0 && clock.now() > sliceEnd) {
         // Timers and I/O must run during a batch of synchronous handlers. The pause counts for no handler.
         delivery.timedFrom = Infinity;
-        await setImmediate();
+        await nextTurn();
         await this.flush();
-        sliceEnd = performance.now() + TIME_SLICE_MS;
+        sliceEnd = clock.now() + TIME_SLICE_MS;
       }
       if (delivery.finalAnswer || delivery.isCancelled() || !this.mayStartHandlers()) break;
-      delivery.timedFrom = performance.now();
+      delivery.timedFrom = clock.now();
       await this.dispatch.handle(delivery, toRecordedEvent(event));
-      if (performance.now() - began > MAX_DELAY_MS) break;
+      if (clock.now() - began > MAX_DELAY_MS) break;
     }
     delivery.finish();
   }

@@ -40,8 +40,9 @@ export class Groups {
       start: toGroupStart(options.start ?? 'first'),
       update: options.update ?? false,
     };
+    const remaining = this.client.cluster.startTimeout(options);
     await this.checkFormatLevel(name, options);
-    const response = await callVia(this.route(name), Service.createGroup, request, options);
+    const response = await callVia(this.route(name), Service.createGroup, request, remaining());
     if (response.widerFilter) {
       const message = `the group ${name.name} keeps its wider filter, so its handlers get other events too`;
       this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message));

@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import type { OpenDelivery } from './open-delivery.js';
 import { Prefetch } from './prefetch.js';
 
@@ -43,7 +44,7 @@ export class HandlerPool {
   }
 
   add(delivery: OpenDelivery): void {
-    delivery.timedFrom = performance.now();
+    delivery.timedFrom = clock.now();
     (heldSources.has(delivery.sourceKey) ? this.blocked : this.queued).add(delivery);
   }
 
@@ -55,13 +56,13 @@ export class HandlerPool {
       this.add(delivery);
     }
     const limit = this.running.size + slots;
-    const sliceEnd = performance.now() + TIME_SLICE_MS;
+    const sliceEnd = clock.now() + TIME_SLICE_MS;
     for (const delivery of this.queued) {
       if (this.running.size === limit) return;
       this.queued.delete(delivery);
       if (heldSources.has(delivery.sourceKey)) this.add(delivery);
       else void this.run(delivery);
-      if (performance.now() > sliceEnd) {
+      if (clock.now() > sliceEnd) {
         this.owner.wake();
         return;
       }
@@ -81,13 +82,13 @@ export class HandlerPool {
 
   checkTimeouts(timeoutMs: number): void {
     for (const delivery of this.queued) {
-      if (performance.now() - delivery.timedFrom <= MAX_DELAY_MS) break;
+      if (clock.now() - delivery.timedFrom <= MAX_DELAY_MS) break;
       // The handlers have become slow, and another consumer may be idle.
       this.queued.delete(delivery);
       delivery.finish();
       this.prefetch.reset();
     }
-    const cutoff = performance.now() - timeoutMs;
+    const cutoff = clock.now() - timeoutMs;
     for (const delivery of this.blocked) {
       if (delivery.timedFrom > cutoff || !heldSources.has(delivery.sourceKey)) continue;
       this.blocked.delete(delivery);
@@ -95,7 +96,7 @@ export class HandlerPool {
     }
     for (const delivery of this.running) {
       delivery.timeoutMs = Math.max(delivery.timeoutMs, timeoutMs);
-      if (delivery.timedFrom > performance.now() - delivery.timeoutMs) continue;
+      if (delivery.timedFrom > clock.now() - delivery.timeoutMs) continue;
       const reason = `the handler did not finish within ${delivery.timeoutMs} ms`;
       delivery.refuse(reason);
       this.abandon(delivery, reason);
@@ -116,12 +117,12 @@ export class HandlerPool {
   }
 
   private async run(delivery: OpenDelivery): Promise<void> {
-    const began = performance.now();
+    const began = clock.now();
     heldSources.add(delivery.sourceKey);
     this.running.add(delivery);
     await this.owner.handle(delivery);
     heldSources.delete(delivery.sourceKey);
-    if (this.running.delete(delivery)) this.prefetch.handled(performance.now() - began);
+    if (this.running.delete(delivery)) this.prefetch.handled(clock.now() - began);
     else this.abandoned--;
     this.owner.wake();
   }

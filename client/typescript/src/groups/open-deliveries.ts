@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import { type Answer, type Claim, type Delivery, Verdict } from '../generated/varve/v1/group_service.js';
 import { OpenDelivery } from './open-delivery.js';
 
@@ -48,7 +49,7 @@ export class OpenDeliveries {
 
   /** Renews the unanswered deliveries that have used a third of the node's ack timeout. */
   renew(timeoutMs: number): void {
-    const now = performance.now();
+    const now = clock.now();
     for (const delivery of this.byNumber.values()) {
       const age = now - delivery.renewedAt;
       if (delivery.finalAnswer || age < timeoutMs / 3) continue;

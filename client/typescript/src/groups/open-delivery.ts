@@ -1,12 +1,13 @@
+import { clock } from '../clock.js';
 import { type Answer, type Claim, type Delivery, Verdict } from '../generated/varve/v1/group_service.js';
 import { asBuffer } from '../wire.js';
 
-/** A delivery from its arrival until its final answer is confirmed. Times are by `performance.now()`. */
+/** A delivery from its arrival until its final answer is confirmed. Times are by `clock.now()`. */
 export class OpenDelivery {
   /** Identifies its source among all groups and logs. */
   readonly sourceKey: string;
   /** When the node's ack timeout last restarted. */
-  renewedAt = performance.now();
+  renewedAt = clock.now();
   /** When the client's timeout last restarted: for the current event's handler, or for the wait for its source. */
   timedFrom = this.renewedAt;
   /** The group's ack timeout when handling began; an update does not shorten it. */
@@ -49,12 +50,12 @@ export class OpenDelivery {
 
   moreTime(): void {
     if (this.isCancelled()) return;
-    this.timedFrom = performance.now();
+    this.timedFrom = clock.now();
     this.renew();
   }
 
   renew(): void {
-    this.renewedAt = performance.now();
+    this.renewedAt = clock.now();
     this.unconfirmedRenewals++;
     this.send({ delivery: this.message.number, verdict: Verdict.VERDICT_MORE_TIME, handled: 0, error: '' });
   }
@@ -73,7 +74,7 @@ export class OpenDelivery {
 
   /** Continues on a new stream, whose node has kept the delivery. */
   resume(): void {
-    this.renewedAt = performance.now();
+    this.renewedAt = clock.now();
     this.unconfirmedRenewals = 0;
     if (this.finalAnswer) this.send(this.finalAnswer);
   }

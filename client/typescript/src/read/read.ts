@@ -1,4 +1,5 @@
 import { atMostOne, integer, optionalPosition } from '../checks.js';
+import { clock } from '../clock.js';
 import { OwnType, type RecordedEvent, toRecordedEvent } from '../events.js';
 import { toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
@@ -58,16 +59,17 @@ export class Read {
     });
   }
 
-  async *events(): AsyncGenerator<RecordedEvent, void> {
+  /** @param timeoutOf whether `timeoutMs` limits each wait for a node, or the whole read */
+  async *events(timeoutOf: 'wait' | 'read' = 'wait'): AsyncGenerator<RecordedEvent, void> {
     const { route, log } = this;
     const signals = route.home.signals(this.options);
     const timeoutMs = route.home.timeout(this.options);
     const backoff = new Backoff();
-    let deadline = performance.now() + timeoutMs;
+    let deadline = clock.now() + timeoutMs;
     for (let attemptMs = FIRST_ATTEMPT_MS; !this.complete;) {
       const cluster = await route.locate(signals, deadline);
       const address = cluster.nodes.any();
-      const began = performance.now();
+      const began = clock.now();
       const patience = {
         millis: Math.min(attemptMs, deadline - began),
         isStuck: () => {
@@ -89,16 +91,16 @@ export class Read {
             yield event;
           }
           backoff.reset();
-          deadline = performance.now() + timeoutMs;
-          patience.millis = Math.min(attemptMs, timeoutMs);
+          if (timeoutOf === 'wait') deadline = clock.now() + timeoutMs;
+          patience.millis = Math.min(attemptMs, Math.max(1, deadline - clock.now()));
         }
         return;
       } catch (thrown) {
         const error = route.failed(cluster, thrown);
         if (!mayResume(error, this.lastPosition ?? 0n, log.knownHead)) throw error;
-        cluster.blameAttempt(address, error, patience.millis, performance.now() - began);
+        cluster.blameAttempt(address, error, patience.millis, clock.now() - began);
         const pause = backoff.next(error.retryAfterMs);
-        if (performance.now() + pause >= deadline) throw error;
+        if (clock.now() + pause >= deadline) throw error;
         await sleep(pause, signals);
       }
     }

@@ -1,5 +1,6 @@
 // A stream of answers that goes on with another node when one is lost.
 import type { StatusObject } from '@grpc/grpc-js';
+import { clock, fakeTimersHint } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType } from '../events.js';
 import type { Selection } from '../filters.js';
@@ -44,6 +45,7 @@ export async function* answersOf<Q, R>(
   function abandon(why: 'silent' | 'lagging'): void {
     state.abandoned = why;
     call.cancel();
+    state.wake?.();
   }
 
   const unwatch = cluster.watch.add(address, () => abandon('lagging'));
@@ -56,13 +58,16 @@ export async function* answersOf<Q, R>(
       if (answer !== null) {
         taken++;
         yield answer;
+      } else if (state.status?.code.valueOf() === 0) {
+        return;
+      } else if (state.abandoned) {
+        throw unavailable(`${address} is ${state.abandoned}${fakeTimersHint()}`);
       } else if (state.status) {
-        if (state.status.code.valueOf() === 0) return;
-        throw state.abandoned ? unavailable(`${address} is ${state.abandoned}`) : fromStatus(address, state.status);
+        throw fromStatus(address, state.status);
       } else {
-        const timer = setInterval(() => void check(), patience.millis);
+        const timer = clock.setInterval(() => void check(), patience.millis);
         await new Promise<void>((resolve) => (state.wake = resolve));
-        clearInterval(timer);
+        clock.clearInterval(timer);
       }
     }
   } finally {

@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import { VarveError } from '../errors.js';
 import { GetHeadRequest, LogServiceService } from '../generated/varve/v1/log_service.js';
 import { MoveServiceService, MoveState } from '../generated/varve/v1/move_service.js';
@@ -69,10 +70,10 @@ export class Locator {
           else survey.open.push({ cluster, identity: Buffer.from(reply.answer.logIdentity) });
           const found = survey.open.length > 0;
           if ([...pending].every((other) => found && this.silent.has(other))) finish();
-          else if (found) grace ??= setTimeout(finish, GRACE_MS);
+          else if (found) grace ??= clock.setTimeout(finish, GRACE_MS);
         }, reject);
       }
-    }).finally(() => clearTimeout(grace));
+    }).finally(() => clock.clearTimeout(grace));
   }
 }
 

@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import { type ErrorCode, VarveError } from '../errors.js';
 import type { Cluster } from '../transport/cluster.js';
 import { isRetriable, unavailable } from '../transport/failure.js';
@@ -27,7 +28,7 @@ export class LogRoute implements Route {
         await this.awaitLookup(signals, deadline, failure);
       } catch (error) {
         const pause = backoff.next();
-        if (!isRetriable(error) || deadline === undefined || performance.now() + pause >= deadline) throw error;
+        if (!isRetriable(error) || deadline === undefined || clock.now() + pause >= deadline) throw error;
         failure = error as VarveError;
         await sleep(pause, signals);
       }
@@ -69,11 +70,11 @@ export class LogRoute implements Route {
     let unlisten: () => void;
     return new Promise<void>((resolve, reject) => {
       const expire = () => reject(lastFailure ?? unavailable(`cannot locate the log "${this.log}" within the timeout`));
-      if (deadline !== undefined) timer = setTimeout(expire, Math.max(0, deadline - performance.now()));
+      if (deadline !== undefined) timer = clock.setTimeout(expire, Math.max(0, deadline - clock.now()));
       unlisten = onAbort(signals, reject);
       this.lookUp().then(resolve, reject);
     }).finally(() => {
-      clearTimeout(timer);
+      clock.clearTimeout(timer);
       unlisten();
     });
   }

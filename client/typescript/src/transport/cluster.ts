@@ -1,5 +1,6 @@
 import { type ClientDuplexStream, Metadata, type StatusObject } from '@grpc/grpc-js';
 import { DAY_MS, integer, invalid } from '../checks.js';
+import { clock, fakeTimersHint } from '../clock.js';
 import { VarveError } from '../errors.js';
 import type { ClientOptions } from '../client-options.js';
 import { LogServiceService } from '../generated/varve/v1/log_service.js';
@@ -7,7 +8,7 @@ import type { CallOptions } from '../options.js';
 import { NO_TRACING, type Tracing } from '../tracing/tracing.js';
 import { type Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
 import { type Connection, Connections } from './connections.js';
-import { fromStatus, isRetriable } from './failure.js';
+import { fromStatus, isRetriable, unavailable } from './failure.js';
 import { NodeWatch, PROBE_MS } from './node-watch.js';
 import { Nodes } from './nodes.js';
 
@@ -25,6 +26,8 @@ export type Reply<R> = { leader?: string } & ({ answer: R; error?: undefined } |
 export const FIRST_ATTEMPT_MS = 3_000;
 /** A healthy node may miss a shorter timeout, which is therefore only a reason to check it. */
 const MIN_FAILOVER_MS = 250;
+/** gRPC's own deadline gives the better message, but never fires under fake timers. */
+const DEADLINE_GRACE_MS = 10;
 /** After so many failures in a row, a call that never gives up warns. */
 const LOUD_FAILURES = 10;
 
@@ -73,6 +76,13 @@ export class Cluster {
     return timeoutMs === undefined ? this.timeoutMs : integer('timeoutMs', timeoutMs, 1, DAY_MS);
   }
 
+  /** Starts the timeout of a call with several steps. Returns a function that gives the next step's options. */
+  startTimeout(options: CallOptions): () => CallOptions {
+    const timeoutMs = this.timeout(options);
+    const began = clock.now();
+    return () => ({ signal: options.signal, timeoutMs: Math.max(1, timeoutMs - Math.floor(clock.now() - began)) });
+  }
+
   /** Calls one node once. Rejects only if a signal aborts. */
   ask<Q, R>(address: string, method: Method<Q, R>, request: Q, timeoutMs: number, signals: Signals): Promise<Reply<R>> {
     return new Promise((resolve, reject) => {
@@ -87,6 +97,7 @@ export class Cluster {
         this.headers.clone(),
         { deadline: Date.now() + timeoutMs },
         (status, answer) => {
+          clock.clearTimeout(timer);
           unlisten();
           connection.calls--;
           if (!status) resolve({ answer: answer as R, leader });
@@ -94,7 +105,15 @@ export class Cluster {
         },
       );
       call.on('metadata', (headers: Metadata) => (leader = this.learn(address, headers)));
+      const timer = clock.setTimeout(
+        () => {
+          resolve({ error: unavailable(`${address} is silent${fakeTimersHint()}`) });
+          call.cancel();
+        },
+        Math.max(0, timeoutMs) + DEADLINE_GRACE_MS,
+      );
       const unlisten = onAbort(signals, (error) => {
+        clock.clearTimeout(timer);
         reject(error);
         call.cancel();
       });

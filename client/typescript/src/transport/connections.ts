@@ -3,6 +3,7 @@ import { checkServerIdentity } from 'node:tls';
 import { type ChannelCredentials, Client, connectivityState, credentials, type VerifyOptions } from '@grpc/grpc-js';
 import { invalid } from '../checks.js';
 import type { TlsOptions } from '../client-options.js';
+import { clock } from '../clock.js';
 import { checkShape, SHAPES } from '../shapes.js';
 
 const CHANNEL_OPTIONS = {
@@ -41,14 +42,14 @@ export interface Connection {
   readonly address: string;
   readonly client: Client;
   calls: number;
-  /** When it was created or last seen ready, by `performance.now()`. */
+  /** When it was created or last seen ready, by `clock.now()`. */
   healthyAt: number;
 }
 
 /** Whether to replace a connection. gRPC's own backoff would keep a restarted or moved node unused for minutes. */
 function checkBroken(connection: Connection): boolean {
   const state = connection.client.getChannel().getConnectivityState(false);
-  const now = performance.now();
+  const now = clock.now();
   if (state === connectivityState.READY) connection.healthyAt = now;
   return state === connectivityState.TRANSIENT_FAILURE || now - connection.healthyAt > CONNECT_TIMEOUT_MS;
 }
@@ -70,7 +71,7 @@ export class Connections {
     const connection = [...this.open].find((one) => one.address === address && one.calls < CALLS_PER_CONNECTION) ?? {
       address,
       client: this.connect(address),
-      healthyAt: performance.now(),
+      healthyAt: clock.now(),
       calls: 0,
     };
     this.open.add(connection);

@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import type { VarveError } from '../errors.js';
 import { GetHeadRequest, type GetHeadResponse, LogServiceService } from '../generated/varve/v1/log_service.js';
 import { type Cluster, FIRST_ATTEMPT_MS, type Reply } from './cluster.js';
@@ -44,7 +45,7 @@ export function findLeader(cluster: Cluster, log: string, avoid?: string): Promi
         // A node that knows no leader may be cut off from the others.
         if (!best || reply.leader) best = { address, leads: reply.leader === address, head: reply.answer };
         if (best.leads) resolve(best);
-        hurry ??= setTimeout(finish, HURRY_MS);
+        hurry ??= clock.setTimeout(finish, HURRY_MS);
       }
       if (reply.leader) ask(reply.leader);
       cluster.nodes.all().forEach(ask);
@@ -63,7 +64,7 @@ export function findLeader(cluster: Cluster, log: string, avoid?: string): Promi
     cluster.nodes.all().forEach(ask);
     if (outstanding === 0) finish();
   }).finally(() => {
-    clearTimeout(hurry);
+    clock.clearTimeout(hurry);
     over.abort();
   });
 }

@@ -1,3 +1,4 @@
+import { clock } from '../clock.js';
 import type { VarveError } from '../errors.js';
 import type { Nodes } from './nodes.js';
 
@@ -29,7 +30,7 @@ export class NodeWatch {
   /** Polls a stream's node, and cancels the stream once it should resume elsewhere. Returns how to stop. */
   add(address: string, cancel: () => void): () => void {
     this.streams.set(cancel, address);
-    this.poller ??= setInterval(() => this.poll(), POLL_MS).unref();
+    this.poller ??= clock.setInterval(() => this.poll(), POLL_MS).unref();
     return () => this.streams.delete(cancel);
   }
 
@@ -37,7 +38,7 @@ export class NodeWatch {
   check(address: string): void {
     if (this.justChecked.has(address) || this.nodes.all().length < 2) return;
     this.justChecked.add(address);
-    setTimeout(() => this.justChecked.delete(address), PROBE_MS).unref();
+    clock.setTimeout(() => this.justChecked.delete(address), PROBE_MS).unref();
     // Rejects if no node is up to date, or if the client closes.
     this.leaveIfLagging(address).catch(() => undefined);
   }
@@ -45,7 +46,7 @@ export class NodeWatch {
   private poll(): void {
     for (const address of this.streams.values()) this.check(address);
     if (this.streams.size > 0) return;
-    clearInterval(this.poller);
+    clock.clearInterval(this.poller);
     this.poller = undefined;
   }
 

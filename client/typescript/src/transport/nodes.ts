@@ -1,5 +1,6 @@
 import type { Metadata } from '@grpc/grpc-js';
 import { invalid, list, text } from '../checks.js';
+import { clock } from '../clock.js';
 
 /** Bounds what a confused cluster can make the client remember. */
 const MAX_ADDRESSES = 64;
@@ -60,7 +61,7 @@ export class Nodes {
     if (!this.addresses.includes(address)) return;
     const inUse = address === this.any();
     this.addresses = [...this.addresses.filter((other) => other !== address), address];
-    this.failedAt.set(address, performance.now());
+    this.failedAt.set(address, clock.now());
     const next = this.addresses.find((other) => !this.isLagging(other) && !this.failedRecently(other));
     if (inUse && next) this.use(next);
   }
@@ -101,7 +102,7 @@ export class Nodes {
   }
 
   private failedRecently(address: string): boolean {
-    return performance.now() - (this.failedAt.get(address) ?? -Infinity) <= AVOID_MS;
+    return clock.now() - (this.failedAt.get(address) ?? -Infinity) <= AVOID_MS;
   }
 
   /** Only the newest list counts: a node that was cut off tells of an older one. */

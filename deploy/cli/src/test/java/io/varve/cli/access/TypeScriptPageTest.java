@@ -86,6 +86,7 @@ class TypeScriptPageTest {
               """
               account-1 is at version 1
               conditions\\[0] does not hold: account-1 is at version 1
+              1790000000000000123 paid 19.90
               fulfilled, rejected
               PaymentTimedOut is pending
               none is pending

@@ -1,0 +1,48 @@
+// JSON numbers with more digits than a double holds. Node.js 20 has neither JSON.rawJSON nor a reviver's source text.
+import { randomUUID } from 'node:crypto';
+import { invalid, text } from './checks.js';
+
+const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** Marks the strings to unquote. It is random and never stored, so no payload contains it. */
+const MARK = randomUUID();
+const MARKED = new RegExp(`"${MARK}([^"]*)"`, 'g');
+
+/** A number in an event's `json` that is written digit for digit, as Java writes a `BigDecimal`. */
+export class JsonNumber {
+  /** @throws VarveError `INVALID_ARGUMENT` unless `digits` is a JSON number, such as `'19.90'` */
+  constructor(readonly digits: string) {
+    if (!NUMBER.test(text('digits', digits))) throw invalid('digits', `must be a JSON number, but is "${digits}"`);
+  }
+
+  toString(): string {
+    return this.digits;
+  }
+}
+
+/** How to parse a payload. */
+export interface JsonOptions {
+  /** Converts each number from its stored digits. `key` is its property name, or its index in an array. */
+  parseNumber: (digits: string, key: string) => unknown;
+}
+
+/** @internal */
+export function stringifyExactly(root: unknown, check: (holder: object, key: string, value: unknown) => void): string {
+  return JSON.stringify(root, function (this: object, key, value: unknown) {
+    check(this, key, value);
+    return typeof value === 'bigint' || value instanceof JsonNumber ? MARK + value.toString() : value;
+  }).replace(MARKED, '$1');
+}
+
+/** @internal */
+export function parseExactly(json: string, { parseNumber }: JsonOptions): unknown {
+  if (typeof parseNumber !== 'function') throw invalid('parseNumber', 'must be a function');
+  JSON.parse(json); // Replacing the numbers would hide a malformed one.
+  const numbers: string[] = [];
+  const indexed = json.replace(STRING_OR_NUMBER, (token) =>
+    token.startsWith('"') ? token : String(numbers.push(token) - 1),
+  );
+  return JSON.parse(indexed, (key, value: unknown) =>
+    typeof value === 'number' ? parseNumber(numbers[value] as string, key) : value,
+  );
+}

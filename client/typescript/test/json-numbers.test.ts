@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { toNewEvent, toRecordedEvent } from '../src/events.js';
+import * as pb from '../src/generated/varve/v1/event.js';
+import { JsonNumber } from '../src/index.js';
+
+const recorded = (json: string) => toRecordedEvent(pb.RecordedEvent.create({ data: Buffer.from(json) }));
+const written = (json: unknown) => String(toNewEvent('event', { source: 's', type: 'T', json }).data);
+const parseNumber = (digits: string) => new JsonNumber(digits);
+
+test('numbers keep their digits, and strings that contain numbers stay strings', () => {
+  for (const json of ['7', '[-0,1.10,1E+400,-2e-3,true,null]', String.raw`{"1":"2","a\"3":["\\",4],"__proto__":5}`])
+    assert.equal(written(recorded(json).json({ parseNumber })), json);
+  assert.equal(written({ id: -(2n ** 63n) }), '{"id":-9223372036854775808}');
+});
+
+test('numbers are doubles by default', () => {
+  assert.deepEqual(recorded('[9007199254740993,1.10]').json(), [2 ** 53, 1.1]);
+});
+
+test('malformed numbers are rejected', () => {
+  for (const digits of ['', '01', '1.', '1-2', 'NaN', '1,"admin":true']) {
+    assert.throws(() => new JsonNumber(digits), { code: 'INVALID_ARGUMENT' });
+    assert.throws(() => recorded(digits).json({ parseNumber: String }), SyntaxError);
+  }
+});

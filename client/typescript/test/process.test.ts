@@ -1,0 +1,80 @@
+// How the client behaves in a process that fakes its timers, or exits early.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { ErrorCode } from '../src/generated/varve/v1/append.js';
+import { MockNode } from './mock-node.js';
+
+const fake = (options: string) => `require('@sinonjs/fake-timers').install(${options});`;
+const NODE_FAKES = `require('node:test').mock.timers.enable();`;
+const inWorker = (script: string) =>
+  `new (require('node:worker_threads').Worker)(${JSON.stringify(script)}, { eval: true });`;
+const connect = ({ address }: MockNode) => `
+  const client = new (require('../src/index.js').VarveClient)({ targets: '${address}', timeoutMs: 60_000 });
+  const append = (options) => client.append({ source: 's', type: 'T' }, options);`;
+
+/** Returns what a script prints, whatever its exit code. */
+function run(script: string): Promise<string> {
+  const options = { cwd: fileURLToPath(new URL('.', import.meta.url)), timeout: 60_000 };
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, ['--no-warnings', '-e', script], options, (error, stdout, stderr) => {
+      if (error?.killed) reject(new Error(`the script hangs: ${stdout}${stderr}`));
+      else resolve(stdout + stderr);
+    });
+  });
+}
+
+for (const [library, enable] of Object.entries({ Sinon: fake(''), 'node:test': NODE_FAKES })) {
+  test(`calls time out with advice when ${library} fakes all timers`, async (context) => {
+    const [node] = await MockNode.start(context);
+
+    const printed = await run(`${connect(node)} ${enable}
+      const soon = { timeoutMs: 100 };
+      Promise.allSettled([append(soon), client.head(soon), client.read(soon).next()]).then((outcomes) => {
+        console.log(outcomes.map(({ reason }) => reason.message).join());
+        client.close();
+      });`);
+
+    assert.equal(printed.match(/exclude them from fake timers/g)?.length, 3, printed);
+  });
+}
+
+test('calls retry and time out under a frozen clock', async (context) => {
+  const [node] = await MockNode.start(context);
+  const error = { code: ErrorCode.ERROR_CODE_OVERLOADED };
+  node.onAppend = () => (node.appends.length > 2 ? { appended: {} } : { error });
+  node.onCall = (method) => (method === 'GetSource' ? error : undefined);
+
+  const printed =
+    await run(`${connect(node)} ${fake("{ toFake: ['setTimeout', 'setInterval', 'Date', 'performance', 'hrtime'] }")}
+    append().then(() => client.source('s', { timeoutMs: 200 }).catch(() => console.log('ended'))).finally(() => client.close());`);
+
+  assert.deepEqual([printed, node.appends.length], ['ended\n', 3]);
+});
+
+test('a client that is imported under fake timers warns, and works after them', async (context) => {
+  const [node] = await MockNode.start(context);
+
+  const printed = await run(`const fakes = ${fake("{ toFake: ['setTimeout', 'setImmediate'] }")} ${connect(node)}
+    fakes.uninstall();
+    append().then(() => append()).then(() => client.close());`);
+
+  assert.match(printed, /import it before enabling fake timers/);
+  assert.equal(node.appends.length, 2);
+});
+
+for (const [place, wrap] of Object.entries({ process: String, worker: inWorker })) {
+  test(`a ${place} waits for its appends, or reports them when it exits`, async (context) => {
+    const [node] = await MockNode.start(context);
+
+    assert.equal(await run(wrap(`${connect(node)} append().then(() => process.exit());`)), '');
+    assert.equal(node.appends.length, 1);
+    for (const ending of [
+      'append(); client.close(); process.exit();',
+      'append(); throw new Error();',
+      "process.on('exit', () => append());",
+    ])
+      assert.match(await run(wrap(connect(node) + ending)), /exiting with 1 unacknowledged append/, ending);
+  });
+}
