@@ -1,0 +1,39 @@
+"""Fixtures that give each test a log of its own. Enable them with `pytest_plugins = ["varve_client.testing"]`."""
+
+import os
+import uuid
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from . import Client
+from ._test_node import temporary_node
+
+
+@pytest.fixture(scope="session")
+def varve_cluster() -> Iterator[dict[str, Any]]:
+    """A client's arguments for `VARVE_TARGET`, or else for a temporary node. Override it to add `tls` or `token`."""
+    if target := os.environ.get("VARVE_TARGET"):
+        yield {"targets": target}
+    else:
+        with temporary_node() as target:
+            yield {"targets": target}
+
+
+@pytest.fixture
+def varve_settings(varve_cluster: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    """The arguments of a `Client` or `AsyncClient` for an empty log, which is dropped after the test."""
+    log = f"test-{uuid.uuid4()}"
+    settings = {"timeout": 60, **varve_cluster, "log": log}
+    with Client(**settings) as client:
+        client.logs.create(log)
+        yield settings
+        client.logs.drop(log)
+
+
+@pytest.fixture
+def varve(varve_settings: dict[str, Any]) -> Iterator[Client]:
+    """A client of the test's own log."""
+    with Client(**varve_settings) as client:
+        yield client
