@@ -1,7 +1,7 @@
 """The asyncio client, which is also the core of the blocking one."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager
 from typing import Any, TypeVar
 from uuid import UUID
@@ -12,8 +12,8 @@ from ._filters import Filter, to_filter
 from ._groups.groups import AsyncGroup
 from ._log import AsyncLog
 from ._logs import AsyncLogs
-from ._projection.checkpoints import Checkpoints
 from ._projection.projection import AsyncProjection, Handlers
+from ._projection.transactions import Executor, Transactions
 from ._protocol import pb
 from ._read.batches import ReadBatches
 from ._transport.channels import Tls
@@ -93,7 +93,7 @@ class AsyncClient(AsyncLog):
         `query(connection, sql)` returns a statement's rows.
         """
         handlers = Handlers(handler, on_erased, on_missing)
-        return self._projection(name, transaction, handlers, filter, log, log_prefix, query, lambda work: work)
+        return self._projection(name, transaction, handlers, filter, log, log_prefix, query, Executor())
 
     def _projection(
         self,
@@ -104,16 +104,16 @@ class AsyncClient(AsyncLog):
         log: str | None,
         log_prefix: str | None,
         query: Callable[[Any, str], Any] | None,
-        run: Callable[[Coroutine[Any, Any, Any]], Awaitable[Any]],
+        executor: Executor,
     ) -> AsyncProjection:
         at_most_one(log=log, log_prefix=log_prefix)
         if filter is not None:
             to_filter(filter)
         if not callable(handlers.event):
             raise invalid("handler", "must be callable")
-        checkpoints = Checkpoints(name, transaction, query, run)
+        transactions = Transactions(transaction, query, executor)
         return AsyncProjection(
-            name, self.log, self if log is None else self.log(log), log_prefix, filter, handlers, checkpoints
+            name, self.log, self if log is None else self.log(log), log_prefix, filter, handlers, transactions
         )
 
     async def close(self) -> None:

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
-import type { ProjectionOptions } from './types.js';
+import type { Transaction, Transactions } from './transactions.js';
 
 /** Creates the table of all projections' checkpoints, in PostgreSQL or SQLite. */
 export const CHECKPOINT_DDL = `CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
@@ -42,7 +42,7 @@ export class Checkpoints<T> {
 
   constructor(
     name: string,
-    private readonly options: ProjectionOptions<T>,
+    private readonly transactions: Transactions<T>,
   ) {
     this.projection = literal('name', name, 100);
   }
@@ -51,54 +51,62 @@ export class Checkpoints<T> {
   async checkTransactions(): Promise<void> {
     const probe = `_${randomUUID()}`;
     const rollBack = new Error('testing the rollback');
-    const write = (connection: T) => this.lock(connection, probe, randomUUID());
-    const wasKept = async () => {
-      const sql = `DELETE FROM varve_log_checkpoint ${this.where(probe)}`;
-      return (await this.transact((connection) => this.returning(connection, sql))).size > 0;
-    };
-    await this.transact((connection) => write(connection).then(() => Promise.reject(rollBack))).catch(
-      (error: unknown) => {
-        if (error !== rollBack) throw error;
-      },
-    );
-    if (await wasKept()) throw invalid('transaction', 'does not roll back when its work fails; use one connection');
-    await this.transact(write);
-    if (!(await wasKept())) throw invalid('transaction', 'does not commit');
+    const { transactions } = this;
+    transactions.writes = true;
+    const write = (transaction: Transaction<T>) => this.lock(transaction, probe, randomUUID());
+    const remove = (transaction: Transaction<T>) =>
+      transactions.write(transaction, `DELETE FROM varve_log_checkpoint ${this.where(probe)}`);
+    try {
+      await transactions.run((transaction) => write(transaction).then(() => Promise.reject(rollBack)));
+    } catch (error) {
+      if (error !== rollBack) throw error;
+    }
+    if (await transactions.run(remove)) throw transactions.refuse('does not roll back when its work fails');
+    await transactions.run(write);
+    const receipt = await transactions.run(remove);
+    if (!receipt) throw transactions.refuse('does not commit');
+    await transactions.confirm(receipt);
   }
 
   load(only?: string): Promise<Map<string, Checkpoint>> {
     const where = only ? this.where(only) : `WHERE projection = ${this.projection}`;
     const sql = `SELECT log, log_identity, log_position FROM varve_log_checkpoint ${where}`;
-    return this.transact((connection) => this.select(connection, sql));
+    return this.transactions.run((transaction) => this.select(transaction, sql));
   }
 
   /** Applies the events after `after` and up to `to` that the stored checkpoint has not passed, and returns it. */
-  advance(
+  async advance(
     log: string,
     identity: string,
     [after, to]: [bigint, bigint],
-    apply: (connection: T, stored: bigint) => Promise<void>,
+    apply: (transaction: Transaction<T>, stored: bigint) => Promise<void>,
   ): Promise<bigint> {
-    return this.transact(async (connection) => {
-      const stored = await this.lock(connection, log, identity);
+    const { position, receipt } = await this.transactions.run(async (transaction) => {
+      const stored = await this.lock(transaction, log, identity);
       // Otherwise the database has lost transactions, or another instance is ahead.
       const applies = after <= stored && stored < to;
-      if (applies) await apply(connection, stored);
+      if (applies) await apply(transaction, stored);
       const position = applies ? to : stored;
       // Last, so that it fails if a handler has swallowed an error that aborted the transaction.
       const sql = `UPDATE varve_log_checkpoint SET log_position = ${position} ${this.where(log)} AND log_position = ${~stored}`;
-      if ((await this.returning(connection, sql)).size > 0) return position;
+      const receipt = await this.transactions.write(transaction, sql);
+      if (receipt) return { position, receipt };
+      // If the statements since a rollback have committed singly, so does this mark, which prevents a retry.
+      await this.lock(transaction, log, identity);
       throw new VarveError('FAILED_PRECONDITION', 'a handler must not commit or roll back; it may use savepoints');
     });
+    await this.transactions.confirm(receipt);
+    return position;
   }
 
   /** Makes the position negative until the transaction's end, which exposes a handler's commit or rollback. */
-  private async lock(connection: T, log: string, identity: string): Promise<bigint> {
-    const rows = await this.returning(
-      connection,
+  private async lock(transaction: Transaction<T>, log: string, identity: string): Promise<bigint> {
+    const rows = await this.select(
+      transaction,
       `INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)
        VALUES (${this.projection}, ${literal('log', log, 128)}, '${identity}', -1)
-       ON CONFLICT (projection, log) DO UPDATE SET log_position = -1 - varve_log_checkpoint.log_position`,
+       ON CONFLICT (projection, log) DO UPDATE SET log_position = -1 - varve_log_checkpoint.log_position
+       RETURNING log, log_identity, log_position`,
     );
     const row = rows.get(log);
     if (!row) throw invalid('query', "must return a statement's rows");
@@ -109,38 +117,10 @@ export class Checkpoints<T> {
     return `WHERE projection = ${this.projection} AND log = ${literal('log', log, 128)}`;
   }
 
-  private returning(connection: T, sql: string): Promise<Map<string, Checkpoint>> {
-    return this.select(connection, `${sql} RETURNING log, log_identity, log_position`);
+  private async select(transaction: Transaction<T>, sql: string): Promise<Map<string, Checkpoint>> {
+    const rows = (await transaction.rows(sql)) as [string, string, string][];
+    return new Map(rows.map(([log, identity, position]) => [log, { identity, position: BigInt(position) }]));
   }
-
-  private async select(connection: T, sql: string): Promise<Map<string, Checkpoint>> {
-    const rows = await (this.options.query ?? queryLikePg)(connection, sql);
-    if (!('map' in Object(rows))) throw invalid('query', "must return a statement's rows as an array");
-    // By order, because some libraries rename columns.
-    const values = rows.map((row) => Object.values(row) as [string, string, string | number | bigint]);
-    return new Map(values.map(([log, identity, position]) => [log, { identity, position: BigInt(position) }]));
-  }
-
-  /** Trusts only what `work` did, whatever the application's function returns, wraps or swallows. */
-  private async transact<R>(work: (connection: T) => Promise<R>): Promise<R> {
-    let outcome: Promise<R> | undefined;
-    try {
-      await this.options.transaction(async (connection) => {
-        await (outcome = work(connection));
-      });
-    } catch (error) {
-      await outcome;
-      throw error;
-    }
-    if (!outcome) throw invalid('transaction', 'must call and await its argument');
-    return outcome;
-  }
-}
-
-async function queryLikePg(connection: unknown, sql: string): Promise<object[]> {
-  const { rows } = await (connection as { query(sql: string): Promise<{ rows?: object[] }> }).query(sql);
-  if (!rows) throw invalid('query', 'is required, because connection.query(sql) does not return { rows }');
-  return rows;
 }
 
 function literal(field: string, name: unknown, longest: number): string {

@@ -1,4 +1,3 @@
-import { withCauses } from '../causes.js';
 import { atMostOne, invalid, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
@@ -12,34 +11,33 @@ import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import { isRetriable } from '../transport/failure.js';
 import { LogState } from '../transport/log-state.js';
-import { onAbort, throwIfAborted } from '../waiting.js';
+import { onAbort, sleep, throwIfAborted } from '../waiting.js';
 import { asBuffer, formatUuid } from '../wire.js';
 import { type Checkpoint, Checkpoints, positionIn } from './checkpoints.js';
+import { ALL_LOGS, Health } from './health.js';
+import { Transactions } from './transactions.js';
 import type { ProjectionOptions } from './types.js';
 
 const MAX_BATCH = 500;
 /** How soon a database that has lost transactions is noticed. */
 const RELOAD_MS = 5_000;
-const MAX_BACKOFF_MS = 10_000;
-/** After so long, a turn is reported as stuck. */
-const SLOW_TURN_MS = 10_000;
 const POLL_MS = 50;
 const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
 /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
 const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled', '_varve/TimerFired'] };
-/** The key of failures that belong to no log. */
-const DATABASE = '';
 
 /** Applies each event exactly once to a SQL database, in one transaction at a time. Any number of instances may run. */
 export class Projection<T> {
   private readonly description: string;
+  private readonly transactions: Transactions<T>;
   private readonly checkpoints: Checkpoints<T>;
+  private readonly health: Health;
   private readonly logs = new Map<string, LogInfo>();
   private stored = new Map<string, Checkpoint>();
   /** The logs that may have new events, in the order of their turns. */
   private readonly due = new Set<string>();
   private readonly batchSizes = new Map<string, number>();
-  private readonly retries = new Map<string, { error: unknown; delayMs: number; at: number }>();
+  private readonly polls = new Map<string, Promise<bigint>>();
   private readonly waiters = new Set<() => void>();
   private running = false;
   private warned = false;
@@ -57,12 +55,27 @@ export class Projection<T> {
     for (const field of ['transaction', 'handler'] as const)
       if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');
     this.description = `the projection ${name}`;
-    this.checkpoints = new Checkpoints(name, options);
+    this.transactions = new Transactions(options);
+    this.checkpoints = new Checkpoints(name, this.transactions);
+    this.health = new Health(this.description, client.cluster.warn);
   }
 
-  /** The errors that are being retried, by log; the key `''` is for reading the checkpoints. Empty when healthy. */
+  /**
+   * The current errors by log; empty when healthy. The key `''` is for all logs: the database fails or hangs, a cluster
+   * is unreachable, or `run` has rejected.
+   */
   get failures(): ReadonlyMap<string, unknown> {
-    return new Map([...this.retries].map(([log, { error }]) => [log, error]));
+    return this.health.failures();
+  }
+
+  /** By log, how many positions its checkpoint is behind the last known head. Empty unless this object runs. */
+  get lag(): ReadonlyMap<string, bigint> {
+    const lag = new Map<string, bigint>();
+    for (const { name, head } of this.running ? this.logs.values() : []) {
+      const applied = this.applied(name);
+      lag.set(name, head > applied ? head - applied : 0n);
+    }
+    return lag;
   }
 
   /**
@@ -73,13 +86,16 @@ export class Projection<T> {
     checkShape('options', options, SHAPES.run);
     if (this.running) throw new VarveError('FAILED_PRECONDITION', `${this.description} is already running`);
     this.running = true;
+    this.health.fatal = undefined;
     const over = new AbortController();
     const signal = AbortSignal.any([over.signal, ...(options.signal ? [options.signal] : [])]);
-    const tasks = [this.work(signal), ...this.clusters.map((cluster) => this.watch(cluster, signal))];
+    const tasks = [this.work(signal), ...this.clusters.map((cluster) => this.watch(cluster, signal)), ...this.clusters.map((cluster) => this.health.probe(cluster, this.options.logPrefix ?? this.logName, signal))];
     try {
       await Promise.race(tasks);
     } catch (error) {
-      if (!(options.signal?.aborted && hasCode(error, 'ABORTED'))) throw error;
+      if (options.signal?.aborted && hasCode(error, 'ABORTED')) return;
+      this.health.fatal = error;
+      throw error;
     } finally {
       over.abort();
       await Promise.allSettled(tasks);
@@ -98,19 +114,41 @@ export class Projection<T> {
     if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
     const deadline = performance.now() + this.client.cluster.timeout(options);
     position('position', upTo);
-    while ((this.running ? this.applied(log) : await this.poll(log)) < upTo) {
+    while ((this.running ? this.applied(log) : await this.poll(log, deadline, options)) < upTo) {
       if (performance.now() >= deadline) {
-        const cause = (this.retries.get(log) ?? this.retries.get(DATABASE))?.error;
+        const cause = this.failures.get(log) ?? this.failures.get(ALL_LOGS);
         const message = `${this.description} has not reached position ${upTo} of the log ${log}`;
         throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
       }
       await this.changed(Math.min(deadline - performance.now(), this.running ? 1_000 : POLL_MS), options.signal);
     }
+    const [info, { identity }] = [this.logs.get(log), this.client.log(log)];
+    // The position may be one of the log that this one has replaced.
+    if (this.running && info && identity && identity !== formatUuid(info.logIdentity)) {
+      const message = `expected log identity ${identity}, found ${formatUuid(info.logIdentity)}`;
+      throw new VarveError('LOG_IDENTITY_MISMATCH', message);
+    }
   }
 
-  private async poll(log: string): Promise<bigint> {
+  /** Returns 0 if there is no answer in time. Waiters share a poll, so none pile up behind a hung database. */
+  private async poll(log: string, deadline: number, options: CallOptions): Promise<bigint> {
+    const poll = this.polls.get(log) ?? this.loadPosition(log).finally(() => this.polls.delete(log));
+    this.polls.set(log, poll);
+    const over = new AbortController();
+    // A closed client does not end the wait, because the database can still answer.
+    const timeout = sleep(Math.max(0, deadline - performance.now()), [options.signal, over.signal]);
+    try {
+      return (await Promise.race([poll, timeout])) ?? 0n;
+    } finally {
+      over.abort();
+    }
+  }
+
+  private async loadPosition(log: string): Promise<bigint> {
     const stored = (await this.checkpoints.load(log)).get(log);
-    return positionIn(log, this.client.log(log).identity ?? stored?.identity ?? '', stored);
+    const handle = this.client.log(log);
+    if (stored && !handle.identity) await handle.head().catch(ignoreRetriable);
+    return handle.identity ? positionIn(log, handle.identity, stored) : 0n;
   }
 
   private get logName(): string {
@@ -123,7 +161,7 @@ export class Projection<T> {
 
   private applied(log: string): bigint {
     const [stored, info] = [this.stored.get(log), this.logs.get(log)];
-    return info && stored?.identity === formatUuid(info.logIdentity) ? stored.position : 0n;
+    return info && stored?.identity === formatUuid(info.logIdentity) && stored.position > 0n ? stored.position : 0n;
   }
 
   private async changed(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
@@ -149,14 +187,7 @@ export class Projection<T> {
   private async watch(cluster: Cluster, signal: AbortSignal): Promise<void> {
     const { logPrefix } = this.options;
     // A watch would report nothing for a missing log or right.
-    if (logPrefix === undefined) {
-      await this.client
-        .log(this.logName)
-        .head({ signal })
-        .catch((error: unknown) => {
-          if (!isRetriable(error)) throw error;
-        });
-    }
+    if (logPrefix === undefined) await this.client.log(this.logName).head({ signal }).catch(ignoreRetriable);
     for await (const { changed, dropped } of watchLogs(
       cluster,
       logPrefix ?? this.logName,
@@ -186,36 +217,38 @@ export class Projection<T> {
   }
 
   private async work(signal: AbortSignal): Promise<void> {
-    const mayTry = (key: string) => (this.retries.get(key)?.at ?? 0) <= performance.now();
     const nextDue = () => {
-      for (const log of this.due) if (mayTry(log)) return this.logs.get(log);
+      for (const log of this.due) if (this.health.mayTry(log)) return this.logs.get(log);
       return undefined;
     };
     for (let reloadAt = 0; ;) {
       throwIfAborted(this.client.cluster.signals({ signal }));
-      const log = this.retries.has(DATABASE) ? undefined : nextDue();
-      if (performance.now() >= reloadAt && mayTry(DATABASE)) {
+      const log = this.health.retries.has(ALL_LOGS) ? undefined : nextDue();
+      if (performance.now() >= reloadAt && this.health.mayTry(ALL_LOGS)) {
         if (await this.reload(reloadAt === 0)) reloadAt = performance.now() + RELOAD_MS;
       } else if (log) {
         await this.takeTurn(log, signal);
       } else {
-        await this.changed(this.retries.size > 0 ? 100 : 1_000, signal);
+        await this.changed(this.health.retries.size > 0 ? 100 : 1_000, signal);
       }
       this.notify();
     }
   }
 
   private async reload(first: boolean): Promise<boolean> {
+    const watchdog = this.health.watchdog(ALL_LOGS, 'reading its checkpoints', 'the database does not respond');
     try {
       if (first) await this.checkpoints.checkTransactions();
       this.stored = await this.checkpoints.load();
     } catch (error) {
       if (hasCode(error, 'INVALID_ARGUMENT')) throw error;
       this.stored.clear();
-      this.failed(DATABASE, 'cannot use the table of CHECKPOINT_DDL', error);
+      this.health.failed(ALL_LOGS, 'cannot use the table of CHECKPOINT_DDL', error);
       return false;
+    } finally {
+      clearTimeout(watchdog);
     }
-    this.retries.delete(DATABASE);
+    this.health.retries.delete(ALL_LOGS);
     for (const info of this.logs.values()) this.checkDue(info);
     return true;
   }
@@ -223,20 +256,19 @@ export class Projection<T> {
   private async takeTurn(info: LogInfo, signal: AbortSignal): Promise<void> {
     const { name } = info;
     this.due.delete(name);
-    const watchdog = setTimeout(() => {
-      const why = 'a handler is slow or hangs, here or in an instance that has locked the checkpoint';
-      this.failed(name, `is stuck in the log ${name}`, new VarveError('DEADLINE_EXCEEDED', why));
-    }, SLOW_TURN_MS);
+    const why = 'a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint';
+    const watchdog = this.health.watchdog(name, `in the log ${name}`, why);
     try {
       if (await this.applyBatch(info, signal)) this.due.add(name);
-      this.retries.delete(name);
+      this.health.retries.delete(name);
     } catch (error) {
       throwIfAborted(this.client.cluster.signals({ signal }));
+      if (this.transactions.refusal) throw this.transactions.refusal;
       if (this.logs.has(name)) {
         this.due.add(name);
         // Single events, so that all before the failing one are applied.
         this.batchSizes.set(name, 1);
-        this.failed(name, `has failed in the log ${name} after position ${this.applied(name)}`, error);
+        this.health.failed(name, `has failed in the log ${name} after position ${this.applied(name)}`, error);
       } else if (this.options.logPrefix === undefined) throw error;
       else if (hasCode(error, 'LOG_MOVED')) this.client.cluster.warn(error as VarveError);
     } finally {
@@ -259,14 +291,14 @@ export class Projection<T> {
     } catch (error) {
       // Unless another cluster has reported it meanwhile.
       if ((hasCode(error, 'LOG_NOT_FOUND') || hasCode(error, 'LOG_MOVED')) && this.logs.get(name) === info)
-        for (const state of [this.logs, this.due, this.retries, this.batchSizes]) state.delete(name);
+        for (const state of [this.logs, this.due, this.health.retries, this.batchSizes]) state.delete(name);
       throw error;
     }
     const head = read.head ?? 0n;
     const to = events[limit - 1]?.position ?? head;
     if (to <= after) return false;
-    const position = await this.checkpoints.advance(name, identity, [after, to], async (connection, stored) => {
-      for (const event of events) if (event.position > stored) await this.handle(event, connection, name);
+    const position = await this.checkpoints.advance(name, identity, [after, to], async (transaction, stored) => {
+      for (const event of events) if (event.position > stored) await this.handle(event, transaction.connection(), name);
     });
     this.stored.set(name, { identity, position });
     if (2 * limit < MAX_BATCH) this.batchSizes.set(name, 2 * limit);
@@ -295,11 +327,8 @@ export class Projection<T> {
     const named = [...anyOf.map((item) => item.source ?? ''), ...sourcePrefixes];
     return named.some((name) => SYSTEM_SOURCE.test(name) && source.startsWith(name));
   }
+}
 
-  private failed(key: string, what: string, error: unknown): void {
-    const delayMs = Math.min(MAX_BACKOFF_MS, 2 * (this.retries.get(key)?.delayMs ?? 50));
-    this.retries.set(key, { error, delayMs, at: performance.now() + delayMs });
-    const message = `${this.description} ${what}, and keeps trying: ${withCauses(error)}${hasCode(error, 'EVENTS_GONE') ? ': set onMissing' : ''}`;
-    this.client.cluster.warn(new VarveError('HANDLER_FAILED', message, { cause: error }));
-  }
+function ignoreRetriable(error: unknown): void {
+  if (!isRetriable(error)) throw error;
 }

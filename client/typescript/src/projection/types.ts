@@ -3,7 +3,7 @@ import type { Filter } from '../filters.js';
 
 /** What a projection reads and writes. `T` is the connection or transaction object of your database library. */
 export interface ProjectionOptions<T> {
-  /** Runs `work` in a new transaction, and commits; if `work` rejects, it rolls back and rejects too. */
+  /** Runs `work` in a new transaction, on a connection that nothing else is using, and commits; if `work` rejects, it rolls back and rejects too. */
   transaction: (work: (connection: T) => Promise<void>) => Promise<unknown>;
   /** Applies an event on the connection, without committing or rolling back. If it throws, the event is retried, and holds up its log. */
   handler: (event: RecordedEvent, connection: T, log: string) => unknown;

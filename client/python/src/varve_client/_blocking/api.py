@@ -25,6 +25,7 @@ from .._projection.projection import AsyncProjection, Handlers
 from .._transport.channels import Tls
 from .._waiting import run_handler
 from .bridge import HandlerThreads, is_running, is_serving, on_caller, require_blocking, run, run_inline, submit
+from .projection import BlockingExecutor
 from .wrappers import blocking, streaming, submitting
 
 C = TypeVar("C")
@@ -209,6 +210,10 @@ class Projection:
     def failures(self) -> Mapping[str, Exception]:
         return self._core.failures
 
+    @property
+    def lag(self) -> Mapping[str, int]:
+        return self._core.lag
+
     def stop(self) -> None:
         self._core.stop()
 
@@ -272,16 +277,7 @@ class Client(Log):
         """As `AsyncClient.projection`."""
         handlers = Handlers(handler, on_erased, on_missing)
         return Projection(
-            self._core._projection(
-                name,
-                transaction,
-                handlers,
-                filter,
-                log,
-                log_prefix,
-                query,
-                lambda work: on_caller(partial(run_inline, work)),
-            )
+            self._core._projection(name, transaction, handlers, filter, log, log_prefix, query, BlockingExecutor())
         )
 
     def close(self) -> None:

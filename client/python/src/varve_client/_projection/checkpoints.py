@@ -2,14 +2,12 @@
 
 import contextlib
 import re
-from collections.abc import Awaitable, Callable, Coroutine, Mapping
-from typing import Any, NamedTuple, TypeVar
+from collections.abc import Awaitable, Callable
+from typing import Any, NamedTuple
 from uuid import UUID, uuid4
 
 from .._errors import FailedPreconditionError, LogIdentityMismatchError, invalid
-from .._waiting import resolve
-
-T = TypeVar("T")
+from .transactions import Transactions
 
 CHECKPOINT_DDL = """\
 CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
@@ -44,41 +42,36 @@ class _RollBack(Exception):
 class Checkpoints:
     """Statements have literals, because drivers differ in their placeholders. No name can contain a quote."""
 
-    def __init__(
-        self,
-        projection: str,
-        transaction: Callable[[], Any],
-        query: Callable[[Any, str], Any] | None,
-        run: Callable[[Coroutine[Any, Any, Any]], Awaitable[Any]],
-    ) -> None:
-        if not callable(transaction):
-            raise invalid("transaction", "must be a function that returns a context manager, such as pool.connection")
+    def __init__(self, projection: str, transactions: Transactions) -> None:
         self._projection = _literal("name", projection, 100)
-        self._transaction, self._query, self._run = transaction, query or _query_cursor, run
+        self._transactions = transactions
 
     async def check_transactions(self) -> None:
         """Without a real transaction, a failure would apply events twice or not at all."""
         probe = f"_{uuid4()}"
+        transactions = self._transactions
+        transactions.writes = True
 
         async def roll_back(connection: Any) -> None:
             await self._lock(connection, probe, uuid4())
             raise _RollBack
 
         async def delete(connection: Any) -> list[Any]:
-            return await self._rows(connection, f"DELETE FROM varve_log_checkpoint {self._where(probe)} RETURNING log")
+            return await transactions.write(connection, f"DELETE FROM varve_log_checkpoint {self._where(probe)}")
 
         with contextlib.suppress(_RollBack):
-            await self._transact(roll_back)
-        if await self._transact(delete):
-            raise invalid("transaction", "does not roll back after an exception; is the connection in autocommit mode?")
-        await self._transact(lambda connection: self._lock(connection, probe, uuid4()))
-        if not await self._transact(delete):
-            raise invalid("transaction", "does not commit")
+            await transactions.run(roll_back)
+        if await transactions.run(delete):
+            transactions.refuse("does not roll back after an exception; is the connection in autocommit mode?")
+        await transactions.run(lambda connection: self._lock(connection, probe, uuid4()))
+        if not (receipt := await transactions.run(delete)):
+            transactions.refuse("does not commit")
+        await transactions.confirm(receipt)
 
-    async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
+    async def load(self, only: str | None = None, detached: bool = False) -> dict[str, Checkpoint]:
         where = self._where(only) if only else f"WHERE projection = {self._projection}"
         sql = f"SELECT log, log_identity, log_position FROM varve_log_checkpoint {where}"
-        rows = await self._transact(lambda connection: self._rows(connection, sql))
+        rows = await self._transactions.run(lambda connection: self._transactions.rows(connection, sql), detached)
         return {log: Checkpoint(UUID(identity), position) for log, identity, position in rows}
 
     async def advance(
@@ -86,7 +79,7 @@ class Checkpoints:
     ) -> int:
         """Applies the events after `after` and up to `to` that the stored checkpoint has not passed, and returns it."""
 
-        async def work(connection: Any) -> int:
+        async def work(connection: Any) -> tuple[int, list[Any]]:
             stored = await self._lock(connection, log, identity)
             # Otherwise the database has lost transactions, or another instance is ahead.
             if applies := after <= stored < to:
@@ -94,15 +87,19 @@ class Checkpoints:
             position = to if applies else stored
             # Last, so that it fails if a handler has swallowed an error that aborted the transaction.
             sql = f"UPDATE varve_log_checkpoint SET log_position = {position} {self._where(log)}"
-            if not await self._rows(connection, f"{sql} AND log_position = {~stored} RETURNING log"):
-                raise FailedPreconditionError("a handler must not commit or roll back; it may use savepoints")
-            return position
+            if receipt := await self._transactions.write(connection, f"{sql} AND log_position = {~stored}"):
+                return position, receipt
+            # If the statements since a rollback have committed singly, so does this mark, which prevents a retry.
+            await self._lock(connection, log, identity)
+            raise FailedPreconditionError("a handler must not commit or roll back; it may use savepoints")
 
-        return await self._transact(work)
+        position, receipt = await self._transactions.run(work)
+        await self._transactions.confirm(receipt)
+        return position
 
     async def _lock(self, connection: Any, log: str, identity: UUID) -> int:
         """Makes the position negative until the transaction's end, which exposes a handler's commit or rollback."""
-        [(stored_identity, position)] = await self._rows(
+        [(stored_identity, position)] = await self._transactions.rows(
             connection,
             "INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)"
             f" VALUES ({self._projection}, {_literal('log', log, 128)}, '{identity}', -1)"
@@ -113,33 +110,6 @@ class Checkpoints:
 
     def _where(self, log: str) -> str:
         return f"WHERE projection = {self._projection} AND log = {_literal('log', log, 128)}"
-
-    async def _rows(self, connection: Any, sql: str) -> list[Any]:
-        rows = await resolve(self._query(connection, sql))
-        return [list(row.values() if isinstance(row, Mapping) else row) for row in rows]
-
-    async def _transact(self, work: Callable[[Any], Awaitable[T]]) -> T:
-        async def transact() -> T:
-            context = await resolve(self._transaction())
-            async with contextlib.AsyncExitStack() as stack:
-                if hasattr(context, "__aenter__"):
-                    return await work(await stack.enter_async_context(context))
-                return await work(stack.enter_context(context))
-            raise FailedPreconditionError("the transaction's context manager has suppressed an exception")
-
-        result: T = await self._run(transact())
-        return result
-
-
-async def _query_cursor(connection: Any, sql: str) -> Any:
-    if not hasattr(connection, "cursor"):
-        raise invalid("query", f"is required, because a {type(connection).__name__} has no cursor()")
-    cursor = await resolve(connection.cursor())
-    try:
-        await resolve(cursor.execute(sql))
-        return await resolve(cursor.fetchall())
-    finally:
-        await resolve(cursor.close())
 
 
 def _literal(field: str, name: object, longest: int) -> str:

@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from time import monotonic
 from typing import Any
 
@@ -20,21 +20,15 @@ from .._values import integer, text
 from .._waiting import Backoff, Wakeup, run_handler
 from .._worker import Worker
 from .checkpoints import Checkpoint, Checkpoints
+from .health import ALL_LOGS, Health
+from .transactions import Transactions
 
 _MAX_BATCH = 500
 # How soon a database that has lost transactions is noticed.
 _RELOAD_INTERVAL = 5
-# After so many seconds, a turn is reported as stuck.
-_SLOW_TURN = 10
 _SYSTEM_PREFIXES = ("_varve/", "$projection/")
 # Unlike a plain read of the whole log, this has no gaps where system records have expired.
 _ALL_BUT_TIMERS = Filter(except_types=["_varve/TimerSet", "_varve/TimerCancelled", "_varve/TimerFired"])
-
-
-@dataclass
-class _Retry:
-    backoff: Backoff = field(default_factory=lambda: Backoff(0.1, 10))
-    at: float = 0
 
 
 @dataclass(frozen=True)
@@ -55,10 +49,11 @@ class AsyncProjection(Worker):
         prefix: str | None,
         filter: Filter | None,
         handlers: Handlers,
-        checkpoints: Checkpoints,
+        transactions: Transactions,
     ) -> None:
         super().__init__(log._cluster, f"the projection {name}")
-        self._log, self._filter, self._handlers, self._checkpoints = log, filter, handlers, checkpoints
+        self._log, self._filter, self._handlers, self._transactions = log, filter, handlers, transactions
+        self._checkpoints = Checkpoints(name, transactions)
         self._logs_by_name = logs
         self._prefix = None if prefix is None else text("log_prefix", prefix)
         self._logs: dict[str, LogInfo] = {}
@@ -66,21 +61,30 @@ class AsyncProjection(Worker):
         # The logs that may have new events, in the order of their turns.
         self._due: dict[str, None] = {}
         self._batch_sizes: dict[str, int] = {}
-        self._retries: dict[str, _Retry] = {}
-        self._failures: dict[str, Exception] = {}
+        self._health = Health(self._description)
+        self._polls: dict[str, asyncio.Task[int]] = {}
         self._waiters: set[Wakeup] = set()
         self._warned = False
 
     @property
     def failures(self) -> Mapping[str, Exception]:
-        """The errors that are being retried, by log; the key "" is for all of them. Empty when healthy."""
-        return self._failures.copy()
+        """The current errors by log; empty when healthy.
+
+        The key "" is for all logs: the database fails or hangs, the cluster is unreachable, or `run` has raised.
+        """
+        return self._health.failures()
+
+    @property
+    def lag(self) -> Mapping[str, int]:
+        """By log, how many positions its checkpoint is behind the last known head. Empty unless this object runs."""
+        logs = self._logs.copy() if self._is_running() else {}
+        return {name: max(0, info.head - self._applied(name)) for name, info in logs.items()}
 
     async def wait_for(self, position: int, *, log: str | None = None, timeout: float | None = None) -> None:
         """Waits until the events up to a position are applied. A projection of a prefix needs the `log`.
 
-        If this object is not running, it polls the checkpoint. Raises `DeadlineExceededError` after the timeout, with
-        the cause if the log is failing here.
+        If this object is not running, it polls the checkpoint, in the blocking client on another thread. Raises
+        `DeadlineExceededError` after the timeout, with the cause if the log is failing here.
         """
         name = self._log.name if log is None else text("log", log)
         if not self._covers(name):
@@ -90,21 +94,51 @@ class AsyncProjection(Worker):
         polls = Backoff(0.01, 0.2)
         self._waiters.add(changed := Wakeup())
         try:
-            while (self._applied(name) if self._is_running() else await self._poll(name)) < position:
+            while (self._applied(name) if self._is_running() else await self._poll(name, deadline)) < position:
                 if (left := deadline - monotonic()) <= 0:
                     message = f"{self._description} has not reached position {position} of the log {name}"
-                    raise DeadlineExceededError(message) from self._failures.get(name, self._failures.get(""))
+                    failures = self.failures
+                    raise DeadlineExceededError(message) from failures.get(name, failures.get(ALL_LOGS))
                 await changed.wait(min(left, 1 if self._is_running() else polls.next()))
         finally:
             self._waiters.remove(changed)
+        if self._is_running() and (info := self._logs.get(name)):
+            # The position may be one of the log that this one has replaced.
+            self._logs_by_name(name)._state.learn(info.identity.bytes, info.head)
 
-    async def _poll(self, log: str) -> int:
-        stored = (await self._checkpoints.load(log)).get(log)
-        return stored.require(log, self._logs_by_name(log).identity or stored.identity) if stored else 0
+    async def _poll(self, log: str, deadline: float) -> int:
+        """Returns 0 if there is no answer in time. Waiters share a poll, so none pile up behind a hung database."""
+
+        def forget(done: asyncio.Task[int]) -> None:
+            del self._polls[log]
+            if not done.cancelled():
+                done.exception()  # All waiters may have left.
+
+        if not (poll := self._polls.get(log)):
+            poll = self._polls[log] = asyncio.create_task(self._load_position(log, detached=True))
+            poll.add_done_callback(forget)
+        await asyncio.wait([poll], timeout=deadline - monotonic())
+        if self._is_running():
+            return self._applied(log)
+        if not poll.done():
+            return 0
+        if "same thread" in str(poll.exception()):
+            # By default, a sqlite3 connection works only on the thread that opened it.
+            return await self._load_position(log, detached=False)
+        return poll.result()
+
+    async def _load_position(self, log: str, detached: bool) -> int:
+        if not (stored := (await self._checkpoints.load(log, detached)).get(log)):
+            return 0
+        handle = self._logs_by_name(log)
+        if not handle.identity:
+            with contextlib.suppress(*RETRIABLE):
+                await handle.head()
+        return stored.require(log, handle.identity) if handle.identity else 0
 
     def _applied(self, log: str) -> int:
         stored, info = self._stored.get(log), self._logs.get(log)
-        return stored.position if stored and info and stored.identity == info.identity else 0
+        return max(0, stored.position) if stored and info and stored.identity == info.identity else 0
 
     def _covers(self, log: str) -> bool:
         return log == self._log.name if self._prefix is None else log.startswith(self._prefix)
@@ -112,33 +146,27 @@ class AsyncProjection(Worker):
     async def _run(self) -> None:
         watch = asyncio.create_task(self._watch())
         watch.add_done_callback(lambda _: self._wakeup.set())
-        reload_at, checked = 0.0, False
+        probe = asyncio.create_task(self._health.probe(self._cluster, self._prefix or self._log.name))
+        health, reload_at = self._health, 0.0
         try:
             while not self._stopping:
                 if watch.done():
                     return watch.result()
-                if monotonic() >= reload_at and self._may_try(""):
-                    try:
-                        if not checked:
-                            await self._checkpoints.check_transactions()
-                        await self._reload()
-                        reload_at, checked = monotonic() + _RELOAD_INTERVAL, True
-                    except InvalidArgumentError:
-                        raise
-                    except Exception as error:
-                        self._stored = {}
-                        self._failed("", "cannot use the table of CHECKPOINT_DDL", error)
-                elif "" not in self._failures and (log := next(filter(self._may_try, self._due), None)):
+                if monotonic() >= reload_at and health.may_try(ALL_LOGS):
+                    if await self._reload(first=not reload_at):
+                        reload_at = monotonic() + _RELOAD_INTERVAL
+                elif ALL_LOGS not in health.retries and (log := next(filter(health.may_try, self._due), None)):
                     await self._take_turn(log)
                 else:
-                    await self._wakeup.wait(0.1 if self._retries else 1)
+                    await self._wakeup.wait(0.1 if health.retries else 1)
                 for waiter in self._waiters:
                     waiter.set()
         except Exception as error:
-            self._failures[""] = error
+            health.record(ALL_LOGS, error)
             raise
         finally:
             watch.cancel()
+            probe.cancel()
 
     async def _watch(self) -> None:
         if self._prefix is None:
@@ -156,11 +184,22 @@ class AsyncProjection(Worker):
                 self._due.update((name, None) for name in change.dropped if name in self._logs)
                 self._wakeup.set()
 
-    async def _reload(self) -> None:
-        self._stored = await self._checkpoints.load()
-        self._succeeded("")
+    async def _reload(self, first: bool) -> bool:
+        try:
+            with self._health.watchdog(ALL_LOGS, "reading its checkpoints", "the database does not respond"):
+                if first:
+                    await self._checkpoints.check_transactions()
+                self._stored = await self._checkpoints.load()
+        except InvalidArgumentError:
+            raise
+        except Exception as error:
+            self._stored = {}
+            self._health.failed(ALL_LOGS, "cannot use the table of CHECKPOINT_DDL", error)
+            return False
+        self._health.succeeded(ALL_LOGS)
         for info in self._logs.values():
             self._check_due(info)
+        return True
 
     def _check_due(self, info: LogInfo) -> None:
         if info.moved_to or self._stored.get(info.name, (info.identity, 0)) != (info.identity, info.head):
@@ -168,28 +207,23 @@ class AsyncProjection(Worker):
 
     async def _take_turn(self, log: str) -> None:
         del self._due[log]
-        slow = DeadlineExceededError(
-            "a handler is slow or hangs, here or in an instance that has locked the checkpoint"
-        )
-        watchdog = asyncio.get_running_loop().call_later(
-            _SLOW_TURN, self._failed, log, f"is stuck in the log {log}", slow
-        )
+        why = "a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint"
         try:
-            if await self._apply_batch(self._logs[log]):
-                self._due[log] = None
-            self._succeeded(log)
+            with self._health.watchdog(log, f"in the log {log}", why):
+                if await self._apply_batch(self._logs[log]):
+                    self._due[log] = None
+            self._health.succeeded(log)
         except Exception as error:
+            self._transactions.raise_if_refused()
             if log in self._logs:
                 self._due[log] = None
                 # Single events, so that all before the failing one are applied.
                 self._batch_sizes[log] = 1
-                self._failed(log, f"has failed in the log {log} after position {self._applied(log)}", error)
+                self._health.failed(log, f"has failed in the log {log} after position {self._applied(log)}", error)
             elif self._prefix is None:
                 raise
             elif isinstance(error, LogMovedError):
                 logger.warning("%s leaves out the log %s: %s", self._description, log, error)
-        finally:
-            watchdog.cancel()
 
     async def _apply_batch(self, info: LogInfo) -> bool:
         """Returns whether more events may be waiting."""
@@ -204,7 +238,7 @@ class AsyncProjection(Worker):
         except (LogNotFoundError, LogMovedError):
             del self._logs[info.name]
             self._due.pop(info.name, None)
-            self._succeeded(info.name)
+            self._health.succeeded(info.name)
             raise
         head = read.head or 0
         to = events[-1].position if len(events) == limit else head
@@ -236,22 +270,6 @@ class AsyncProjection(Worker):
             self._warned = True
             logger.warning("%s has no on_erased, so its tables may keep erased data", self._description)
         return None
-
-    def _may_try(self, key: str) -> bool:
-        return key not in self._retries or monotonic() >= self._retries[key].at
-
-    def _failed(self, key: str, what: str, error: Exception) -> None:
-        retry = self._retries.setdefault(key, _Retry())
-        retry.at = monotonic() + retry.backoff.next()
-        repeated = repr(self._failures.get(key)) == repr(error)
-        self._failures[key] = error
-        logger.warning(
-            "%s %s, and keeps trying: %r", self._description, what, error, exc_info=None if repeated else error
-        )
-
-    def _succeeded(self, key: str) -> None:
-        self._retries.pop(key, None)
-        self._failures.pop(key, None)
 
 
 def _names_source(filter: Filter | None, event: Event) -> bool:

@@ -1,0 +1,138 @@
+import { invalid } from '../checks.js';
+import { VarveError } from '../errors.js';
+import type { ProjectionOptions } from './types.js';
+
+/** @internal */
+export interface Transaction<T> {
+  /** Throws once the transaction has ended, because some libraries would commit each later statement. */
+  connection(): T;
+  /** Runs a statement. Values are in column order, because some libraries rename columns. */
+  rows(sql: string): Promise<string[][]>;
+}
+
+/** The open PostgreSQL transactions of this process's projections. SQLite itself rejects a second BEGIN. */
+const open = new Map<string, { owner: { writes: boolean; refusal?: VarveError }; ended: Promise<unknown> }>();
+
+/**
+ * Runs a projection's work in the application's transactions, and refuses those that cannot be trusted.
+ *
+ * @internal
+ */
+export class Transactions<T> {
+  /** False for an object that only polls checkpoints, which needs no transaction of its own. */
+  writes = false;
+  /** Permanent, because the connection may show uncommitted checkpoints from then on. */
+  refusal?: VarveError;
+  private isPostgres?: boolean;
+  private swallowsErrors = false;
+  private last: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly options: ProjectionOptions<T>) {}
+
+  refuse(reason: string): VarveError {
+    return (this.refusal = invalid('transaction', reason));
+  }
+
+  /** Runs one transaction at a time, because the application may have only one connection. */
+  run<R>(work: (transaction: Transaction<T>) => Promise<R>): Promise<R> {
+    const result: Promise<R> = this.last.then(() =>
+      this.transact(async (transaction) => {
+        await this.claim(transaction, ended);
+        return work(transaction);
+      }),
+    );
+    const ended = (this.last = result.catch(() => undefined));
+    return result;
+  }
+
+  /** Runs an UPDATE or DELETE, and returns a receipt for `confirm` if a row matched. */
+  async write(transaction: Transaction<T>, sql: string): Promise<string[] | undefined> {
+    const ids = this.isPostgres ? 'txid_current() AS top, CAST(xmin AS TEXT) AS own' : '1';
+    return (await transaction.rows(`${sql} RETURNING ${ids}`))[0];
+  }
+
+  /** A write in a savepoint has an id of its own, and its enclosing transaction may still be open. */
+  async confirm([top = '', own = '']: string[]): Promise<void> {
+    if (!this.isPostgres || (BigInt.asUintN(32, BigInt(top)) === BigInt(own) && !this.swallowsErrors)) return;
+    const status = await this.run((transaction) => select(transaction, `txid_status(${top})`));
+    if (status === 'in progress')
+      throw this.refuse('does not commit: it is only a savepoint, because its connection was already in a transaction');
+    if (status !== 'committed')
+      throw new VarveError('FAILED_PRECONDITION', 'the transaction was rolled back without an error');
+  }
+
+  /** Trusts only what `work` did, whatever the application's function returns, wraps, repeats or swallows. */
+  private async transact<R>(work: (transaction: Transaction<T>) => Promise<R>): Promise<R> {
+    if (this.refusal) throw this.refusal;
+    const notAwaited = () => invalid('transaction', 'must call and await its argument');
+    let outcome: Promise<R> | undefined;
+    let attempt: AbortController | undefined;
+    try {
+      await this.options.transaction(async (connection) => {
+        attempt?.abort();
+        attempt = new AbortController();
+        await (outcome = work(this.until(attempt.signal, connection)));
+      });
+    } catch (error) {
+      attempt?.abort(error);
+      await outcome;
+      throw error;
+    }
+    if (!outcome) throw notAwaited();
+    attempt?.abort(notAwaited());
+    return outcome.catch((error: unknown) => {
+      this.swallowsErrors = true;
+      throw error;
+    });
+  }
+
+  private until(ended: AbortSignal, connection: T): Transaction<T> {
+    return {
+      connection() {
+        ended.throwIfAborted();
+        return connection;
+      },
+      rows: async (sql) => {
+        ended.throwIfAborted();
+        const rows = await (this.options.query ?? queryLikePg)(connection, sql);
+        ended.throwIfAborted();
+        if (!('map' in Object(rows))) throw invalid('query', "must return a statement's rows as an array");
+        return rows.map((row) => Object.values(row).map(String));
+      },
+    };
+  }
+
+  /** Refuses a transaction that another projection is in, before anything is written. */
+  private async claim(transaction: Transaction<T>, ended: Promise<unknown>): Promise<void> {
+    this.isPostgres ??= (await select(transaction, 'CAST(1 = 1 AS TEXT)')) === 'true';
+    if (!this.isPostgres) return;
+    // One object can stand for many connections, and the reverse, so only the database can tell.
+    const identify = () => select(transaction, "concat(pg_backend_pid(), ' ', now())");
+    const key = await identify();
+    const other = open.get(key);
+    if (!other) {
+      open.set(key, { owner: this, ended });
+      void ended.then(() => open.delete(key));
+    } else if (other.owner !== this && (this.writes || other.owner.writes)) {
+      const refusal = this.refuse('shares its connection with another projection; give each its own, or use a pool');
+      other.owner.refusal = refusal;
+      // Throwing now would roll back the owner's batch halfway.
+      await other.ended;
+      throw refusal;
+    }
+    if (this.writes && (await identify()) !== key)
+      throw this.refuse('does not roll back: its statements commit singly; run them on one connection that is not shared');
+  }
+}
+
+async function select(transaction: Transaction<unknown>, expression: string): Promise<string> {
+  const value = (await transaction.rows(`SELECT ${expression} AS result`))[0]?.[0];
+  if (value === undefined) throw invalid('query', "must return a statement's rows");
+  return value;
+}
+
+async function queryLikePg(connection: unknown, sql: string): Promise<object[]> {
+  const { rows } = await (connection as { query(sql: string): Promise<{ rows?: object[] }> }).query(sql);
+  if (!rows) throw invalid('query', 'is required, because connection.query(sql) does not return { rows }');
+  return rows;
+}
