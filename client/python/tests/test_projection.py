@@ -1,20 +1,24 @@
 """Projections into SQLite. SqlProjectionsUnderFaultsTest has PostgreSQL, under kills and a failover."""
 
 import contextlib
+import socket
 import sqlite3
 import threading
+import uuid
 
 import pytest
 from conftest import TIMEOUT, eventually, running
 
 from varve_client import (
     CHECKPOINT_DDL,
+    Client,
     DeadlineExceededError,
     EventsGoneError,
     InvalidArgumentError,
     LogIdentityMismatchError,
     LogNotFoundError,
     NewEvent,
+    UnavailableError,
 )
 
 
@@ -152,7 +156,7 @@ def test_commit_in_a_handler_applies_nothing_twice(client, database):
 
 
 def test_stuck_handler_is_reported_and_another_object_can_wait(client, database, monkeypatch):
-    monkeypatch.setattr("varve_client._projection.projection._SLOW_TURN", 0.01)
+    monkeypatch.setattr("varve_client._projection.health._STUCK_SECONDS", 0.01)
     released = threading.Event()
     client.append(NewEvent("a", "T"))
     elsewhere = client.projection("p", database.transaction, insert)
@@ -161,6 +165,7 @@ def test_stuck_handler_is_reported_and_another_object_can_wait(client, database,
         eventually(lambda: "hangs" in str(projection.failures))
         with pytest.raises(DeadlineExceededError):
             elsewhere.wait_for(1, timeout=0.01)
+        monkeypatch.undo()
         released.set()
         elsewhere.wait_for(1)
         eventually(lambda: not projection.failures)
@@ -186,3 +191,86 @@ def test_missing_or_dropped_log_ends_its_projection(client, database):
     client.append(NewEvent("a", "T"))
     with pytest.raises(LogNotFoundError):
         client.projection("p", database.transaction, lambda *_: client.logs.drop(client.name)).run()
+
+
+def test_hung_database_is_reported_and_waits_keep_their_timeout(client, database, monkeypatch):
+    monkeypatch.setattr("varve_client._projection.health._STUCK_SECONDS", 0.01)
+    released, begun = threading.Event(), []
+
+    def transaction():
+        begun.append(True)
+        assert released.wait(TIMEOUT)
+        return database.transaction()
+
+    client.append([NewEvent("a", "T")] * 2)
+    projection = client.projection("p", transaction, insert)
+    for _ in range(2):
+        with pytest.raises(DeadlineExceededError):
+            projection.wait_for(1, timeout=0.01)
+
+    with running(projection):
+        eventually(lambda: "database does not respond" in str(projection.failures.get("")))
+        eventually(lambda: begun and projection.lag == {client.name: 2})
+        assert len(begun) == 1, "transactions overlap"
+        monkeypatch.undo()
+        released.set()
+        projection.wait_for(2)
+        assert projection.lag == {client.name: 0}
+        eventually(lambda: not projection.failures)
+
+
+def test_unreachable_cluster_is_a_failure(database):
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        with (
+            Client(f"127.0.0.1:{deaf.getsockname()[1]}", timeout=0.1) as client,
+            running(client.projection("p", database.transaction, insert)) as projection,
+        ):
+            assert isinstance(eventually(lambda: projection.failures.get("")), UnavailableError)
+
+
+def test_new_client_does_not_trust_the_checkpoint_of_another_log(client, database, settings):
+    database.execute(f"INSERT INTO varve_log_checkpoint VALUES ('p', '{client.name}', '{'0' * 32}', 1)")
+
+    with Client(**settings) as new, pytest.raises(LogIdentityMismatchError):
+        new.projection("p", database.transaction, insert).wait_for(1)
+
+
+def test_position_of_a_replaced_log_is_not_confirmed(client, database, settings):
+    client.append(NewEvent("a", "T"))
+    with (
+        Client(**settings, log_identity=uuid.uuid4()) as stale,
+        running(stale.projection("p", database.transaction, insert, log_prefix=client.name)) as projection,
+    ):
+        eventually(database.lines)
+        with pytest.raises(LogIdentityMismatchError):
+            projection.wait_for(1)
+
+
+def test_waiting_works_with_a_connection_that_is_bound_to_its_thread(client, database):
+    client.append(NewEvent("a", "T"))
+    with (
+        running(client.projection("p", database.transaction, insert)),
+        contextlib.closing(sqlite3.connect(database.path, TIMEOUT)) as connection,
+    ):
+        client.projection("p", lambda: connection, insert).wait_for(1)
+        assert database.lines() == ["a1"]
+
+
+def test_poll_on_the_connection_of_a_running_projection_is_refused(client, database):
+    def handle(*arguments):
+        insert(*arguments)
+        with pytest.raises(DeadlineExceededError):
+            other.wait_for(1, timeout=0.01)
+        eventually(lambda: projection._core._transactions._refusal)
+
+    client.append(NewEvent("a", "T"))
+    with contextlib.closing(sqlite3.connect(database.path, check_same_thread=False)) as connection:
+        other = client.projection("other", lambda: connection, insert)
+        projection = client.projection("p", lambda: connection, handle)
+        with pytest.raises(InvalidArgumentError, match="shares its connection"):
+            projection.run()
+        with pytest.raises(InvalidArgumentError, match="shares its connection"):
+            other.wait_for(1)
+
+    assert database.lines() == ["a1"]

@@ -1,8 +1,10 @@
 // Projections from a fresh cluster into PostgreSQL: node real-projections.js TARGETS
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { after, before, test, type TestContext } from 'node:test';
 import type pg from 'pg';
-import { hasCode, type ProjectionOptions, Timer, VarveClient, type VarveError } from '../src/index.js';
+import { hasCode, type Projection, type ProjectionOptions, Timer, VarveClient, type VarveError } from '../src/index.js';
 import { until } from './mock-node.js';
 import { createTables, intoLines, lines, pool } from './postgres.js';
 
@@ -19,7 +21,10 @@ async function logWith(name: string, ...sources: string[]) {
 }
 
 function start(t: TestContext, options: Partial<ProjectionOptions<pg.PoolClient>>) {
-  const projection = client.projection('p', { ...intoLines, ...options });
+  return runDuring(t, client.projection('p', { ...intoLines, ...options }));
+}
+
+function runDuring(t: TestContext, projection: Projection<pg.PoolClient>) {
   const stop = new AbortController();
   const running = projection.run(stop);
   t.after(() => {
@@ -120,5 +125,158 @@ test('what is no transaction is refused, and a missing or dropped log ends its p
   await assert.rejects(run({ ...intoLines, log: 'typo' }), { code: 'LOG_NOT_FOUND' });
   await assert.rejects(run({ ...intoLines, log: 'dropped', handler: () => client.logs.drop('dropped') }), {
     code: 'LOG_NOT_FOUND',
+  });
+});
+
+async function connect(t: TestContext): Promise<pg.PoolClient> {
+  const connection = await pool.connect();
+  t.after(() => connection.release(true));
+  return connection;
+}
+
+function on(connection: pg.PoolClient, [begin, commit, rollback] = ['BEGIN', 'COMMIT', 'ROLLBACK']): typeof intoLines {
+  return {
+    ...intoLines,
+    async transaction(work) {
+      await connection.query(begin);
+      try {
+        await work(connection);
+        await connection.query(commit);
+      } catch (error) {
+        await connection.query(rollback);
+        throw error;
+      }
+    },
+  };
+}
+
+test('a savepoint is refused, unless its transaction commits', async (t) => {
+  const { name: log } = await logWith('savepoint', 'a');
+  const connection = await connect(t);
+  await connection.query('BEGIN');
+  const nested = client.projection('p', { ...on(connection, ['SAVEPOINT s', 'RELEASE s', 'ROLLBACK TO s']), log });
+
+  await assert.rejects(nested.run(), /only a savepoint/);
+  assert.match(String(nested.failures.get('')), /only a savepoint/);
+
+  await start(t, { ...on(await connect(t), ['BEGIN; SAVEPOINT s', 'COMMIT', 'ROLLBACK']), log }).waitFor(1n);
+  assert.deepEqual(await lines(log), ['a1']);
+});
+
+test('a shared connection is refused without splitting a batch', async (t) => {
+  const { name: log } = await logWith('shared', 'a', 'b');
+  const options = { ...on(await connect(t)), log };
+  let second: Promise<void> | undefined;
+  const first = client.projection('first', {
+    ...options,
+    async handler(event, connection) {
+      second ??= assert.rejects(client.projection('second', options).run(), /shares its connection/);
+      // The connection alternates between the two projections' statements.
+      for (let i = 0; i < 5; i++) await connection.query('SELECT 1');
+      await intoLines.handler(event, connection, log);
+    },
+  });
+
+  await assert.rejects(first.run(), /shares its connection/);
+  await second;
+  assert.deepEqual(await lines(log), ['a1', 'b1']);
+});
+
+test('no handler starts after its transaction has rejected', async (t) => {
+  const { name: log } = await logWith('rejected', 'a', 'b');
+  const { transaction } = on(await connect(t));
+  let fail: (error: Error) => void;
+  let current: Promise<unknown>;
+  let calls = 0;
+  const projection = start(t, {
+    log,
+    transaction: (work) =>
+      (current = transaction((connection) =>
+        Promise.race([work(connection), new Promise<void>((_, reject) => (fail = reject))]),
+      )),
+    async handler(event, connection) {
+      await intoLines.handler(event, connection, log);
+      if (calls++ > 0) return;
+      fail(new Error('timed out'));
+      await assert.rejects(current);
+    },
+  });
+
+  await projection.waitFor(2n);
+  assert.deepEqual(await lines(log), ['a1', 'b1']);
+});
+
+test('a failed commit that the transaction function swallows is retried', async (t) => {
+  const { name: log } = await logWith('swallowed', 'a');
+  await pool.query('CREATE TABLE deferred (n int UNIQUE INITIALLY DEFERRED)');
+  let calls = 0;
+  const projection = start(t, {
+    log,
+    transaction: (work) => intoLines.transaction(work).catch(() => undefined),
+    async handler(event, connection) {
+      if (calls++ === 0) await connection.query('INSERT INTO deferred VALUES (1), (1)');
+      await intoLines.handler(event, connection, log);
+    },
+  });
+
+  await projection.waitFor(1n);
+  assert.deepEqual(await lines(log), ['a1']);
+});
+
+test('rows that commit singly after a rollback are not applied again', async (t) => {
+  const { name: log } = await logWith('singly', 'a');
+  const projection = start(t, {
+    log,
+    handler: (event, connection) => connection.query('ROLLBACK').then(() => intoLines.handler(event, connection, log)),
+  });
+
+  await until(() => String(projection.failures.get(log)).includes('committed part of a batch'));
+  assert.deepEqual(await lines(log), ['a1']);
+});
+
+test('a hung database is reported, and waits keep their timeout', async (t) => {
+  const { name: log } = await logWith('hung', 'a', 'b');
+  let hung = true;
+  let begun = 0;
+  const projection = client.projection<pg.PoolClient>('p', {
+    ...intoLines,
+    log,
+    async transaction(work) {
+      begun++;
+      await until(() => !hung);
+      return intoLines.transaction(work);
+    },
+  });
+  await assert.rejects(projection.waitFor(1n, { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(projection.waitFor(1n, { signal: AbortSignal.timeout(1) }), { code: 'ABORTED' });
+
+  runDuring(t, projection);
+  await until(() => hasCode(projection.failures.get(''), 'DEADLINE_EXCEEDED'));
+  assert.deepEqual([begun, projection.lag.get(log)], [1, 2n]);
+  hung = false;
+  await projection.waitFor(2n);
+  assert.deepEqual([projection.failures.size, projection.lag.get(log)], [0, 0n]);
+});
+
+test('an unreachable cluster is a failure', async (t) => {
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const targets = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const cutOff = new VarveClient({ targets, timeoutMs: 100, onWarning });
+  const projection = runDuring(t, cutOff.projection('p', intoLines));
+  t.after(() => {
+    cutOff.close();
+    server.close();
+  });
+
+  await until(() => hasCode(projection.failures.get(''), 'UNAVAILABLE'));
+});
+
+test('a client that has not used a log does not trust the checkpoint of another', async () => {
+  await client.logs.create('unused');
+  await pool.query("INSERT INTO varve_log_checkpoint VALUES ('p', 'unused', gen_random_uuid(), 1)");
+
+  await assert.rejects(client.projection('p', { ...intoLines, log: 'unused' }).waitFor(1n), {
+    code: 'LOG_IDENTITY_MISMATCH',
   });
 });

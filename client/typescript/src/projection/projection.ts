@@ -89,7 +89,11 @@ export class Projection<T> {
     this.health.fatal = undefined;
     const over = new AbortController();
     const signal = AbortSignal.any([over.signal, ...(options.signal ? [options.signal] : [])]);
-    const tasks = [this.work(signal), ...this.clusters.map((cluster) => this.watch(cluster, signal)), ...this.clusters.map((cluster) => this.health.probe(cluster, this.options.logPrefix ?? this.logName, signal))];
+    const tasks = [
+      this.work(signal),
+      ...this.clusters.map((cluster) => this.watch(cluster, signal)),
+      ...this.clusters.map((cluster) => this.health.probe(cluster, this.options.logPrefix ?? this.logName, signal)),
+    ];
     try {
       await Promise.race(tasks);
     } catch (error) {
@@ -223,6 +227,7 @@ export class Projection<T> {
     };
     for (let reloadAt = 0; ;) {
       throwIfAborted(this.client.cluster.signals({ signal }));
+      if (this.transactions.refusal) throw this.transactions.refusal;
       const log = this.health.retries.has(ALL_LOGS) ? undefined : nextDue();
       if (performance.now() >= reloadAt && this.health.mayTry(ALL_LOGS)) {
         if (await this.reload(reloadAt === 0)) reloadAt = performance.now() + RELOAD_MS;

@@ -121,7 +121,9 @@ export class Transactions<T> {
       throw refusal;
     }
     if (this.writes && (await identify()) !== key)
-      throw this.refuse('does not roll back: its statements commit singly; run them on one connection that is not shared');
+      throw this.refuse(
+        'does not roll back: its statements commit singly; run them on one connection that is not shared',
+      );
   }
 }
 

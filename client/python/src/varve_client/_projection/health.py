@@ -4,10 +4,10 @@ import asyncio
 import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass
-from time import monotonic
 
+from .._clock import monotonic
 from .._errors import DeadlineExceededError, VarveError
-from .._protocol import rpc
+from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 from .._transport.failure import RETRIABLE
 from .._waiting import Backoff
@@ -68,9 +68,10 @@ class Health:
 
     async def probe(self, cluster: Cluster, prefix: str) -> None:
         """Runs until it is cancelled. The watch of the logs retries through outages, which look like quiet logs."""
+        request = pb.ListLogsRequest(prefix=prefix, limit=1)
         while True:
             try:
-                await cluster.call(rpc.ListLogs, min(_STUCK_SECONDS, cluster.timeout(None)), prefix=prefix, limit=1)
+                await cluster.call(rpc.ListLogs, request, min(_STUCK_SECONDS, cluster.timeout(None)))
                 self._unreachable = None
             except VarveError as error:
                 self._unreachable = error if isinstance(error, RETRIABLE) else None

@@ -150,6 +150,7 @@ class AsyncProjection(Worker):
         health, reload_at = self._health, 0.0
         try:
             while not self._stopping:
+                self._transactions.raise_if_refused()
                 if watch.done():
                     return watch.result()
                 if monotonic() >= reload_at and health.may_try(ALL_LOGS):

@@ -75,7 +75,9 @@ class Transactions:
             raise FailedPreconditionError("the transaction was rolled back without an exception")
 
     async def _transact(self, work: Callable[[Any], Awaitable[T]]) -> T:
-        context = await resolve(self._begin())
+        # Awaiting something that is also a context manager, such as asyncpg's `acquire()`, would skip its release.
+        if not hasattr(context := self._begin(), "__aenter__"):
+            context = await resolve(context)
         with contextlib.ExitStack() as after_end:
             async with contextlib.AsyncExitStack() as stack:
                 if hasattr(context, "__aenter__"):
@@ -98,7 +100,8 @@ class Transactions:
             # SQLite's key is the connection, which a pool may hand on as soon as the transaction ends.
             (after_end if self._is_postgres else before_end).callback(_open.pop, key)
         elif self.writes or owner.writes:
-            owner._refusal = reason = "shares its connection with another projection; give each its own, or use a pool"
+            reason = "shares its connection with another projection; give each its own, or use a pool"
+            self._refusal = owner._refusal = reason
             # Raising now would roll back the owner's batch halfway.
             await self._executor.wait(ended)
             self.refuse(reason)

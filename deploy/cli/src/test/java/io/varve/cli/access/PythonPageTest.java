@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.testing.Checkout;
 import io.varve.testing.Markdown;
 import io.varve.testing.ProgramRun;
+import io.varve.testing.Programs;
 import io.varve.testing.PythonPackage;
 import io.varve.testing.databases.PostgresServer;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,6 +71,19 @@ class PythonPageTest {
               Measured
               {'invoices/17': 1}
               """);
+    }
+  }
+
+  @Test
+  void projectionsAndDatabaseRecipesWorkOnPostgres() {
+    try (TestCluster cluster = TestCluster.whole(directory, 1).start().awaitReady()) {
+      List<String> pytest =
+          PythonPackage.DEBIAN.command(
+              "-m", "pytest", "-q", "-p", "no:cacheprovider", "tests/real_postgres.py");
+      pytest.add(2, "VARVE_TARGET=" + cluster.target());
+      pytest.add(2, "DATABASE_URL=" + POSTGRES.createDatabase("recipes"));
+
+      assertThat(Programs.run(pytest)).containsPattern("(?m)^\\d+ passed in ");
     }
   }
 

@@ -1,0 +1,209 @@
+"""Projections into the PostgreSQL database at DATABASE_URL, and the recipes of docs/python-databases.md."""
+
+import asyncio
+import contextlib
+import os
+import re
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import asyncpg
+import django.conf
+import django.db.transaction
+import psycopg
+import pytest
+from conftest import TIMEOUT, eventually, running
+
+from varve_client import CHECKPOINT_DDL, AsyncClient, InvalidArgumentError, NewEvent
+
+URL = os.environ["DATABASE_URL"]
+PAGE = Path(__file__).parents[3] / "docs/python-databases.md"
+
+
+def execute(sql):
+    with psycopg.connect(URL) as connection:
+        cursor = connection.execute(sql)
+        return cursor.description and [value for (value,) in cursor]
+
+
+def owners():
+    return execute("SELECT name FROM owner ORDER BY name")
+
+
+def drop_connections():
+    others = "datname = current_database() AND pid <> pg_backend_pid()"
+    assert execute(f"SELECT pg_terminate_backend(pid, {TIMEOUT * 1000}) FROM pg_stat_activity WHERE {others}")
+
+
+def opened(name):
+    return NewEvent(name, "Opened", {"owner": name})
+
+
+def insert(event, connection, log):
+    connection.execute("INSERT INTO owner VALUES (%s, %s)", (event.source, event.source))
+
+
+def recipe(heading, client=None):
+    section = PAGE.read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    names = {"client": client, "__name__": __name__}
+    exec("\n".join(re.findall(r"```python\n(.*?)```", section, re.DOTALL)), names)
+    return names
+
+
+def blocks_of(connection):
+    @contextlib.contextmanager
+    def transaction():
+        with connection.transaction():
+            yield connection
+
+    return transaction
+
+
+def statements_on(connection):
+    connection.autocommit = True
+
+    @contextlib.contextmanager
+    def transaction():
+        connection.execute("BEGIN")
+        try:
+            yield connection
+        except BaseException:
+            connection.execute("ROLLBACK")
+            raise
+        connection.execute("COMMIT")
+
+    return transaction
+
+
+@pytest.fixture(autouse=True)
+def tables():
+    execute(f"{CHECKPOINT_DDL}; DROP TABLE IF EXISTS owner; CREATE TABLE owner (source text PRIMARY KEY, name text)")
+
+
+@pytest.fixture
+def connection():
+    with contextlib.closing(psycopg.connect(URL)) as connection:
+        yield connection
+
+
+@pytest.fixture
+def start(client):
+    with ThreadPoolExecutor() as threads:
+        yield lambda projection: threads.submit(projection.run)
+        client.close()
+
+
+def test_savepoint_in_an_open_transaction_is_refused_at_the_start(client, connection, start):
+    connection.execute("SELECT 1")
+
+    with pytest.raises(InvalidArgumentError, match="only a savepoint"):
+        start(client.projection("p", blocks_of(connection), insert)).result(TIMEOUT)
+
+
+def test_savepoint_in_a_transaction_that_opens_later_is_never_confirmed(client, connection, start):
+    def transaction():
+        if owners():
+            connection.execute("SELECT 1")
+        return blocks_of(connection)()
+
+    run = start(projection := client.projection("p", transaction, insert))
+    projection.wait_for(client.append(opened("a")).last_position)
+
+    with pytest.raises(InvalidArgumentError, match="only a savepoint"):
+        projection.wait_for(client.append(opened("b")).last_position)
+    assert projection.failures == {"": run.exception(TIMEOUT)}
+
+
+def test_savepoint_in_a_transaction_that_commits_is_accepted(client):
+    @contextlib.contextmanager
+    def transaction():
+        with psycopg.connect(URL) as connection, connection.transaction(), connection.transaction():
+            yield connection
+
+    with running(client.projection("p", transaction, insert)) as projection:
+        projection.wait_for(client.append(opened("a")).last_position)
+        assert owners() == ["a"]
+
+
+@pytest.mark.parametrize(("transactions", "committed"), [(statements_on, ["a", "b"]), (blocks_of, [])])
+def test_shared_connection_is_refused_without_splitting_a_batch(client, connection, start, transactions, committed):
+    transaction, handling = transactions(connection), threading.Event()
+
+    def handle(*arguments):
+        insert(*arguments)
+        handling.set()
+        eventually(lambda: first._core._transactions._refusal)
+
+    client.append([opened("a"), opened("b")])
+    runs = [start(first := client.projection("first", transaction, handle))]
+    assert handling.wait(TIMEOUT)
+    runs.append(start(client.projection("second", transaction, insert)))
+
+    for run in runs:
+        with pytest.raises(InvalidArgumentError, match="shares its connection"):
+            run.result(TIMEOUT)
+    assert owners() == committed
+
+
+def test_rows_that_commit_singly_after_a_rollback_are_not_applied_again(client, connection):
+    def handle(*arguments):
+        connection.execute("ROLLBACK")
+        insert(*arguments)
+
+    client.append(opened("a"))
+    with running(client.projection("p", statements_on(connection), handle)) as projection:
+        eventually(lambda: "committed part of a batch" in str(projection.failures))
+
+
+# Django leaves the connection of a thread that has ended to the garbage collector.
+@pytest.mark.filterwarnings("ignore::ResourceWarning", "ignore:'cgi' is deprecated")
+def test_django_projection_and_consumer_reconnect(client):
+    options = psycopg.conninfo.conninfo_to_dict(URL)
+    database = {"ENGINE": "django.db.backends.postgresql", "NAME": options.pop("dbname"), "OPTIONS": options}
+    django.conf.settings.configure(DATABASES={"default": {**database, "CONN_MAX_AGE": None}}, USE_TZ=True)
+    django.setup()
+    names = recipe("Django", client)
+
+    assert_reconnects(client, names["projection"])
+    with django.db.transaction.atomic():
+        names["projection"].wait_for(2)
+        assert names["Owner"].objects.all().delete()[0] == 2
+
+    with running(names["consumer"]):
+        eventually(lambda: owners() == ["a", "b"])
+        drop_connections()
+        client.append(opened("c"))
+        eventually(lambda: owners() == ["a", "b", "c"])
+
+
+def test_sqlalchemy_projection_reconnects(client):
+    names = recipe("SQLAlchemy", client)
+
+    assert_reconnects(client, names["projection"])
+
+    names["engine"].dispose()
+
+
+def assert_reconnects(client, projection):
+    with running(projection):
+        projection.wait_for(client.append(opened("a")).last_position)
+        drop_connections()
+        projection.wait_for(client.append(opened("b")).last_position)
+        assert owners() == ["a", "b"]
+
+
+def test_asyncpg_projection_reconnects(client, settings):
+    async def main():
+        async with asyncpg.create_pool(URL, min_size=1) as pool, AsyncClient(**settings) as client:
+            with pytest.raises(InvalidArgumentError, match="autocommit"):
+                await client.projection("p", pool.acquire, insert, query=lambda one, sql: one.fetch(sql)).run()
+            projection = recipe("asyncpg")["project_owners"](client, pool)
+            run = asyncio.create_task(projection.run())
+            await projection.wait_for((await client.append(opened("a"))).last_position)
+            drop_connections()
+            await projection.wait_for((await client.append(opened("b"))).last_position)
+            assert owners() == ["a", "b"]
+        await run
+
+    asyncio.run(main())
