@@ -20,6 +20,9 @@ from varve_client import CHECKPOINT_DDL, AsyncClient, InvalidArgumentError, NewE
 URL = os.environ["DATABASE_URL"]
 PAGE = Path(__file__).parents[3] / "docs/python-databases.md"
 
+# Django leaves the connection of a thread that has ended to the garbage collector.
+pytestmark = pytest.mark.filterwarnings("ignore::ResourceWarning", "ignore:'cgi' is deprecated")
+
 
 def execute(sql):
     with psycopg.connect(URL) as connection:
@@ -156,8 +159,6 @@ def test_rows_that_commit_singly_after_a_rollback_are_not_applied_again(client, 
         eventually(lambda: "committed part of a batch" in str(projection.failures))
 
 
-# Django leaves the connection of a thread that has ended to the garbage collector.
-@pytest.mark.filterwarnings("ignore::ResourceWarning", "ignore:'cgi' is deprecated")
 def test_django_projection_and_consumer_reconnect(client):
     options = psycopg.conninfo.conninfo_to_dict(URL)
     database = {"ENGINE": "django.db.backends.postgresql", "NAME": options.pop("dbname"), "OPTIONS": options}
@@ -167,7 +168,9 @@ def test_django_projection_and_consumer_reconnect(client):
 
     assert_reconnects(client, names["projection"])
     with django.db.transaction.atomic():
-        names["projection"].wait_for(2)
+        for _ in range(20):
+            names["projection"].wait_for(2)
+        assert len(execute("SELECT pid FROM pg_stat_activity WHERE datname = current_database()")) < 10
         assert names["Owner"].objects.all().delete()[0] == 2
 
     with running(names["consumer"]):

@@ -1,4 +1,5 @@
 import { withCauses } from '../causes.js';
+import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
 import { LogServiceService } from '../generated/varve/v1/log_service.js';
 import { callVia, fixedRoute } from '../routing/route.js';
@@ -36,19 +37,22 @@ export class Health {
   }
 
   mayTry(key: string): boolean {
-    return (this.retries.get(key)?.at ?? 0) <= performance.now();
+    return (this.retries.get(key)?.at ?? 0) <= clock.now();
   }
 
   failed(key: string, what: string, error: unknown): void {
     const delayMs = Math.min(MAX_BACKOFF_MS, 2 * (this.retries.get(key)?.delayMs ?? 50));
-    this.retries.set(key, { error, delayMs, at: performance.now() + delayMs });
+    this.retries.set(key, { error, delayMs, at: clock.now() + delayMs });
     const message = `${this.description} ${what}, and keeps trying: ${withCauses(error)}${hasCode(error, 'EVENTS_GONE') ? ': set onMissing' : ''}`;
     this.warn(new VarveError('HANDLER_FAILED', message, { cause: error }));
   }
 
   /** Reports a failure unless the returned timer is cleared in time. */
   watchdog(key: string, where: string, why: string): NodeJS.Timeout {
-    return setTimeout(() => this.failed(key, `is stuck ${where}`, new VarveError('DEADLINE_EXCEEDED', why)), STUCK_MS);
+    return clock.setTimeout(
+      () => this.failed(key, `is stuck ${where}`, new VarveError('DEADLINE_EXCEEDED', why)),
+      STUCK_MS,
+    );
   }
 
   /** Runs until the signal aborts. The watch of the logs retries through outages, which look like quiet logs. */

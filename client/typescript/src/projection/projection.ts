@@ -1,8 +1,10 @@
 import { atMostOne, invalid, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
+import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
-import { toSelection } from '../filter-messages.js';
+import { copyFilter } from '../filter-messages.js';
+import type { Filter } from '../filters.js';
 import type { LogInfo } from '../generated/varve/v1/log_service.js';
 import type { CallOptions } from '../options.js';
 import { Read } from '../read/read.js';
@@ -29,6 +31,7 @@ const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled
 /** Applies each event exactly once to a SQL database, in one transaction at a time. Any number of instances may run. */
 export class Projection<T> {
   private readonly description: string;
+  private readonly filter: Filter | undefined;
   private readonly transactions: Transactions<T>;
   private readonly checkpoints: Checkpoints<T>;
   private readonly health: Health;
@@ -51,7 +54,7 @@ export class Projection<T> {
   ) {
     checkShape('options', options, SHAPES.projection);
     atMostOne(options, 'log', 'logPrefix');
-    toSelection({ filter: options.filter });
+    this.filter = options.filter && copyFilter(options.filter);
     for (const field of ['transaction', 'handler'] as const)
       if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');
     this.description = `the projection ${name}`;
@@ -116,15 +119,15 @@ export class Projection<T> {
     checkShape('options', options, SHAPES.waitFor);
     const log = options.log === undefined ? this.logName : text('log', options.log);
     if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
-    const deadline = performance.now() + this.client.cluster.timeout(options);
+    const deadline = clock.now() + this.client.cluster.timeout(options);
     position('position', upTo);
     while ((this.running ? this.applied(log) : await this.poll(log, deadline, options)) < upTo) {
-      if (performance.now() >= deadline) {
+      if (clock.now() >= deadline) {
         const cause = this.failures.get(log) ?? this.failures.get(ALL_LOGS);
         const message = `${this.description} has not reached position ${upTo} of the log ${log}`;
         throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
       }
-      await this.changed(Math.min(deadline - performance.now(), this.running ? 1_000 : POLL_MS), options.signal);
+      await this.changed(Math.min(deadline - clock.now(), this.running ? 1_000 : POLL_MS), options.signal);
     }
     const [info, { identity }] = [this.logs.get(log), this.client.log(log)];
     // The position may be one of the log that this one has replaced.
@@ -140,7 +143,7 @@ export class Projection<T> {
     this.polls.set(log, poll);
     const over = new AbortController();
     // A closed client does not end the wait, because the database can still answer.
-    const timeout = sleep(Math.max(0, deadline - performance.now()), [options.signal, over.signal]);
+    const timeout = sleep(Math.max(0, deadline - clock.now()), [options.signal, over.signal]);
     try {
       return (await Promise.race([poll, timeout])) ?? 0n;
     } finally {
@@ -173,12 +176,12 @@ export class Projection<T> {
     throwIfAborted(signals);
     await new Promise<void>((resolve) => {
       const wake = () => {
-        clearTimeout(timer);
+        clock.clearTimeout(timer);
         unlisten();
         this.waiters.delete(wake);
         resolve();
       };
-      const timer = setTimeout(wake, timeoutMs);
+      const timer = clock.setTimeout(wake, timeoutMs);
       const unlisten = onAbort(signals, wake);
       this.waiters.add(wake);
     });
@@ -229,8 +232,8 @@ export class Projection<T> {
       throwIfAborted(this.client.cluster.signals({ signal }));
       if (this.transactions.refusal) throw this.transactions.refusal;
       const log = this.health.retries.has(ALL_LOGS) ? undefined : nextDue();
-      if (performance.now() >= reloadAt && this.health.mayTry(ALL_LOGS)) {
-        if (await this.reload(reloadAt === 0)) reloadAt = performance.now() + RELOAD_MS;
+      if (clock.now() >= reloadAt && this.health.mayTry(ALL_LOGS)) {
+        if (await this.reload(reloadAt === 0)) reloadAt = clock.now() + RELOAD_MS;
       } else if (log) {
         await this.takeTurn(log, signal);
       } else {
@@ -251,7 +254,7 @@ export class Projection<T> {
       this.health.failed(ALL_LOGS, 'cannot use the table of CHECKPOINT_DDL', error);
       return false;
     } finally {
-      clearTimeout(watchdog);
+      clock.clearTimeout(watchdog);
     }
     this.health.retries.delete(ALL_LOGS);
     for (const info of this.logs.values()) this.checkDue(info);
@@ -277,14 +280,15 @@ export class Projection<T> {
       } else if (this.options.logPrefix === undefined) throw error;
       else if (hasCode(error, 'LOG_MOVED')) this.client.cluster.warn(error as VarveError);
     } finally {
-      clearTimeout(watchdog);
+      clock.clearTimeout(watchdog);
     }
   }
 
   /** Returns whether more events may be waiting. */
   private async applyBatch(info: LogInfo, signal: AbortSignal): Promise<boolean> {
     const { name, logIdentity } = info;
-    const { filter = ALL_BUT_TIMERS, onMissing } = this.options;
+    const { onMissing } = this.options;
+    const filter = this.filter ?? ALL_BUT_TIMERS;
     const identity = formatUuid(logIdentity);
     const after = positionIn(name, identity, this.stored.get(name));
     const limit = this.batchSizes.get(name) ?? MAX_BATCH;
@@ -328,7 +332,7 @@ export class Projection<T> {
   /** As in groups, system sources are selected only by name: a device chooses its intents' types. */
   private selects(source: string): boolean {
     if (!SYSTEM_SOURCE.test(source)) return true;
-    const { anyOf = [], sourcePrefixes = [] } = this.options.filter ?? {};
+    const { anyOf = [], sourcePrefixes = [] } = this.filter ?? {};
     const named = [...anyOf.map((item) => item.source ?? ''), ...sourcePrefixes];
     return named.some((name) => SYSTEM_SOURCE.test(name) && source.startsWith(name));
   }
