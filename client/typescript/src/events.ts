@@ -62,7 +62,7 @@ export interface RecordedEvent extends Readonly<EventFields> {
   /** Which device wrote it, if it is a local-first event. */
   readonly origin: { clientId: string; bufferId: string; sequence: bigint } | undefined;
   /** Parses the payload as a `T` without rounding: `parseNumber` gets the digits of each number. */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows the type
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters, @typescript-eslint/unified-signatures -- the released signatures stay
   json<T>(options: JsonOptions): T;
   /** Parses the payload, rounding numbers to doubles. Throws a `SyntaxError` if it is not JSON. */
   json(): unknown;

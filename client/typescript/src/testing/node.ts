@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { type AddressInfo, createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clock } from '../clock.js';
@@ -44,7 +44,8 @@ export async function startTestNode(): Promise<string> {
     stdio: ['pipe', 'pipe', 'ignore'],
     detached: true,
   });
-  for (const handle of [supervisor, supervisor.stdin as Socket, supervisor.stdout as Socket]) handle.unref();
+  supervisor.unref();
+  for (const pipe of [supervisor.stdin, supervisor.stdout]) if (pipe instanceof Socket) pipe.unref();
   // Also keeps the process alive during the start.
   const timer = clock.setInterval(() => supervisor.stdin.end(), START_TIMEOUT_MS);
   return new Promise<string>((resolve, reject) => {
