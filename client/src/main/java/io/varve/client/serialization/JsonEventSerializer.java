@@ -15,7 +15,13 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.varve.client.Bytes;
 import io.varve.client.commands.EventSourceId;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Serializes events as JSON with Jackson. Thread-safe.
@@ -25,6 +31,8 @@ import java.util.Objects;
  *       missing primitive is an error. Unknown properties are ignored, except that it is an error
  *       if one is a differently spelled component ({@code customer_id} for {@code customerId}) or
  *       if no component has a value.
+ *   <li>An empty payload is read as {@code {}} for a record whose components, if any, are all
+ *       optional. For other types it is an error.
  *   <li>Lossy input is an error: a fraction for an integer, more digits than a {@code double} or
  *       {@code float} holds, a number for a time or enum, an empty string for a number, or a
  *       duplicate property.
@@ -40,6 +48,9 @@ import java.util.Objects;
 public final class JsonEventSerializer implements EventSerializer {
 
   private static final JsonEventSerializer STANDARD = new JsonEventSerializer(standardMapper());
+
+  private static final Set<Class<?>> OPTIONAL_TYPES =
+      Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
   private final ObjectMapper mapper;
 
@@ -141,6 +152,15 @@ public final class JsonEventSerializer implements EventSerializer {
 
   @Override
   public <T> T deserialize(Bytes data, Class<T> type) throws Exception {
+    if (data.isEmpty() && needsNoPayload(type)) {
+      return mapper.readValue("{}", type);
+    }
     return mapper.readValue(data.toByteArray(), type);
+  }
+
+  private static boolean needsNoPayload(Class<?> type) {
+    return type.isRecord()
+        && Arrays.stream(type.getRecordComponents())
+            .allMatch(component -> OPTIONAL_TYPES.contains(component.getType()));
   }
 }

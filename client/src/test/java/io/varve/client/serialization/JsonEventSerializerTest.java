@@ -72,6 +72,15 @@ class JsonEventSerializerTest {
   }
 
   @Test
+  void emptyPayloadIsReadOnlyIfNoComponentNeedsAValue() throws Exception {
+    record Required(String text) {}
+    assertThat(read("", Empty.class)).isEqualTo(new Empty());
+    assertThat(read("", Maybe.class))
+        .isEqualTo(new Maybe(Optional.empty(), Optional.empty(), OptionalLong.empty()));
+    assertThatThrownBy(() -> read("", Required.class)).hasMessageContaining("No content");
+  }
+
+  @Test
   void aRecordWithoutComponentsIsAnEmptyObject() throws Exception {
     assertThat(write(new Empty())).isEqualTo("{}");
     comesBack(new Empty(), Empty.class);
