@@ -48,7 +48,7 @@ def test_every_field_round_trips(client):
         (lambda client: client.append(NewEvent("\ud800", "T")), "append.events[0].source"),
         (lambda client: client.append(NewEvent("a", "T", tags="one")), "append.events[0].tags"),
         (lambda client: client.append(NewEvent("a", "T", {"x": float("nan")})), "append.events[0].data"),
-        (lambda client: client.append(NewEvent("a", "T", {"x": {1}})), "append.events[0].data"),
+        (lambda client: client.append(NewEvent("a", "T", {"x": object()})), "append.events[0].data"),
         (lambda client: client.append(NewEvent("a", "T", bytes(13 << 20))), "append.events"),
         (lambda client: client.append(NewEvent("a", "T", occurred=datetime(2026, 1, 1))), "append.events[0].occurred"),
         (lambda client: client.append(Timer.after(900, "t", EVENT)), "append.events[0].due"),

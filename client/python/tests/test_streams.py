@@ -104,3 +104,15 @@ def test_subscription_resumes_after_its_connection_goes_silent(client, settings)
             assert threads.submit(next, events).result(50).position == 2
     for one in proxy.sockets:
         one.close()
+
+
+@pytest.mark.parametrize("source", ["a", "without-events"])
+def test_read_reports_the_head_at_which_it_was_served(client, source):
+    client.append([NewEvent("a", "T"), NewEvent("b", "T")])
+    events = client.read(source)
+    assert events.head is None
+
+    list(events)
+    client.append(NewEvent(source, "T"))
+
+    assert events.head == 2

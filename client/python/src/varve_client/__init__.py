@@ -3,7 +3,7 @@
 from ._append.types import Appended, ShareCheck
 from ._append_id import AppendId
 from ._blocking.api import Client, Consumer, Context, Decision, Group, Log, Logs, Projection
-from ._blocking.wrappers import Stream
+from ._blocking.wrappers import ReadStream, Stream
 from ._client import AsyncClient
 from ._conditions import Condition, ConflictError, ExpectedVersion, FailedCondition, Scope, SourceExists
 from ._decide import AsyncDecision
@@ -41,8 +41,10 @@ from ._log import AsyncLog
 from ._logs import AsyncLogs, LogChanges, LogInfo
 from ._projection.checkpoints import CHECKPOINT_DDL
 from ._projection.projection import AsyncProjection
+from ._read.read import AsyncReadStream
 from ._shares import Share, ShareAccess
 from ._streams import AsyncStream
+from ._tracing import Tracing
 from ._transport.channels import Tls
 
 __all__ = [
@@ -57,6 +59,7 @@ __all__ = [
     "AsyncLog",
     "AsyncLogs",
     "AsyncProjection",
+    "AsyncReadStream",
     "AsyncStream",
     "CHECKPOINT_DDL",
     "Client",
@@ -95,6 +98,7 @@ __all__ = [
     "PendingTimer",
     "PermissionDeniedError",
     "Projection",
+    "ReadStream",
     "Refusal",
     "SchemaViolation",
     "Scope",
@@ -107,6 +111,7 @@ __all__ = [
     "Stream",
     "Timer",
     "Tls",
+    "Tracing",
     "UnauthenticatedError",
     "UnavailableError",
     "UnimplementedError",

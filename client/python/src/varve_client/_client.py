@@ -16,6 +16,7 @@ from ._projection.projection import AsyncProjection, Handlers
 from ._projection.transactions import Executor, Transactions
 from ._protocol import pb
 from ._read.batches import ReadBatches
+from ._tracing import Tracing
 from ._transport.channels import Tls
 from ._transport.cluster import Cluster
 from ._transport.log_state import LogState
@@ -30,6 +31,7 @@ class AsyncClient(AsyncLog):
     `targets` are some nodes as `HOST:PORT`, in a list or separated by commas. The client learns of the others, unless
     `learn_addresses` is False, as behind a load balancer. `timeout` is the default for calls, in seconds.
     `log_identity` is the identity that the log must have; by default, the first that a node names.
+    `tracing` adds spans, and stores the `traceparent` in the metadata of events that are appended within a trace.
     """
 
     def __init__(
@@ -42,10 +44,11 @@ class AsyncClient(AsyncLog):
         timeout: float = 10,
         log_identity: UUID | None = None,
         learn_addresses: bool = True,
+        tracing: Tracing | None = None,
     ) -> None:
         if log_identity is not None and not isinstance(log_identity, UUID):
             raise invalid("log_identity", f"must be a UUID, but is {type(log_identity).__name__}")
-        cluster = Cluster(targets, tls, token, timeout, learn_addresses)
+        cluster = Cluster(targets, tls, token, timeout, learn_addresses, tracing)
         super().__init__(cluster, ReadBatches(cluster), LogState(non_empty("log", log), log_identity))
         self.logs = AsyncLogs(cluster)
         self._handles: dict[str, AsyncLog] = {self.name: self}

@@ -144,14 +144,17 @@ async def decide(
             return await check_reads(decision._conditions)
         return await log._append(events, decision._conditions, append_id, reaction, timeout)
 
-    left = integer("attempts", attempts, 1)
-    backoff = Backoff()
-    while True:
-        try:
-            return await committed() or await attempt()
-        # The id is in use if the same request, decided elsewhere, has just committed.
-        except (ConflictError, AppendIdReusedError):
-            if (left := left - 1) == 0:
-                raise
-        if left < attempts - 1:
-            await asyncio.sleep(backoff.next())
+    async def retry_conflicts() -> Appended | None:
+        left = integer("attempts", attempts, 1)
+        backoff = Backoff()
+        while True:
+            try:
+                return await committed() or await attempt()
+            # The id is in use if the same request, decided elsewhere, has just committed.
+            except (ConflictError, AppendIdReusedError):
+                if (left := left - 1) == 0:
+                    raise
+            if left < attempts - 1:
+                await asyncio.sleep(backoff.next())
+
+    return await log._cluster.tracing._decide(retry_conflicts)

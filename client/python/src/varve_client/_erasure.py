@@ -5,12 +5,13 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Literal
 
+from ._collections import collection
 from ._errors import FailedPreconditionError, invalid
 from ._events import ERASED, NOTICE, Event, from_new_event
 from ._filters import Filter, require_no_none, to_filter
 from ._log_base import LogBase
 from ._protocol import pb, rpc
-from ._values import at_most_one, collection, integer, non_empty
+from ._values import at_most_one, integer, non_empty
 
 _TIMERS = "_varve/timers/"
 _APPLICATION_DATA = ("_varve/intents/", "_varve/verdicts/", "_varve/shares/", _TIMERS)

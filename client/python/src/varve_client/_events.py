@@ -1,24 +1,26 @@
 """Events and timers."""
 
+import builtins
 import json
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timedelta
-from typing import Any, TypeAlias
+from decimal import Decimal
+from typing import Any, TypeAlias, TypeVar
 
+from ._collections import collection, tags_or_prefixes
 from ._errors import EventsGoneError, invalid
+from ._json.decode import convert
+from ._json.encode import Payload, to_bytes
 from ._protocol import pb
 from ._shares import Share, to_share
-from ._values import collection, from_timestamp, tags_or_prefixes, text, to_duration, to_timestamp
+from ._values import from_timestamp, text, to_duration, to_timestamp
 
 ERASED = "_varve/Erased"
 NOTICE = "_varve/ErasureNotice"
 MISSING = "_varve/Missing"
 
-#: Bytes are stored as they are, a str as UTF-8, and a dict or list as JSON.
-Payload: TypeAlias = bytes | str | Mapping[str, Any] | Sequence[Any]
-
-_encode_json = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
+T = TypeVar("T")
 
 
 @dataclass(slots=True)
@@ -144,11 +146,23 @@ class Event:
     #: The device that wrote it; empty if a service did.
     client_id: str
 
-    def json(self) -> Any:
-        """Parses the payload. Raises `ValueError` if it is not JSON, and `EventsGoneError` if it is erased."""
+    def json(self, *, exact: bool = False) -> Any:
+        """Parses the payload. Raises `ValueError` if it is not JSON, and `EventsGoneError` if it is erased.
+
+        A fraction is rounded to a float, unless `exact` asks for a `Decimal`. Integers are always exact.
+        """
         if self.type == ERASED:
             raise EventsGoneError(f"the event at position {self.position} is erased")
-        return json.loads(self.data)
+        return json.loads(self.data, parse_float=Decimal if exact else None)
+
+    def decode(self, into: builtins.type[T]) -> T:
+        """Converts the payload to a dataclass, a pydantic model, or a type such as `list[Decimal]`.
+
+        An empty payload counts as `{}`. Raises as `json` does, `ValueError` if the payload does not fit the type, and
+        `TypeError` if the type is not supported.
+        """
+        decoded: T = convert(self.json(exact=True) if self.data or self.is_erased else {}, into, "data")
+        return decoded
 
     @property
     def is_erased(self) -> bool:
@@ -197,7 +211,7 @@ def write_entry(field: str, entry: object, message: pb.NewEvent) -> None:
 def _write_event(field: str, event: NewEvent, message: pb.NewEvent) -> None:
     message.source = text(f"{field}.source", event.source)
     message.type = text(f"{field}.type", event.type)
-    message.data = _to_bytes(f"{field}.data", event.data)
+    message.data = to_bytes(f"{field}.data", event.data)
     if event.source_type != "":
         message.source_type = text(f"{field}.source_type", event.source_type)
     if event.stream_type != "":
@@ -213,7 +227,7 @@ def _write_event(field: str, event: NewEvent, message: pb.NewEvent) -> None:
     if event.tags:
         message.tags.extend(tags_of(field, event))
     if event.metadata != b"":
-        message.metadata = _to_bytes(f"{field}.metadata", event.metadata)
+        message.metadata = to_bytes(f"{field}.metadata", event.metadata)
     if event.tombstone:
         message.tombstone = True
     if event.occurred is not None:
@@ -235,17 +249,6 @@ def _write_timer(field: str, timer: Timer, message: pb.NewEvent) -> None:
     _write_event(field, timer.event, message)
     # Without a source, a node that predates timers rejects the event instead of appending it at once.
     message.source = ""
-
-
-def _to_bytes(field: str, payload: object) -> bytes:
-    if isinstance(payload, bytes | bytearray | memoryview):
-        return bytes(payload)
-    if not isinstance(payload, str | Mapping | Sequence):
-        raise invalid(field, f"must be bytes, a str, a dict or a list, but is {type(payload).__name__}")
-    try:
-        return (payload if isinstance(payload, str) else _encode_json(payload)).encode()
-    except (TypeError, ValueError) as error:
-        raise invalid(field, f"cannot be encoded: {error}") from error
 
 
 def from_recorded(event: pb.RecordedEvent) -> Event:

@@ -5,10 +5,11 @@ from dataclasses import dataclass, fields
 from functools import partial
 from typing import Any
 
+from ._collections import collection, filter_tags_or_prefixes, texts
 from ._errors import invalid
 from ._events import Event, NewEvent, tags_of
 from ._protocol import pb
-from ._values import at_most_one, collection, filter_tags_or_prefixes, text, texts
+from ._values import at_most_one, text
 
 _LABELS = ("source", "source_type", "stream_type", "stream_id")
 _COLLECTIONS: dict[str, Callable[[str, object], list[Any]]] = {

@@ -1,7 +1,9 @@
 """Appends to one log, and reads it."""
 
 from collections.abc import AsyncGenerator, Coroutine, Iterable, Sequence
+from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from types import EllipsisType
 from typing import Any, TypeVar
 from uuid import UUID, uuid4
@@ -9,20 +11,29 @@ from uuid import UUID, uuid4
 from ._append.appender import Appender
 from ._append.types import Appended, ShareCheck, from_appended, to_append, to_append_id, to_entries
 from ._append_id import AppendId
+from ._collections import collection
 from ._conditions import Condition, ExpectedVersion, FailedCondition, Scope, conflict
-from ._errors import FailedPreconditionError, InvalidArgumentError, ScopeTooWideError, UnimplementedError, invalid
+from ._errors import (
+    FailedPreconditionError,
+    InvalidArgumentError,
+    OutcomeUnknownError,
+    ScopeTooWideError,
+    UnimplementedError,
+    invalid,
+)
 from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_recorded
 from ._filters import Filter, write_selection
 from ._protocol import pb, rpc
 from ._protocol.rpc import Method
 from ._read.batches import ReadBatches
-from ._read.read import Read
+from ._read.read import AsyncReadStream, Read
 from ._read.subscribe import subscribe
 from ._shares import Share, from_access, from_share, to_holder, to_holders
 from ._streams import AsyncStream
+from ._traceparent import inject_traceparent
 from ._transport.cluster import Cluster
 from ._transport.log_state import LogState
-from ._values import at_most_one, collection, from_timestamp, integer, text, to_timestamp
+from ._values import at_most_one, from_timestamp, integer, text, to_timestamp
 
 # What commits between two reads of a scope is not what makes it too wide, so more would not help.
 _MAX_NARROWINGS = 3
@@ -114,7 +125,7 @@ class LogBase:
         local: bool = False,
         at_least: int = 0,
         timeout: float | None = None,
-    ) -> AsyncStream[Event]:
+    ) -> AsyncReadStream:
         """The events of a source, of a filter or of the whole log that exist when the iteration begins.
 
         The start is inclusive. Expired events raise `EventsGoneError`, unless `tell_missing` asks for gap markers.
@@ -130,7 +141,7 @@ class LogBase:
             request.from_version = integer("from_version", from_version)
         if limit is not None:
             request.limit = integer("limit", limit, 1)
-        return AsyncStream(self._read(source, filter, request, timeout).pages())
+        return AsyncReadStream(self._read(source, filter, request, timeout))
 
     def subscribe(
         self,
@@ -300,9 +311,14 @@ class LogBase:
         append = to_append(events, conditions, append_id)
         if reaction:
             append.reaction.CopyFrom(reaction)
-        return self._send(append, conditions, timeout)
+        send = partial(self._send, append, conditions, append_id, timeout)
+        return self._cluster.tracing._append(self.name, len(events), send)
 
-    async def _send(self, append: pb.Append, conditions: Sequence[Condition], timeout: float | None) -> Appended:
+    async def _send(
+        self, append: pb.Append, conditions: Sequence[Condition], append_id: AppendId | None, timeout: float | None
+    ) -> Appended:
+        if traceparent := append_id.traceparent if append_id else self._cluster.tracing.traceparent():
+            inject_traceparent(append, traceparent)
         for narrowings in range(_MAX_NARROWINGS + 1):
             try:
                 response = await self._appender.append(append, timeout)
@@ -311,6 +327,10 @@ class LogBase:
                 if narrowings == _MAX_NARROWINGS:
                     raise
                 await self._narrow_scopes(append, conditions, timeout)
+            except OutcomeUnknownError as error:
+                if error.append_id:
+                    error.append_id = replace(error.append_id, traceparent=traceparent)
+                raise
             except InvalidArgumentError as error:
                 if feature := _unsupported_feature(error, append):
                     raise FailedPreconditionError(_predates(feature)) from error

@@ -5,13 +5,14 @@ from collections.abc import AsyncGenerator, Sequence
 from dataclasses import dataclass
 from uuid import UUID
 
+from ._collections import texts
 from ._errors import UnavailableError
 from ._protocol import pb, rpc
 from ._streams import AsyncStream
 from ._transport.calls import ServerStream
 from ._transport.cluster import Cluster
 from ._transport.failure import RETRIABLE
-from ._values import text, texts
+from ._values import text
 from ._waiting import Backoff
 
 _MAX_NAMES = 1000

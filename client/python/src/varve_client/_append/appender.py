@@ -3,8 +3,8 @@
 import asyncio
 import contextlib
 from collections import deque
-from time import monotonic
 
+from .._clock import monotonic
 from .._errors import FateUnknownError, LogIdentityMismatchError, OverloadedError, UnavailableError, VarveError, invalid
 from .._protocol import pb
 from .._transport.cluster import Cluster

@@ -1,9 +1,9 @@
 """Finds the node to append to."""
 
 import asyncio
-from time import monotonic
 from typing import NamedTuple
 
+from .._clock import monotonic
 from .._errors import UnavailableError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import UnaryCall

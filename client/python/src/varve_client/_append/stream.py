@@ -4,8 +4,8 @@ import asyncio
 import contextlib
 from collections import deque
 from collections.abc import Callable
-from time import monotonic
 
+from .._clock import monotonic
 from .._errors import UnavailableError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream

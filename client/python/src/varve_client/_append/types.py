@@ -6,12 +6,13 @@ from datetime import datetime
 from uuid import UUID
 
 from .._append_id import AppendId
+from .._collections import collection
 from .._conditions import Condition, ExpectedVersion, write_condition
 from .._errors import invalid
 from .._events import Entries, Entry, write_entry
 from .._protocol import pb
 from .._shares import ShareAccess
-from .._values import collection, from_timestamp, integer
+from .._values import from_timestamp, integer
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,6 @@
 
 import atexit
 import inspect
-import threading
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from functools import partial
@@ -22,15 +21,15 @@ from .._groups.groups import AsyncGroup
 from .._log import AsyncLog
 from .._logs import AsyncLogs
 from .._projection.projection import AsyncProjection, Handlers
+from .._tracing import Tracing
 from .._transport.channels import Tls
 from .._waiting import run_handler
 from .bridge import HandlerThreads, is_running, is_serving, on_caller, require_blocking, run, run_inline, submit
 from .projection import BlockingExecutor
-from .wrappers import blocking, streaming, submitting
+from .submissions import Submissions, report_failures
+from .wrappers import blocking, reading, streaming, submitting
 
 C = TypeVar("C")
-
-_MAX_SUBMITTED = 2048
 
 
 class Decision:
@@ -53,14 +52,14 @@ def _on_caller(decider: Decider) -> AsyncDecider:
         # A generator's code must run on this thread too.
         return None if decided is None else to_entries(decided)
 
-    return lambda decision: on_caller(partial(decide, decision))
+    return lambda decision: on_caller(decision._log._cluster.tracing._bind(partial(decide, decision)))
 
 
 class Log:
     """One log. Thread-safe. Calls raise `VarveError`. A `timeout` is in seconds, and covers all retries."""
 
-    def __init__(self, core: AsyncLog, window: threading.Semaphore) -> None:
-        self._core, self._window = core, window
+    def __init__(self, core: AsyncLog, submissions: Submissions) -> None:
+        self._core, self._submissions = core, submissions
 
     @property
     def name(self) -> str:
@@ -88,7 +87,7 @@ class Log:
     position_at = blocking(AsyncLog.position_at)
     check_share = blocking(AsyncLog.check_share)
     erase = blocking(AsyncLog.erase)
-    read = streaming(AsyncLog.read)
+    read = reading(AsyncLog.read)
     subscribe = streaming(AsyncLog.subscribe)
     read_latest = streaming(AsyncLog.read_latest)
     list_sources = streaming(AsyncLog.list_sources)
@@ -171,13 +170,13 @@ class Group:
         on_confirmed: Callable[[int], object] | None = None,
     ) -> Consumer:
         """As `AsyncGroup.consumer`."""
-        threads = HandlerThreads()
+        threads, tracing = HandlerThreads(), self._core._cluster.tracing
 
         def on_thread(function: Callable[[Any, Context], object]) -> Callable[[Any, AsyncContext], object]:
             if not callable(function) or inspect.iscoroutinefunction(function):
                 raise invalid("handler", "must be a blocking function; use AsyncClient for an async one")
             return lambda item, context: threads.call(
-                lambda: run_inline(run_handler(require_blocking(function(item, Context(context)))))
+                tracing._bind(lambda: run_inline(run_handler(require_blocking(function(item, Context(context))))))
             )
 
         core = self._core.consumer(
@@ -239,6 +238,7 @@ class Client(Log):
         timeout: float = 10,
         log_identity: UUID | None = None,
         learn_addresses: bool = True,
+        tracing: Tracing | None = None,
     ) -> None:
         core = AsyncClient(
             targets,
@@ -248,14 +248,15 @@ class Client(Log):
             timeout=timeout,
             log_identity=log_identity,
             learn_addresses=learn_addresses,
+            tracing=tracing,
         )
-        super().__init__(core, threading.Semaphore(_MAX_SUBMITTED))
+        super().__init__(core, Submissions(core._cluster))
         self.logs = Logs(core.logs)
         atexit.register(self.close)
 
     def log(self, name: str) -> Log:
         """As `AsyncClient.log`."""
-        return Log(self._core.log(name), self._window)
+        return Log(self._core.log(name), self._submissions)
 
     def group(self, name: str, *, log: str | None = None, log_prefix: str | None = None) -> Group:
         """As `AsyncClient.group`."""
@@ -288,7 +289,9 @@ class Client(Log):
             submit(self._core.close())
             return
         else:
+            pending = self._submissions.pending.copy()
             run(self._core.close())
+            report_failures(pending)
         atexit.unregister(self.close)
 
     def __enter__(self) -> "Client":

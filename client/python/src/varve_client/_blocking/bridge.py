@@ -11,8 +11,9 @@ from contextvars import ContextVar
 from functools import partial
 from typing import Any, TypeVar
 
+from .._clock import monotonic
 from .._errors import FailedPreconditionError
-from .._transport.cluster import check_process
+from .._transport.process import check_process
 
 T = TypeVar("T")
 
@@ -26,6 +27,11 @@ _serving: list[int] = []
 _caller: ContextVar["queue.SimpleQueue[Callable[[], None] | None]"] = ContextVar("caller")
 
 
+class _RealTimeLoop(asyncio.SelectorEventLoop):
+    def time(self) -> float:
+        return monotonic()
+
+
 def submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
     """Starts a coroutine on the process's background loop."""
     global _loop, _thread
@@ -36,7 +42,7 @@ def submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
         raise
     with _lock:
         if _loop is None:
-            _loop = asyncio.new_event_loop()
+            _loop = _RealTimeLoop()
             _thread = threading.Thread(target=_loop.run_forever, name="varve-client", daemon=True)
             _thread.start()
     return asyncio.run_coroutine_threadsafe(coroutine, _loop)

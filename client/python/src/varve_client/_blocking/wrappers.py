@@ -6,6 +6,8 @@ from collections.abc import Callable, Coroutine, Sequence
 from concurrent.futures import Future
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
+from .._events import Event
+from .._read.read import AsyncReadStream
 from .._streams import AsyncStream
 from .bridge import run, submit
 
@@ -55,6 +57,17 @@ class Stream(Generic[T]):
             self._fetch.cancel()
 
 
+class ReadStream(Stream[Event]):
+    """The events of a read."""
+
+    _core: AsyncReadStream
+
+    @property
+    def head(self) -> int | None:
+        """As `AsyncReadStream.head`."""
+        return self._core.head
+
+
 def _documented_like(method: Callable[..., object], doc: str | None = None) -> Callable[[T], T]:
     """Unlike `functools.wraps`, leaves out the asynchronous return type."""
 
@@ -83,18 +96,22 @@ def streaming(method: Callable[Concatenate[Any, P], AsyncStream[T]]) -> Callable
     return call
 
 
+def reading(method: Callable[Concatenate[Any, P], AsyncReadStream]) -> Callable[Concatenate[Any, P], ReadStream]:
+    @_documented_like(method)
+    def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> ReadStream:
+        return ReadStream(method(self._core, *args, **kwargs))
+
+    return call
+
+
 def submitting(
     method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]],
 ) -> Callable[Concatenate[Any, P], Future[T]]:
-    @_documented_like(method, "Starts an `append`, and returns its future. Blocks while 2,048 of them are pending.")
+    @_documented_like(
+        method, "Starts an `append`, and returns its future. Waits up to `timeout` while 2,048 are pending."
+    )
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
-        self._window.acquire()
-        try:
-            future = submit(method(self._core, *args, **kwargs))
-        except BaseException:
-            self._window.release()
-            raise
-        future.add_done_callback(lambda _: self._window.release())
+        future: Future[T] = self._submissions.start(lambda: method(self._core, *args, **kwargs), kwargs.get("timeout"))
         return future
 
     return call

@@ -3,8 +3,8 @@
 import asyncio
 import math
 from collections.abc import Callable
-from time import monotonic
 
+from .._clock import monotonic
 from .._errors import FailedPreconditionError, UnavailableError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream

@@ -2,10 +2,10 @@
 
 import threading
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
-from time import monotonic
 from typing import Any, TypeVar
 
 from .._append.types import Appended
+from .._clock import monotonic
 from .._conditions import Condition
 from .._decide import AsyncDecider, Unfinished, decide
 from .._errors import FailedPreconditionError, FateUnknownError, OutcomeUnknownError

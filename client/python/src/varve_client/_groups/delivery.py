@@ -3,8 +3,8 @@
 import asyncio
 import threading
 from collections.abc import Callable
-from time import monotonic
 
+from .._clock import monotonic
 from .._protocol import pb
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from .._events import Event, from_recorded
 from .._log import AsyncLog
+from .._tracing import Tracing
 from .._transport.cluster import logger
 from .._waiting import run_handler
 from .context import AsyncContext, Refusal
@@ -19,6 +20,7 @@ _MAX_CAUSES = 8
 @dataclass
 class Dispatch:
     group: str
+    tracing: Tracing
     logs: Callable[[str], AsyncLog]
     handler: Callable[[Event, AsyncContext], object]
     on_erased: Callable[[Any, AsyncContext], object] | None
@@ -30,9 +32,10 @@ class Dispatch:
         event = from_recorded(delivery.message.events[delivery.handled])
         context = AsyncContext(self.logs, delivery, event)
         try:
-            await run_handler(self._call(event, context))
-            if context._reactions.count:
-                raise RuntimeError("the handler returned before its reaction had finished; await it")
+            with self.tracing._process(self.group, event, context.log, context.attempt):
+                await run_handler(self._call(event, context))
+                if context._reactions.count:
+                    raise RuntimeError("the handler returned before its reaction had finished; await it")
             if not delivery.cancelled.is_set():
                 delivery.handled += 1
         except (asyncio.CancelledError, KeyboardInterrupt, GeneratorExit):

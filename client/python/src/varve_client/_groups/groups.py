@@ -126,7 +126,7 @@ class AsyncGroup:
             batch_events=integer("batch_events", batch_events, 1, 1000),
             resumable=True,
         )
-        dispatch = Dispatch(self._name.name, self._logs, handler, on_erased, on_missing)
+        dispatch = Dispatch(self._name.name, self._cluster.tracing, self._logs, handler, on_erased, on_missing)
         concurrency = integer("concurrency", concurrency, 1, 1024)
         return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
 

@@ -2,9 +2,9 @@
 
 import asyncio
 from collections.abc import Callable, Coroutine
-from time import monotonic
 from typing import Any
 
+from .._clock import monotonic
 from .._transport.cluster import logger
 from .delivery import Delivery
 

@@ -4,9 +4,9 @@ import asyncio
 import contextlib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from time import monotonic
 from typing import Any
 
+from .._clock import monotonic
 from .._errors import DeadlineExceededError, InvalidArgumentError, LogMovedError, LogNotFoundError
 from .._events import Event
 from .._filters import Filter
@@ -53,6 +53,7 @@ class AsyncProjection(Worker):
     ) -> None:
         super().__init__(log._cluster, f"the projection {name}")
         self._log, self._filter, self._handlers, self._transactions = log, filter, handlers, transactions
+        self._name = name
         self._checkpoints = Checkpoints(name, transactions)
         self._logs_by_name = logs
         self._prefix = None if prefix is None else text("log_prefix", prefix)
@@ -249,7 +250,8 @@ class AsyncProjection(Worker):
         async def apply(connection: Any, stored: int) -> None:
             for event in events:
                 if event.position > stored:
-                    await run_handler(self._handle(event, connection, info.name))
+                    with self._cluster.tracing.project(self._name, event):
+                        await run_handler(self._handle(event, connection, info.name))
 
         position = await self._checkpoints.advance(info.name, info.identity, after, to, apply)
         self._stored[info.name] = Checkpoint(info.identity, position)

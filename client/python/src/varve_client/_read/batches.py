@@ -1,8 +1,8 @@
 """Combines concurrent small reads into one call, which is several times cheaper than a call each."""
 
 import asyncio
-from time import monotonic
 
+from .._clock import monotonic
 from .._errors import VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import UnaryCall

@@ -5,7 +5,7 @@ from collections.abc import AsyncGenerator
 from .._errors import OutOfRangeError, VarveError
 from .._events import MISSING, Event, from_recorded
 from .._protocol import pb, rpc
-from .._streams import LastPage
+from .._streams import AsyncStream, LastPage
 from .._transport.calls import ServerStream
 from .._transport.cluster import Cluster, Retries
 from .._transport.failure import RETRIABLE
@@ -107,3 +107,19 @@ class Read:
             rest.from_position = head
         self._complete |= head == 0
         return head
+
+
+class AsyncReadStream(AsyncStream[Event]):
+    """The events of a read."""
+
+    def __init__(self, read: Read) -> None:
+        super().__init__(read.pages())
+        self._read = read
+
+    @property
+    def head(self) -> int | None:
+        """The log's head at which the read is served; None until the iteration has begun.
+
+        After reading all events without a `limit`, pass it to a `Scope`, or subscribe after it.
+        """
+        return self._read.head

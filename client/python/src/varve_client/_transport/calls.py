@@ -6,6 +6,7 @@ from typing import Any, Generic, Protocol
 
 import grpc
 
+from .._clock import to_grpc_timeout
 from .._errors import UnavailableError, VarveError
 from .._protocol.rpc import Method, Request, Response
 from .channels import Channels
@@ -82,7 +83,7 @@ class UnaryCall(Call[Response]):
     def __init__(
         self, owner: CallOwner, address: str, method: Method[Request, Response], request: Request, timeout: float
     ) -> None:
-        super().__init__(owner, address, "unary_unary", method, request, timeout=timeout)
+        super().__init__(owner, address, "unary_unary", method, request, timeout=to_grpc_timeout(timeout))
 
     async def response(self) -> Response:
         message = await self._next(lambda: self._call)

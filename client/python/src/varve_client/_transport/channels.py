@@ -31,14 +31,19 @@ _OPTIONS = {
 }
 
 
-def _is_not_lost_wakeup(record: logging.LogRecord) -> bool:
-    """In older grpcio, all event loops of a process read one wakeup socket, and those that find it empty raise."""
-    return not (
-        record.exc_info and record.exc_info[0] is BlockingIOError and "PollerCompletionQueue" in str(record.msg)
-    )
+def _is_not_poller_noise(record: logging.LogRecord) -> bool:
+    """All event loops of a process share gRPC's poller, which raises two harmless errors.
+
+    In older grpcio, a loop may find the wakeup socket empty. And a cancelled call may complete after its loop has
+    closed, because gRPC offers no way to wait for it.
+    """
+    if not record.exc_info or "PollerCompletionQueue" not in str(record.msg):
+        return True
+    error = record.exc_info[1]
+    return not isinstance(error, BlockingIOError) and str(error) != "Event loop is closed"
 
 
-logging.getLogger("asyncio").addFilter(_is_not_lost_wakeup)
+logging.getLogger("asyncio").addFilter(_is_not_poller_noise)
 
 
 @dataclass(frozen=True, kw_only=True)

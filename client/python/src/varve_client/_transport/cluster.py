@@ -2,15 +2,15 @@
 
 import asyncio
 import logging
-import os
 import re
 from collections.abc import Callable, Sequence
-from time import monotonic
 from typing import Any
 
+from .._clock import monotonic
 from .._errors import ClientClosedError, FailedPreconditionError, OverloadedError, VarveError, invalid
 from .._protocol import pb, rpc
 from .._protocol.rpc import Method, Request, Response
+from .._tracing import Tracing
 from .._values import seconds
 from .._waiting import Backoff
 from .calls import Call, UnaryCall
@@ -18,6 +18,7 @@ from .channels import Channels, Tls
 from .failure import RETRIABLE
 from .node_watch import PROBE_SECONDS, NodeWatch
 from .nodes import Nodes
+from .process import check_process
 
 logger = logging.getLogger("varve_client")
 
@@ -28,23 +29,20 @@ _MIN_FAILOVER_SECONDS = 0.25
 _FAILURES_PER_WARNING = 60
 _FAILURES_BEFORE_WARNING = 10
 
-_grpc_process: int | None = None
-
-
-def check_process() -> None:
-    """gRPC's threads do not survive a fork, and calls in the child would hang."""
-    global _grpc_process
-    _grpc_process = _grpc_process or os.getpid()
-    if _grpc_process != os.getpid():
-        raise FailedPreconditionError(
-            "this process was forked from one that had used a client; make the first call after forking, or use spawn"
-        )
-
 
 class Cluster:
     def __init__(
-        self, targets: str | Sequence[str], tls: Tls | None, token: str | None, timeout: float, learn_addresses: bool
+        self,
+        targets: str | Sequence[str],
+        tls: Tls | None,
+        token: str | None,
+        timeout: float,
+        learn_addresses: bool,
+        tracing: Tracing | None = None,
     ) -> None:
+        if not isinstance(tracing, Tracing | None):
+            raise invalid("tracing", f"must be an OpenTelemetryTracing, but is {type(tracing).__name__}")
+        self.tracing = tracing or Tracing()
         self.nodes = Nodes(targets, learn_addresses)
         self.watch = NodeWatch(self.nodes, self._probe)
         self.channels = Channels(tls)

@@ -5,8 +5,8 @@ Every response says whether its node lags. An open stream gets no further header
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from time import monotonic
 
+from .._clock import monotonic
 from .._errors import UnavailableError, VarveError
 from .nodes import Nodes
 

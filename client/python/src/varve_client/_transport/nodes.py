@@ -3,11 +3,11 @@
 import random
 import re
 from collections.abc import Sequence
-from time import monotonic
 from typing import Any
 
+from .._clock import monotonic
+from .._collections import texts
 from .._errors import invalid
-from .._values import texts
 
 _MAX_ADDRESSES = 64
 # For so long, a node that failed is not preferred just because others name it the leader.

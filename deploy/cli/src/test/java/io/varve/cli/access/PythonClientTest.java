@@ -31,6 +31,9 @@ class PythonClientTest {
     try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
       List<String> pytest = python.command("-m", "pytest", "-q", "-p", "no:cacheprovider");
       pytest.add(2, "VARVE_TARGET=" + cluster.target());
+      if (python == PythonPackage.DEBIAN) {
+        pytest.add("--ignore=tests/test_tracing.py"); // Debian lacks OpenTelemetry.
+      }
 
       assertThat(Programs.run(pytest)).containsPattern("(?m)^\\d+ passed in ");
     }

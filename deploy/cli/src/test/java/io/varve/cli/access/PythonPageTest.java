@@ -57,6 +57,7 @@ class PythonPageTest {
               [2, 3, 4]
               False
               True
+              Paid(amount=Decimal('19.90'), note=None) 19.9 19.90
               {'account-1': 5}
               ['payment']
               bob may read

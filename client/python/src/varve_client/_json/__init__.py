@@ -1,0 +1,1 @@
+"""JSON payloads, in the form that the Java client reads and writes."""

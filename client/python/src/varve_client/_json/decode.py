@@ -1,0 +1,122 @@
+"""Converts parsed JSON, whose fractions are Decimals, to a given type."""
+
+import contextlib
+import re
+from collections.abc import Collection, Mapping, Sequence, Set
+from dataclasses import MISSING, fields, is_dataclass
+from datetime import date, time
+from decimal import Decimal
+from enum import Enum
+from functools import lru_cache
+from types import NoneType, UnionType
+from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from uuid import UUID
+
+from .models import is_model, load_model
+
+_ARRAYS = {list: list, tuple: tuple, set: set, frozenset: frozenset, Sequence: list, Collection: list, Set: set}
+_type_hints = lru_cache(1024)(get_type_hints)
+
+
+def convert(value: Any, kind: Any, path: str) -> Any:
+    """Raises `ValueError` if the value does not fit, and `TypeError` if the type is not supported."""
+    origin, arguments = get_origin(kind) or kind, get_args(kind)
+    if kind in (Any, object):
+        return value
+    if hasattr(kind, "__supertype__"):  # NewType
+        return convert(value, kind.__supertype__, path)
+    if origin in (Union, UnionType):
+        return _to_union(value, arguments, path)
+    if origin is Literal:
+        if value not in arguments:
+            raise ValueError(f"{path}: must be one of {arguments}")
+        return arguments[arguments.index(value)]
+    if origin is tuple and arguments and arguments[-1] is not ...:
+        if len(_expect(value, path, list)) != len(arguments):
+            raise ValueError(f"{path}: must have {len(arguments)} items, but has {len(value)}")
+        return tuple(convert(item, arguments[index], f"{path}[{index}]") for index, item in enumerate(value))
+    if origin in _ARRAYS:
+        items, of = enumerate(_expect(value, path, list)), arguments[0] if arguments else Any
+        return _ARRAYS[origin](convert(item, of, f"{path}[{index}]") for index, item in items)
+    if origin in (dict, Mapping):
+        members, (keys, of) = _expect(value, path, dict).items(), arguments or (Any, Any)
+        return {_to_key(key, keys, f"a key of {path}"): convert(item, of, f"{path}[*]") for key, item in members}
+    if arguments or not isinstance(kind, type):
+        raise TypeError(f"{path}: cannot decode into {kind}")
+    if is_dataclass(kind):
+        return _to_dataclass(_expect(value, path, dict), kind, path)
+    return load_model(kind, value) if is_model(kind) else _to_scalar(value, kind, path)
+
+
+def _expect(value: Any, path: str, *kinds: type) -> Any:
+    if type(value) not in kinds:
+        raise ValueError(f"{path}: must be {kinds[0].__name__}, but is {type(value).__name__}")
+    return value
+
+
+def _to_scalar(value: Any, kind: Any, path: str) -> Any:
+    if kind in (str, int, bool, NoneType):
+        return _expect(value, path, kind)
+    try:
+        if kind is float:
+            return float(_expect(value, path, Decimal, int))
+        if kind is Decimal:
+            return Decimal(_expect(value, path, Decimal, int, str))
+        if kind is UUID:
+            return UUID(_expect(value, path, str))
+        if issubclass(kind, (date, time)):
+            return kind.fromisoformat(_to_python_iso(_expect(value, path, str)))
+        if issubclass(kind, Enum):
+            return kind(value)
+    except (ValueError, ArithmeticError):
+        # The cause quotes the value, which must not outlive its erasure in an error message.
+        raise ValueError(f"{path}: is not a valid {kind.__name__}") from None
+    raise TypeError(f"{path}: cannot decode into {kind}")
+
+
+def _to_python_iso(text: str) -> str:
+    """Python 3.10 reads neither Z nor nanoseconds, and no version reads the zone id that follows Java's offset."""
+    text = text.partition("[")[0].replace("Z", "+00:00")
+    return re.sub(r"\.\d+", lambda fraction: fraction[0].ljust(7, "0")[:7], text)
+
+
+def _to_key(key: str, kind: Any, path: str) -> Any:
+    if isinstance(kind, type) and issubclass(kind, int) and re.fullmatch("-?[0-9]+", key):
+        return convert(int(key), kind, path)
+    return convert(key, kind, path)
+
+
+def _to_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
+    if type(value) in kinds:
+        return value
+    others = [kind for kind in kinds if kind is not NoneType]
+    if len(others) == 1:
+        return convert(value, others[0], path)
+    matches = []
+    for kind in others:
+        with contextlib.suppress(ValueError):
+            matches.append(convert(value, kind, path))
+    if len(matches) != 1:
+        raise ValueError(f"{path}: must fit exactly one type of its union, but fits {len(matches)}")
+    return matches[0]
+
+
+def _to_dataclass(members: dict[str, Any], kind: Any, path: str) -> Any:
+    hints, arguments = _type_hints(kind), {}
+    unknown = {_normalize(name): name for name in members if name not in hints}
+    for field in (one for one in fields(kind) if one.init):
+        name, where = field.name, f"{path}.{field.name}"
+        if name in members:
+            arguments[name] = convert(members[name], hints[name], where)
+        elif spelling := unknown.get(_normalize(name)):
+            raise ValueError(f"{where}: is spelled {spelling} in the payload")
+        elif field.default is MISSING and field.default_factory is MISSING:
+            # Java omits nulls.
+            if NoneType not in get_args(hints[name]):
+                raise ValueError(f"{where}: is missing")
+            arguments[name] = None
+    return kind(**arguments)
+
+
+def _normalize(name: str) -> str:
+    return name.replace("_", "").replace("-", "").lower()

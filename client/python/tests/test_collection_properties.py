@@ -1,0 +1,131 @@
+"""For every collection parameter, any container of any values acts like their list or is rejected, in a retry too."""
+
+import inspect
+import itertools
+import random
+import re
+import weakref
+from collections import deque
+
+import pytest
+from print_api import members
+
+import varve_client
+from varve_client import AsyncClient, ConflictError, Filter, InvalidArgumentError, NewEvent, SourceExists
+
+NAMES = ["a", "bc", "customer:7", "é"]
+EVENT = NewEvent("a", "T")
+CONTAINERS = [
+    tuple,
+    deque,
+    set,
+    frozenset,
+    iter,
+    itertools.chain,
+    lambda values: (value for value in values),
+    lambda values: map(lambda value: value, values),
+    lambda values: filter(None, values),
+    lambda values: itertools.islice(values, 9),
+    lambda values: dict.fromkeys(values, True),
+    lambda values: dict.fromkeys(values).keys(),
+    lambda values: dict(enumerate(values)).values(),
+]
+
+
+def failed_conditions(client, values):
+    try:
+        client.append(EVENT, conditions=values)
+    except ConflictError as conflict:
+        return [one.condition for one in conflict.failed]
+    return []
+
+
+def stored_tags(client, values):
+    position = client.append(NewEvent("a", "T", tags=values)).last_position
+    return next(client.read(from_position=position, limit=1)).tags
+
+
+def filter_field(name):
+    return lambda _, values: getattr(Filter(**{name: values}), name)
+
+
+#: For each parameter, values to choose from, and a function that returns their effect.
+PARAMETERS = {
+    **{f"Filter.{name}": (NAMES, filter_field(name)) for name in ("types", "tags", "except_types", "source_prefixes")},
+    "Filter.any_of": ([Filter(source=name) for name in NAMES], filter_field("any_of")),
+    "NewEvent.tags": (NAMES, stored_tags),
+    "Client.targets": (["127.0.0.1:1", "127.0.0.1:2"], lambda _, values: AsyncClient(values)._cluster.nodes.addresses),
+    "append.conditions": ([SourceExists(f"no-{name}") for name in NAMES], failed_conditions),
+    "append.events": (
+        [NewEvent(name, "T") for name in NAMES],
+        lambda client, values: client.append(values, conditions=[SourceExists("a")]).versions,
+    ),
+    "erase.positions": (
+        [1, 2, 3],
+        lambda client, values: [client.erase(positions=values, reason="asked", dry_run=True).events],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", PARAMETERS)
+def test_container_acts_like_a_list(client, name):
+    client.append([EVENT] * 3)
+    candidates, call = PARAMETERS[name]
+    choices = random.Random(name)
+
+    def effect(argument):
+        try:
+            return set(call(client, argument))
+        except InvalidArgumentError:
+            return "rejected"
+
+    for size in range(len(candidates) + 1):
+        values = choices.sample(candidates, size)
+        expected = effect(values)
+        assert expected != "rejected" or not values
+        for container in CONTAINERS:
+            try:
+                argument = container(values)
+            except TypeError:  # Events are not hashable.
+                continue
+            assert effect(argument) == expected or (argument == {} and name == "append.events"), (argument, values)
+            assert effect(argument) in (expected, "rejected"), (argument, values)
+        for value in values:
+            assert effect(value) in (effect([value]), "rejected")
+
+
+def test_every_collection_parameter_is_covered():
+    results = {"ErasureNotice", "ErasureReport", "Event", "GroupStatus", "LogChanges", "ShareCheck"}
+    found = set()
+    for name in set(varve_client.__all__) - results:
+        kind = getattr(varve_client, name)
+        for method, member in members(kind).items() if inspect.isclass(kind) else ():
+            owner = {"__init__": name.removeprefix("Async"), "submit": "append"}.get(method, method)
+            for one in inspect.signature(member).parameters.values() if inspect.isfunction(member) else ():
+                outside_callbacks = str(one.annotation).partition("Callable")[0]
+                if re.search(r"(Iterable|Collection|Sequence|[sS]et|list|tuple)\[", outside_callbacks):
+                    found.add(f"{owner}.{one.name}")
+
+    assert found - {"NewEvent.data", "NewEvent.metadata"} == set(PARAMETERS)
+
+
+def test_used_iterator_is_remembered_only_while_the_caller_holds_it():
+    def identity(value):
+        return value
+
+    held, dropped = map(str, NAMES), weakref.ref(identity)
+    Filter(types=held, tags=map(identity, NAMES))
+    del identity
+    for _ in range(10_000):
+        NewEvent("a", "T", tags=map(str, NAMES))
+
+    assert dropped() is None
+    with pytest.raises(InvalidArgumentError, match="exhausted"):
+        NewEvent("a", "T", tags=held)
+
+
+def test_mapping_whose_values_could_be_meant_warns_once(caplog):
+    for _ in range(2):
+        assert Filter(except_types={"Placed": "orders"}).except_types == ("Placed",)
+
+    assert caplog.text.count("only the keys count") == 1

@@ -1,0 +1,106 @@
+"""However a process starts or ends, calls keep their timeouts, and no accepted append is dropped silently."""
+
+import socket
+
+import pytest
+from conftest import TIMEOUT
+
+from varve_client import Client, ClientClosedError, NewEvent, OverloadedError
+
+
+@pytest.fixture
+def silent_node():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        yield f"127.0.0.1:{server.getsockname()[1]}"
+
+
+@pytest.mark.parametrize("call", ["Client(**settings).head()", "asyncio.run(AsyncClient(**settings).head())"])
+def test_gevent_is_refused(program, call):
+    process = program(f"""
+        from gevent import monkey
+        monkey.patch_all(ssl=False)
+        {call}
+    """)
+
+    assert "FailedPreconditionError: gevent has patched" in process.communicate(timeout=TIMEOUT)[1]
+
+
+@pytest.mark.parametrize("day", ["2001-03-01", "2101-03-01"])
+def test_calls_succeed_and_time_out_under_a_frozen_clock(program, silent_node, day):
+    process = program(f"""
+        import freezegun
+        client, unreachable = Client(**settings), Client("{silent_node}", timeout=0.2)
+        client.head()
+        with freezegun.freeze_time("{day}"):
+            print(client.append(NewEvent("a", "T")).last_position)
+            for call in (unreachable.head, unreachable.read().__next__, unreachable.submit(NewEvent("a", "T")).result):
+                try:
+                    call()
+                except (UnavailableError, DeadlineExceededError):
+                    print("timeout")
+    """)
+
+    assert process.communicate(timeout=TIMEOUT) == ("1\n" + "timeout\n" * 3, "")
+
+
+@pytest.mark.parametrize(
+    ("work", "stored"),
+    [("submit()", 500), ("submit(); sys.exit(1)", 500), ("later()", 500), ("submit(); later()", 1000)],
+)
+def test_multiprocessing_child_waits_for_submitted_appends(client, program, work, stored):
+    process = program(f"""
+        import multiprocessing
+        client = Client(**settings)
+
+        def submit():
+            for _ in range(500):
+                client.submit(NewEvent("a", "T"))
+
+        def later():
+            threading.Thread(target=lambda: (threading.main_thread().join(), submit())).start()
+
+        def work():
+            {work}
+
+        multiprocessing.get_context("fork").Process(target=work).start()
+    """)
+
+    assert process.communicate(timeout=TIMEOUT) == ("", "")
+    assert client.head() == stored
+
+
+def test_appends_that_fail_at_exit_are_logged(program, silent_node):
+    process = program(f"""
+        client = Client("{silent_node}", timeout=2)
+        for _ in range(3):
+            client.submit(NewEvent("a", "T"))
+    """)
+
+    assert process.communicate(timeout=TIMEOUT)[1].startswith("3 submitted appends failed")
+
+
+def test_submit_raises_if_it_cannot_accept_the_append(silent_node, monkeypatch):
+    monkeypatch.setattr("varve_client._blocking.submissions._MAX_PENDING", 1)
+    with Client(silent_node, timeout=TIMEOUT) as client:
+        first = client.submit(NewEvent("a", "T"))
+        with pytest.raises(OverloadedError):
+            client.submit(NewEvent("a", "T"), timeout=0.05)
+        first.cancel()
+
+    with pytest.raises(ClientClosedError):
+        client.submit(NewEvent("a", "T"))
+
+
+def test_short_lived_event_loops_leave_no_tracebacks(program):
+    process = program("""
+        async def main():
+            async with AsyncClient(**settings) as client:
+                await client.append(NewEvent("a", "T"))
+                await anext(client.subscribe())
+
+        Client(**settings).head()
+        for _ in range(100):
+            asyncio.run(main())
+    """)
+
+    assert process.communicate(timeout=TIMEOUT) == ("", "")
