@@ -193,6 +193,8 @@ def _copy_one_shot_tags(field: str, event: NewEvent) -> None:
 def tags_of(field: str, event: NewEvent) -> list[str]:
     if not event.tags:
         return []
+    if type(event.tags) is list or type(event.tags) is tuple:  # Skips the slow checks for abstract classes.
+        return [text(f"{field}.tags", tag) for tag in event.tags]
     _copy_one_shot_tags(field, event)  # They may have been assigned after construction.
     return tags_or_prefixes(f"{field}.tags", event.tags)
 
