@@ -43,6 +43,13 @@ public final class TypeScriptPackage {
     return copy;
   }
 
+  /** Builds the package under an empty directory, where scripts can then import it by name. */
+  public static void install(Path project) throws IOException, InterruptedException {
+    Path built = build(Files.createDirectory(project.resolve("clone")));
+    Files.createSymbolicLink(
+        Files.createDirectory(project.resolve("node_modules")).resolve("varve-client"), built);
+  }
+
   /**
    * Adds the field example and {@code varve-local} to a directory that has this package.
    *
