@@ -129,3 +129,8 @@ def test_mapping_whose_values_could_be_meant_warns_once(caplog):
         assert Filter(except_types={"Placed": "orders"}).except_types == ("Placed",)
 
     assert caplog.text.count("only the keys count") == 1
+
+
+def test_erasure_rejects_a_mapping_whose_values_could_be_meant(client):
+    with pytest.raises(InvalidArgumentError, match="keys or values"):
+        client.erase(positions={1: 2}, reason="asked")

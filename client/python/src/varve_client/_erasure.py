@@ -1,6 +1,6 @@
 """Resolves an erasure's selection to positions. The log never stores the selection, which may be personal."""
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Literal
@@ -49,6 +49,8 @@ async def erase(
 ) -> ErasureReport:
     at_most_one(source=source, prefix=prefix, filter=filter, positions=positions)
     erasure = _Erasure(log, template, timeout)
+    if isinstance(positions, Mapping) and any(type(value) is int for value in positions.values()):
+        raise invalid("positions", "is a mapping, whose keys or values could be meant; pass its keys() or values()")
     given = [] if positions is None else collection("positions", positions, "int")
     listed = sorted({integer("positions", position, 1) for position in given})
     scan: Callable[[], Awaitable[None]]
