@@ -146,9 +146,14 @@ final class Lane {
   void moved() {
     atHead = events.log().head() <= scanned;
     if ((parked > 0 || hasDeferred()) && !events.log().gone().equals(checkedRemovals)) {
+      // A handler may have deferred because of another event, which is now erased.
+      boolean erasure =
+          events.log().gone().erased() != (checkedRemovals == null ? 0 : checkedRemovals.erased());
       checkedRemovals = events.log().gone();
       parked(source -> !events.staysParked(source.message())).forEach(this::resume);
-      deferred.takeAll(source -> !events.isAsDelivered(source.message())).forEach(this::goOn);
+      deferred
+          .takeAll(source -> erasure || !events.isAsDelivered(source.message()))
+          .forEach(this::goOn);
     }
   }
 

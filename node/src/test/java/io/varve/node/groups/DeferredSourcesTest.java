@@ -107,4 +107,14 @@ class DeferredSourcesTest extends CoordinatorFixture {
     assertThat(describe().getStalledLogsList()).isEmpty();
     assertThat(describe().getWaiting()).isOne();
   }
+
+  @Test
+  void erasingALaterEventOffersTheDeferredOneAgain() {
+    create(group -> group);
+    append("a", "a");
+    SimulatedLeader.Call old = joinAndDefer();
+    node.settle();
+    erase("", 2);
+    assertThat(drain(old)).extracting(RecordedEvent::getVersion).startsWith(1L);
+  }
 }

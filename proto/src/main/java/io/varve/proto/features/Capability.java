@@ -37,7 +37,7 @@ public enum Capability {
   PAUSED_TIMERS(7, "paused timers"),
   /** A reaction to an erased event does not commit, and an erased timer's due time is removed. */
   ERASURE_OF_SAGAS(7, "erasing running sagas"),
-  /** Expiry marks tell the notices and tags of system sources from the application's. */
+  /** Expiry marks tell the notices of system sources from the application's. */
   SYSTEM_EXPIRY_MARKS(7, "expiry marks for system sources"),
   GROUP_FILTERS(7, "group filter changes");
 

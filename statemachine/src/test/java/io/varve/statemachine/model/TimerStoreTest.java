@@ -117,14 +117,14 @@ class TimerStoreTest extends ReopenedStoreTest {
   }
 
   @Test
-  void expiredIntentsCountForTheKindOfTagsThatTheyHad() {
+  void expiredIntentsCountOnlyForSystemTags() {
     bootstrap(7);
     NewEvent.Builder intent = NewEvent.newBuilder().setSource("_varve/intents/c").setType("T");
     append(intent.clone().addTags("custom"));
     append(intent.addTags("_varve/user:ada"));
     expire(1L, 2L);
 
-    assertThat(newestExpired(FilterItem.newBuilder().addTags("custom"))).isEqualTo(1);
+    assertThat(newestExpired(FilterItem.newBuilder().addTags("custom"))).isZero();
     assertThat(newestExpired(FilterItem.newBuilder().addTags("_varve/user:ada"))).isEqualTo(2);
   }
 

@@ -12,8 +12,10 @@ import io.varve.cli.text.Counts;
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.json.EventJson;
 import io.varve.client.json.JsonSyntaxException;
 import io.varve.client.json.JsonValueReader;
 import io.varve.client.json.TimerJson;
@@ -93,19 +95,18 @@ public final class TimerImportCommand extends EventsCommand {
         long line = values.line();
         StringWriter json = new StringWriter();
         values.copyTo(json);
+        Timer timer = TimerJson.read(json.toString());
         // Setting a timer again after it has fired would fire it twice.
+        // An append id outlives an erasure, so it has only what a stub keeps.
+        String origin = "timer " + EventJson.position(json.toString()) + " " + timer.source();
         AppendId id =
             new AppendId(
-                UUID.nameUUIDFromBytes(json.toString().getBytes(StandardCharsets.UTF_8)),
+                UUID.nameUUIDFromBytes(origin.getBytes(StandardCharsets.UTF_8)),
                 client.newAppendId().knownPosition());
         inFlight.add(
             new Sent(
                 line,
-                client.appendAsync(
-                    AppendRequest.builder()
-                        .timer(TimerJson.read(json.toString()))
-                        .appendId(id)
-                        .build())));
+                client.appendAsync(AppendRequest.builder().timer(timer).appendId(id).build())));
         if (inFlight.size() == MAX_IN_FLIGHT) {
           await(inFlight.remove());
         }

@@ -29,11 +29,6 @@ public final class RemovalsColumn extends Column {
   /** The kind of a source's expiry mark. The other kinds are {@link LabelKind} codes. */
   public static final int SOURCE = 6;
 
-  /**
-   * With {@link LabelKind#TAG}, names the mark of intents that had stream labels or custom tags.
-   */
-  public static final String LABELLED_INTENTS = "";
-
   public RemovalsColumn(Family meta, int log) {
     super(meta, KeyRange.prefixed(log));
   }

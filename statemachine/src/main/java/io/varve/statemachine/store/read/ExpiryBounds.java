@@ -95,9 +95,7 @@ final class ExpiryBounds {
     // Intents and verdicts have their user's tag.
     return item.getTagsList().stream().anyMatch(SystemSource::isReserved)
         ? ofSources("", List.of(TimerRecords.SOURCES, SystemSource.LEASES)).orElseGet(this::ofTypes)
-        : Math.max(
-            ofApplication(),
-            marks.mark(LabelKind.TAG.code(), RemovalsColumn.LABELLED_INTENTS, reads));
+        : ofApplication();
   }
 
   /** Notices in system sources raise their type's mark only below level 7. */

@@ -6,7 +6,6 @@ import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.LongList;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /** Removes the labels, keys and digests of the events that one entry erases or expires. */
 final class DerivedRows {
@@ -20,12 +19,12 @@ final class DerivedRows {
     this.log = staged.columns();
   }
 
-  /** Registers an event that is being removed, and returns its labels. Call in log order. */
-  Set<Label> add(StoredEvent event) {
+  /** Registers an event that is being removed. Must be called in log order. */
+  void add(StoredEvent event) {
     positions.add(event.position());
-    Set<Label> ofEvent = Label.allOf(event);
-    ofEvent.forEach(
-        label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
+    Label.allOf(event)
+        .forEach(
+            label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
     if (!event.key().isEmpty()) {
       long source = staged.sources().find(event.source()).number();
       if (log.latest().find(source, event.key()) == event.position()) {
@@ -33,7 +32,6 @@ final class DerivedRows {
         staged.timers().removed(event);
       }
     }
-    return ofEvent;
   }
 
   /** The number of the origin that sent an event; 0 if none did. */

@@ -3,7 +3,6 @@ package io.varve.statemachine.store.write;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
-import io.varve.sources.Intents;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.RemovalTotals;
@@ -208,7 +207,8 @@ public final class ExpireOperation {
   }
 
   private void take(StoredEvent event) {
-    derived.add(event).forEach(label -> mark(label, event));
+    derived.add(event);
+    markTypes(event);
     Loss loss =
         bySource.computeIfAbsent(event.source(), name -> new Loss(staged.sources().find(name)));
     loss.versions.add(event.version());
@@ -223,19 +223,16 @@ public final class ExpireOperation {
     newest = event.position();
   }
 
-  private void mark(Label label, StoredEvent event) {
-    boolean isSystem =
-        Capability.SYSTEM_EXPIRY_MARKS.isIn(staged.formatLevel())
-            && SystemSource.isReserved(event.source());
-    if (isSystem && event.type().equals(SystemType.NOTICE.type())) {
+  private void markTypes(StoredEvent event) {
+    if (event.isErased()
+        || (event.type().equals(SystemType.NOTICE.type())
+            && SystemSource.isReserved(event.source())
+            && Capability.SYSTEM_EXPIRY_MARKS.isIn(staged.formatLevel()))) {
       return;
     }
-    if (label.kind() == LabelKind.EVENT_TYPE || label.kind() == LabelKind.SOURCE_TYPE) {
-      marks.put(label, event.position());
-    } else if (isSystem
-        && Intents.areIn(event.source())
-        && !SystemSource.isReserved(label.value())) {
-      marks.put(new Label(LabelKind.TAG, RemovalsColumn.LABELLED_INTENTS), event.position());
+    marks.put(new Label(LabelKind.EVENT_TYPE, event.type()), event.position());
+    if (!event.sourceType().isEmpty()) {
+      marks.put(new Label(LabelKind.SOURCE_TYPE, event.sourceType()), event.position());
     }
   }
 

@@ -7,6 +7,8 @@ import io.varve.cli.command.ExitCode;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
@@ -97,11 +99,12 @@ class ServiceLifeTest {
   void billsEachCustomerOnceAMonth(@TempDir Path backups) {
     node.client().logs().create(log.logName());
     HOUSEKEEPING.forEach(log.rules()::set);
+    log.append(NewEvent.builder("presence/ada", "Seen").build());
     startInstance(1);
     // Begin on a day that every month has.
     ZonedDateTime now = ZonedDateTime.now(node.clock());
     node.advanceClock(Duration.between(now, now.plusMonths(1).withDayOfMonth(1)));
-    List.of("ada", "bob", "cy", "di", "ed", "flo").forEach(this::subscribe);
+    List.of("ada", "bob", "cy", "di", "ed", "flo", "ivy").forEach(this::subscribe);
     passMonths(4);
     eraseACustomer();
     passMonths(4);
@@ -124,6 +127,10 @@ class ServiceLifeTest {
     log.erasures().erase(new Erasures.Selection.Source(Subscription.PREFIX + "bob"), "request-1");
     active.remove("bob");
     monthsOwed.put("bob", 0);
+    // This erases only the sign-up, and leaves the timer and the invoices.
+    log.erasures()
+        .erase(new Erasures.Selection.Matching(Filter.tags("email:ivy@example.com")), "request-2");
+    active.remove("ivy");
   }
 
   private void cancelAfterTheTimerHasFired() {
@@ -222,7 +229,12 @@ class ServiceLifeTest {
 
   private void awaitHousekeeping() {
     Eventually.holds(() -> HOUSEKEEPING.stream().allMatch(rule -> log.rules().preview(rule) == 0));
-    try (EventStream events = log.read(ReadOptions.builder().tellMissing().build())) {
+    try (EventStream events =
+        log.read(
+            ReadOptions.builder()
+                .source("_varve/timers/" + Subscription.PREFIX + "ada")
+                .tellMissing()
+                .build())) {
       assertThat(events.stream()).anyMatch(Event::isMissing);
     }
   }

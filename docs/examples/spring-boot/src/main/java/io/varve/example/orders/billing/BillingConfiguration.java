@@ -1,7 +1,6 @@
 package io.varve.example.orders.billing;
 
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
@@ -27,8 +26,10 @@ class BillingConfiguration {
 
   @Bean
   Aggregates<Subscription> subscriptions(VarveClient varve, EventCodec codec) {
-    Aggregate<Subscription> fold = Aggregate.of(Subscription.NONE, Subscription::apply);
-    return Aggregates.builder(varve, codec.types(), fold).deferUnknownTypes().build();
+
+    return Aggregates.builder(varve, codec.types(), new Subscription.Fold())
+        .deferUnknownTypes()
+        .build();
   }
 
   /** With a new generation, the instance rebuilds the table before it serves requests. */
@@ -55,7 +56,7 @@ class BillingConfiguration {
             .onErased(table::erase)
             .build();
     var runner = ProjectionRunner.start(varve, projection);
-    if (generation > 1) {
+    if (!runner.isLive()) {
       runner.await(varve.head().position(), Duration.ofHours(1));
       runner.switchOver(Duration.ofMinutes(1), table::replaceView);
     }

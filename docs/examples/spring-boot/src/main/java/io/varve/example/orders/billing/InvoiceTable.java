@@ -14,7 +14,11 @@ record InvoiceTable(String name) {
         "CREATE TABLE IF NOT EXISTS "
             + name
             + " (source VARCHAR(512), version BIGINT, number INT, cents BIGINT, PRIMARY KEY (source, version))");
-    sql.execute("CREATE VIEW IF NOT EXISTS invoice AS SELECT * FROM " + name);
+    if (sql.queryForList(
+            "SELECT 1 FROM information_schema.views WHERE LOWER(table_name) = 'invoice'")
+        .isEmpty()) {
+      sql.execute("CREATE OR REPLACE VIEW invoice AS SELECT * FROM " + name);
+    }
   }
 
   void insert(Invoiced invoiced, Event event, Connection transaction) {

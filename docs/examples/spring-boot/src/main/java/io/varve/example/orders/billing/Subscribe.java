@@ -1,6 +1,7 @@
 package io.varve.example.orders.billing;
 
 import io.varve.client.Filter;
+import io.varve.client.FilterItem;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
@@ -16,8 +17,9 @@ record Subscribe(EventSourceId subscription, String email, long cents, Instant s
   record AlreadySubscribed() implements Rejection {}
 
   Object handle(Decision decision) {
-    return decision.exists(subscription)
-            || !decision.events(Filter.tags("email:" + email)).isEmpty()
+    // Without the type, any expired event of the log might have had this tag.
+    FilterItem sameEmail = FilterItem.builder().types("Subscribed").tags("email:" + email).build();
+    return decision.exists(subscription) || !decision.events(Filter.anyOf(sameEmail)).isEmpty()
         ? new AlreadySubscribed()
         : List.of(new Subscribed(email, cents, start), new RenewalDue());
   }

@@ -1,6 +1,8 @@
 package io.varve.example.orders.billing;
 
+import io.varve.client.Event;
 import io.varve.client.Timer;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.example.orders.billing.BillingEvent.Cancelled;
 import io.varve.example.orders.billing.BillingEvent.Invoiced;
 import io.varve.example.orders.billing.BillingEvent.RenewalDue;
@@ -14,14 +16,28 @@ record Subscription(boolean active, Instant start, long cents, int invoices) {
   static final String PREFIX = "subscription/";
   static final Subscription NONE = new Subscription(false, Instant.EPOCH, 0, 0);
 
-  Subscription apply(Object event) {
-    if (event instanceof Subscribed subscribed) {
-      return new Subscription(true, subscribed.start(), subscribed.cents(), 0);
+  static final class Fold implements Aggregate<Subscription> {
+    @Override
+    public Subscription initial() {
+      return NONE;
     }
-    if (event instanceof Invoiced invoiced) {
-      return new Subscription(active, start, cents, invoiced.number());
+
+    @Override
+    public Subscription apply(Subscription was, Object event) {
+      if (event instanceof Subscribed subscribed) {
+        return new Subscription(true, subscribed.start(), subscribed.cents(), 0);
+      }
+      if (event instanceof Invoiced invoiced) {
+        return new Subscription(was.active, was.start, was.cents, invoiced.number());
+      }
+      return event instanceof Cancelled ? NONE : was;
     }
-    return event instanceof Cancelled ? new Subscription(false, start, cents, invoices) : this;
+
+    /** An erased customer is no longer billed. */
+    @Override
+    public Subscription applyGone(Subscription was, Event gone) {
+      return NONE;
+    }
   }
 
   /** The customer may have cancelled since the timer fired. */
