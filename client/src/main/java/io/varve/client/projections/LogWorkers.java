@@ -5,6 +5,7 @@ import io.varve.client.LogNotFoundException;
 import io.varve.client.LogWatch;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.serialization.NewerEventException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -299,7 +300,11 @@ final class LogWorkers<T> {
     if (live > projection.map(Projection::generation).orElse(0)) {
       LOG.warn("the projection of log {} ends: generation {} is live", log, live);
     } else {
-      LOG.error("the projection of log {} failed permanently", log, why);
+      if (why instanceof NewerEventException) {
+        LOG.warn("the projection of log {} waits for a newer instance: {}", log, why.getMessage());
+      } else {
+        LOG.error("the projection of log {} failed permanently", log, why);
+      }
       projection.ifPresentOrElse(
           known -> FailedProjections.failed(client, log, known, live, why),
           () -> FailedProjections.failed(client, log, why));

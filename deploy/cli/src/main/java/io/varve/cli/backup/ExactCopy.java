@@ -58,6 +58,11 @@ final class ExactCopy {
     return move.getState() == MOVE_STATE_ARRIVING && move.getPeer().isEmpty();
   }
 
+  /** Refuses a cluster whose format level is too low. */
+  void requireLevel(Capability used) {
+    cluster.requireLevel(used);
+  }
+
   /** Copies a log of a store that nothing changes any more, and returns the copy's summary. */
   ImageSummary send(StoreCore store, String from, Output output) {
     CatalogEntry log = store.logs().find(from).orElseThrow();

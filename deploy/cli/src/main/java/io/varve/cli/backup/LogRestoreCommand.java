@@ -31,6 +31,7 @@ import io.varve.node.removal.OfflineCommands;
 import io.varve.node.restore.MoveReplay;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoredTimers;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
@@ -163,6 +164,9 @@ public final class LogRestoreCommand extends ClientCommand {
       RestorePointOptions.requireTime(backup, until.point());
       Optional<ExactCopy> copy =
           exact ? Optional.of(new ExactCopy(client, as, force)) : Optional.empty();
+      if (pauseTimers) {
+        copy.orElseThrow().requireLevel(Capability.PAUSED_TIMERS);
+      }
       prefixGroups = announceGroups(client, output);
       try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output)) {
         RestoredStore.endMoves(scratch.store());
