@@ -13,9 +13,10 @@ import django.conf
 import django.db.transaction
 import psycopg
 import pytest
+import sqlalchemy.orm
 from conftest import TIMEOUT, eventually, running
 
-from varve_client import CHECKPOINT_DDL, AsyncClient, InvalidArgumentError, NewEvent
+from varve_client import CHECKPOINT_DDL, AsyncClient, DeadlineExceededError, InvalidArgumentError, NewEvent
 
 URL = os.environ["DATABASE_URL"]
 PAGE = Path(__file__).parents[3] / "docs/python-databases.md"
@@ -159,6 +160,66 @@ def test_rows_that_commit_singly_after_a_rollback_are_not_applied_again(client, 
         eventually(lambda: "committed part of a batch" in str(projection.failures))
 
 
+def test_failed_commit_that_the_context_manager_swallows_is_retried(client):
+    execute("ALTER TABLE owner ADD UNIQUE (name) INITIALLY DEFERRED")
+    duplicates = ["a"]
+
+    @contextlib.contextmanager
+    def transaction():
+        with contextlib.suppress(psycopg.IntegrityError), psycopg.connect(URL) as connection:
+            yield connection
+
+    def handle(event, connection, log):
+        insert(event, connection, log)
+        if duplicates:
+            connection.execute("INSERT INTO owner VALUES ('other', %s)", [duplicates.pop()])
+
+    with running(client.projection("p", transaction, handle)) as projection:
+        projection.wait_for(client.append(opened("a")).last_position)
+        assert owners() == ["a"]
+
+
+def test_wait_times_out_on_a_lock_and_leaves_the_callers_transaction_unchanged(client, connection):
+    projection = client.projection("p", blocks_of(connection), insert)
+    connection.execute("SET LOCAL lock_timeout = '1h'")
+
+    with psycopg.connect(URL) as migration:
+        migration.execute("LOCK varve_log_checkpoint")
+        with pytest.raises(DeadlineExceededError) as raised:
+            projection.wait_for(1, timeout=0.05)
+        assert isinstance(raised.value.__cause__, psycopg.errors.LockNotAvailable)
+    projection.wait_for(0)
+
+    assert connection.execute("SHOW lock_timeout").fetchone() == ("1h",)
+
+
+def test_handler_may_wait_for_another_projection_in_a_savepoint(client, connection):
+    other = client.projection("other", blocks_of(connection), insert)
+
+    with running(client.projection("p", blocks_of(connection), lambda *_: other.wait_for(0))) as projection:
+        projection.wait_for(client.append(opened("a")).last_position)
+
+
+def test_sqlalchemy_sessions_on_one_sqlite_connection_are_refused(client, start):
+    engine = sqlalchemy.create_engine(
+        "sqlite://", poolclass=sqlalchemy.pool.StaticPool, connect_args={"check_same_thread": False}
+    )
+    with engine.begin() as connection:
+        connection.exec_driver_sql(CHECKPOINT_DDL)
+
+    def project(name, handler):
+        begin = sqlalchemy.orm.sessionmaker(engine).begin
+        return client.projection(name, begin, handler, query=lambda one, sql: one.execute(sqlalchemy.text(sql)).all())
+
+    def handle(*_):
+        start(project("second", insert))
+        eventually(lambda: first._core._transactions._refusal)
+
+    client.append(opened("a"))
+    with pytest.raises(InvalidArgumentError, match="shares its connection"):
+        start(first := project("first", handle)).result(TIMEOUT)
+
+
 def test_django_projection_and_consumer_reconnect(client):
     options = psycopg.conninfo.conninfo_to_dict(URL)
     database = {"ENGINE": "django.db.backends.postgresql", "NAME": options.pop("dbname"), "OPTIONS": options}
@@ -168,9 +229,10 @@ def test_django_projection_and_consumer_reconnect(client):
 
     assert_reconnects(client, names["projection"])
     with django.db.transaction.atomic():
-        for _ in range(20):
-            names["projection"].wait_for(2)
-        assert len(execute("SELECT pid FROM pg_stat_activity WHERE datname = current_database()")) < 10
+        others = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()"
+        before = set(execute(others))
+        names["projection"].wait_for(2)
+        eventually(lambda: set(execute(others)) <= before)
         assert names["Owner"].objects.all().delete()[0] == 2
 
     with running(names["consumer"]):

@@ -1,16 +1,20 @@
 """Projections into SQLite. SqlProjectionsUnderFaultsTest has PostgreSQL, under kills and a failover."""
 
+import asyncio
 import contextlib
 import socket
 import sqlite3
+import sys
 import threading
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from conftest import TIMEOUT, eventually, running
 
 from varve_client import (
     CHECKPOINT_DDL,
+    AsyncClient,
     Client,
     DeadlineExceededError,
     EventsGoneError,
@@ -44,6 +48,12 @@ class Database:
 @pytest.fixture
 def database(tmp_path):
     return Database(tmp_path / "lines.db")
+
+
+@pytest.fixture
+def threads():
+    with ThreadPoolExecutor() as threads:
+        yield threads
 
 
 def insert(event, connection, log):
@@ -193,7 +203,7 @@ def test_missing_or_dropped_log_ends_its_projection(client, database):
         client.projection("p", database.transaction, lambda *_: client.logs.drop(client.name)).run()
 
 
-def test_hung_database_is_reported_and_waits_keep_their_timeout(client, database, monkeypatch):
+def test_hung_database_is_reported_and_waits_keep_their_timeout(client, database, threads, monkeypatch):
     monkeypatch.setattr("varve_client._projection.health._STUCK_SECONDS", 0.01)
     released, begun = threading.Event(), []
 
@@ -204,17 +214,18 @@ def test_hung_database_is_reported_and_waits_keep_their_timeout(client, database
 
     client.append([NewEvent("a", "T")] * 2)
     projection = client.projection("p", transaction, insert)
-    for _ in range(2):
-        with pytest.raises(DeadlineExceededError):
-            projection.wait_for(1, timeout=0.01)
+    early = threads.submit(projection.wait_for, 2)
+    eventually(lambda: begun)
 
     with running(projection):
         eventually(lambda: "database does not respond" in str(projection.failures.get("")))
         eventually(lambda: begun and projection.lag == {client.name: 2})
+        with pytest.raises(DeadlineExceededError):
+            projection.wait_for(1, timeout=0.01)
         assert len(begun) == 1, "transactions overlap"
         monkeypatch.undo()
         released.set()
-        projection.wait_for(2)
+        early.result(TIMEOUT)
         assert projection.lag == {client.name: 0}
         eventually(lambda: not projection.failures)
 
@@ -257,11 +268,10 @@ def test_waiting_works_with_a_connection_that_is_bound_to_its_thread(client, dat
         assert database.lines() == ["a1"]
 
 
-def test_poll_on_the_connection_of_a_running_projection_is_refused(client, database):
+def test_poll_on_the_connection_of_a_running_projection_is_refused(client, database, threads):
     def handle(*arguments):
         insert(*arguments)
-        with pytest.raises(DeadlineExceededError):
-            other.wait_for(1, timeout=0.01)
+        threads.submit(other.wait_for, 1)
         eventually(lambda: projection._core._transactions._refusal)
 
     client.append(NewEvent("a", "T"))
@@ -274,3 +284,113 @@ def test_poll_on_the_connection_of_a_running_projection_is_refused(client, datab
             other.wait_for(1)
 
     assert database.lines() == ["a1"]
+
+
+def test_waits_poll_independently_on_their_callers_threads(client, database, threads):
+    together, local = threading.Barrier(3), threading.local()
+
+    def transaction():
+        together.wait(TIMEOUT)
+        return local.database.transaction()
+
+    def wait(_):
+        local.database = database
+        projection.wait_for(0)
+
+    projection = client.projection("p", transaction, insert)
+    list(threads.map(wait, range(together.parties)))
+
+
+def test_wait_keeps_its_timeout_and_says_that_it_cannot_reach_the_cluster(database):
+    database.execute(f"INSERT INTO varve_log_checkpoint VALUES ('p', 'default', '{'0' * 32}', 1)")
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        with (
+            Client(f"127.0.0.1:{deaf.getsockname()[1]}", timeout=3600) as client,
+            pytest.raises(DeadlineExceededError, match="cannot ask the cluster") as raised,
+        ):
+            client.projection("p", database.transaction, insert).wait_for(1, timeout=0.1)
+
+    assert raised.value.__cause__
+
+
+def test_wait_may_begin_before_the_connections_thread_runs(client, database, threads):
+    client.append(NewEvent("a", "T"))
+    polled = threading.Event()
+    with contextlib.closing(sqlite3.connect(database.path)) as connection:
+        projection = client.projection("p", lambda: polled.set() or connection, insert)
+        wait = threads.submit(projection.wait_for, 1)
+        wait.add_done_callback(lambda _: projection.stop())
+        assert polled.wait(TIMEOUT)
+        projection.run()
+        wait.result()
+
+
+@pytest.mark.parametrize("from_the_start", [True, False])
+def test_savepoint_in_an_open_transaction_is_refused(client, database, from_the_start):
+    @contextlib.contextmanager
+    def savepoint():
+        if not connection.in_transaction and (from_the_start or database.lines()):
+            connection.execute("BEGIN")
+        connection.execute("SAVEPOINT s")
+        try:
+            yield connection
+        except Exception:
+            connection.execute("ROLLBACK TO s")
+            raise
+        finally:
+            connection.execute("RELEASE s")
+
+    def handle(event, *arguments):
+        insert(event, *arguments)
+        client.append(NewEvent("a", "T"))
+        if event.version == 3:
+            projection.stop()
+
+    client.append(NewEvent("a", "T"))
+    with contextlib.closing(sqlite3.connect(database.path, isolation_level=None)) as connection:
+        projection = client.projection("p", savepoint, handle)
+        with pytest.raises(InvalidArgumentError, match="only a savepoint"):
+            projection.run()
+
+    assert database.lines() == ([] if from_the_start else ["a1"])
+
+
+def test_exit_in_a_handler_is_reported(client, database, caplog):
+    client.append(NewEvent("a", "T"))
+    projection = client.projection("p", database.transaction, lambda *_: sys.exit(1))
+    with pytest.raises(SystemExit):
+        projection.run()
+
+    eventually(lambda: "interrupted" in str(projection.failures.get("")))
+    assert "has ended" in caplog.text
+
+
+def test_cancellation_in_a_handler_is_reported(client, database, settings):
+    async def handle(*_):
+        raise asyncio.CancelledError
+
+    async def main():
+        async with AsyncClient(**settings) as client:
+            projection = client.projection("p", database.transaction, handle)
+            await asyncio.wait([asyncio.create_task(projection.run())])
+            assert "cancelled" in str(projection.failures[""])
+
+    client.append(NewEvent("a", "T"))
+    asyncio.run(main())
+
+
+def test_hung_handler_on_a_daemon_thread_lets_the_process_exit(client, database, program):
+    client.append(NewEvent("a", "T"))
+    process = program(f"""
+        import sqlite3, varve_client._blocking.projection as executor
+        executor._EXIT_GRACE_SECONDS = 0.01
+        handling = threading.Event()
+        hang = lambda *_: (handling.set(), threading.Event().wait())
+        projection = Client(**settings).projection("p", lambda: sqlite3.connect({str(database.path)!r}), hang)
+        threading.Thread(target=projection.run, daemon=True).start()
+        handling.wait()
+    """)
+
+    assert "the process is exiting" in process.communicate(timeout=TIMEOUT)[1]
+    assert process.returncode == 0

@@ -212,7 +212,10 @@ test('a failed commit that the transaction function swallows is retried', async 
   let calls = 0;
   const projection = start(t, {
     log,
-    transaction: (work) => intoLines.transaction(work).catch(() => undefined),
+    transaction: (work) =>
+      intoLines.transaction(work).catch((error: unknown) => {
+        if (!String(error).includes('duplicate key')) throw error;
+      }),
     async handler(event, connection) {
       if (calls++ === 0) await connection.query('INSERT INTO deferred VALUES (1), (1)');
       await intoLines.handler(event, connection, log);
@@ -247,14 +250,15 @@ test('a hung database is reported, and waits keep their timeout', async (t) => {
       return intoLines.transaction(work);
     },
   });
-  await assert.rejects(projection.waitFor(1n, { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
-  await assert.rejects(projection.waitFor(1n, { signal: AbortSignal.timeout(1) }), { code: 'ABORTED' });
+  const early = projection.waitFor(2n);
 
   runDuring(t, projection);
+  await assert.rejects(projection.waitFor(1n, { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(projection.waitFor(1n, { signal: AbortSignal.timeout(1) }), { code: 'ABORTED' });
   await until(() => hasCode(projection.failures.get(''), 'DEADLINE_EXCEEDED'));
   assert.deepEqual([begun, projection.lag.get(log)], [1, 2n]);
   hung = false;
-  await projection.waitFor(2n);
+  await early;
   assert.deepEqual([projection.failures.size, projection.lag.get(log)], [0, 0n]);
 });
 
@@ -270,6 +274,8 @@ test('an unreachable cluster is a failure', async (t) => {
   });
 
   await until(() => hasCode(projection.failures.get(''), 'UNAVAILABLE'));
+  await pool.query("INSERT INTO varve_log_checkpoint VALUES ('cut-off', 'default', gen_random_uuid(), 1)");
+  await assert.rejects(cutOff.projection('cut-off', intoLines).waitFor(1n), /cannot ask the cluster/);
 });
 
 test('a client that has not used a log does not trust the checkpoint of another', async () => {
@@ -279,4 +285,68 @@ test('a client that has not used a log does not trust the checkpoint of another'
   await assert.rejects(client.projection('p', { ...intoLines, log: 'unused' }).waitFor(1n), {
     code: 'LOG_IDENTITY_MISMATCH',
   });
+});
+
+test('waits poll independently', async () => {
+  let begun = 0;
+  const projection = client.projection<pg.PoolClient>('independent', {
+    ...intoLines,
+    async transaction(work) {
+      begun++;
+      await until(() => begun === 2);
+      return intoLines.transaction(work);
+    },
+  });
+
+  await Promise.all([projection.waitFor(0n), projection.waitFor(0n)]);
+});
+
+test("a wait times out on a lock, and leaves the caller's transaction unchanged", async (t) => {
+  const connection = await connect(t);
+  const projection = client.projection('nested', on(connection, ['SAVEPOINT s', 'RELEASE s', 'ROLLBACK TO s']));
+  await connection.query("BEGIN; SET LOCAL lock_timeout = '1h'");
+
+  await intoLines.transaction(async (migration) => {
+    await migration.query('LOCK varve_log_checkpoint');
+    await assert.rejects(projection.waitFor(1n, { timeoutMs: 50 }), ({ code, cause }: VarveError) => {
+      return code === 'DEADLINE_EXCEEDED' && String(cause).includes('lock timeout');
+    });
+  });
+  await projection.waitFor(0n);
+
+  assert.deepEqual((await connection.query('SHOW lock_timeout')).rows, [{ lock_timeout: '1h' }]);
+});
+
+test('projections on one SQLite connection take turns', async (t) => {
+  const { name: log } = await logWith('turns', 'a', 'b');
+  const { transaction } = on(await connect(t));
+  let [open, mostOpen] = [0, 0];
+  const projections = ['first', 'second'].map((name) =>
+    client.projection<pg.PoolClient>(name, {
+      ...intoLines,
+      log,
+      transaction(work) {
+        mostOpen = Math.max(mostOpen, ++open);
+        return transaction(work).finally(() => open--);
+      },
+      // Node.js 20 has no SQLite, so PostgreSQL answers the dialect check as SQLite would.
+      query: async (connection, sql) => (await connection.query<object>(sql.replace('1 = 1', '1'))).rows,
+    }),
+  );
+
+  await Promise.all(projections.map((projection) => runDuring(t, projection).waitFor(2n)));
+
+  assert.deepEqual([mostOpen, await lines(log)], [1, ['a1', 'a1', 'b1', 'b1']]);
+});
+
+test('a generator handler, whose code would never run, is a failure', async (t) => {
+  const { name: log } = await logWith('generator', 'a');
+  const projection = start(t, {
+    log,
+    *handler(event) {
+      yield event;
+    },
+  });
+
+  await until(() => String(projection.failures.get(log)).includes('generator'));
 });

@@ -11,6 +11,7 @@ export const CHECKPOINT_DDL = `CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
   log_position BIGINT       NOT NULL,
   PRIMARY KEY (projection, log)
 )`;
+const SELECT = 'SELECT log, log_identity, log_position FROM varve_log_checkpoint';
 
 /** @internal */
 export interface Checkpoint {
@@ -52,7 +53,6 @@ export class Checkpoints<T> {
     const probe = `_${randomUUID()}`;
     const rollBack = new Error('testing the rollback');
     const { transactions } = this;
-    transactions.writes = true;
     const write = (transaction: Transaction<T>) => this.lock(transaction, probe, randomUUID());
     const remove = (transaction: Transaction<T>) =>
       transactions.write(transaction, `DELETE FROM varve_log_checkpoint ${this.where(probe)}`);
@@ -68,10 +68,13 @@ export class Checkpoints<T> {
     await transactions.confirm(receipt);
   }
 
-  load(only?: string): Promise<Map<string, Checkpoint>> {
+  async load(only?: string): Promise<Map<string, Checkpoint>> {
     const where = only ? this.where(only) : `WHERE projection = ${this.projection}`;
-    const sql = `SELECT log, log_identity, log_position FROM varve_log_checkpoint ${where}`;
-    return this.transactions.run((transaction) => this.select(transaction, sql));
+    return byLog(await this.transactions.run((transaction) => transaction.rows(`${SELECT} ${where}`)));
+  }
+
+  async poll(log: string, deadline: number): Promise<Checkpoint | undefined> {
+    return byLog(await this.transactions.poll(`${SELECT} ${this.where(log)}`, deadline)).get(log);
   }
 
   /** Applies the events after `after` and up to `to` that the stored checkpoint has not passed, and returns it. */
@@ -96,19 +99,21 @@ export class Checkpoints<T> {
       throw new VarveError('FAILED_PRECONDITION', 'a handler must not commit or roll back; it may use savepoints');
     });
     await this.transactions.confirm(receipt);
+    // The application's function may have swallowed the error of a failed commit.
+    if (positionIn(log, identity, (await this.load(log)).get(log)) < position)
+      throw new VarveError('FAILED_PRECONDITION', 'the transaction was rolled back without an error');
     return position;
   }
 
   /** Makes the position negative until the transaction's end, which exposes a handler's commit or rollback. */
   private async lock(transaction: Transaction<T>, log: string, identity: string): Promise<bigint> {
-    const rows = await this.select(
-      transaction,
+    const rows = await transaction.rows(
       `INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)
        VALUES (${this.projection}, ${literal('log', log, 128)}, '${identity}', -1)
        ON CONFLICT (projection, log) DO UPDATE SET log_position = -1 - varve_log_checkpoint.log_position
        RETURNING log, log_identity, log_position`,
     );
-    const row = rows.get(log);
+    const row = byLog(rows).get(log);
     if (!row) throw invalid('query', "must return a statement's rows");
     return positionIn(log, identity, { ...row, position: ~row.position });
   }
@@ -116,11 +121,15 @@ export class Checkpoints<T> {
   private where(log: string): string {
     return `WHERE projection = ${this.projection} AND log = ${literal('log', log, 128)}`;
   }
+}
 
-  private async select(transaction: Transaction<T>, sql: string): Promise<Map<string, Checkpoint>> {
-    const rows = (await transaction.rows(sql)) as [string, string, string][];
-    return new Map(rows.map(([log, identity, position]) => [log, { identity, position: BigInt(position) }]));
-  }
+function byLog(rows: string[][]): Map<string, Checkpoint> {
+  return new Map(
+    (rows as [string, string, string][]).map(([log, identity, position]) => [
+      log,
+      { identity, position: BigInt(position) },
+    ]),
+  );
 }
 
 function literal(field: string, name: unknown, longest: number): string {

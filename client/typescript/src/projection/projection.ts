@@ -1,3 +1,4 @@
+import { isGeneratorObject } from 'node:util/types';
 import { atMostOne, invalid, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
@@ -13,7 +14,7 @@ import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import { isRetriable } from '../transport/failure.js';
 import { LogState } from '../transport/log-state.js';
-import { onAbort, sleep, throwIfAborted } from '../waiting.js';
+import { onAbort, throwIfAborted } from '../waiting.js';
 import { asBuffer, formatUuid } from '../wire.js';
 import { type Checkpoint, Checkpoints, positionIn } from './checkpoints.js';
 import { ALL_LOGS, Health } from './health.js';
@@ -40,7 +41,6 @@ export class Projection<T> {
   /** The logs that may have new events, in the order of their turns. */
   private readonly due = new Set<string>();
   private readonly batchSizes = new Map<string, number>();
-  private readonly polls = new Map<string, Promise<bigint>>();
   private readonly waiters = new Set<() => void>();
   private running = false;
   private warned = false;
@@ -113,7 +113,8 @@ export class Projection<T> {
 
   /**
    * Waits until the events up to a position are applied. A projection of a prefix needs the `log`. If this object is not
-   * running, it polls the checkpoint. After the timeout it is `DEADLINE_EXCEEDED`, with the `cause` if the log is failing here.
+   * running, it polls the checkpoint, and always finishes a poll, so set the driver's timeouts. After the timeout it is
+   * `DEADLINE_EXCEEDED`, with the `cause` if known.
    */
   async waitFor(upTo: bigint, options: CallOptions & { log?: string } = {}): Promise<void> {
     checkShape('options', options, SHAPES.waitFor);
@@ -137,24 +138,21 @@ export class Projection<T> {
     }
   }
 
-  /** Returns 0 if there is no answer in time. Waiters share a poll, so none pile up behind a hung database. */
-  private async poll(log: string, deadline: number, options: CallOptions): Promise<bigint> {
-    const poll = this.polls.get(log) ?? this.loadPosition(log).finally(() => this.polls.delete(log));
-    this.polls.set(log, poll);
-    const over = new AbortController();
-    // A closed client does not end the wait, because the database can still answer.
-    const timeout = sleep(Math.max(0, deadline - clock.now()), [options.signal, over.signal]);
-    try {
-      return (await Promise.race([poll, timeout])) ?? 0n;
-    } finally {
-      over.abort();
-    }
-  }
-
-  private async loadPosition(log: string): Promise<bigint> {
-    const stored = (await this.checkpoints.load(log)).get(log);
+  private async poll(log: string, deadline: number, { signal }: CallOptions): Promise<bigint> {
+    const timedOut = (what: string, cause: unknown) =>
+      new VarveError('DEADLINE_EXCEEDED', `${this.description} cannot ${what}`, { cause });
+    const stored = await this.checkpoints.poll(log, deadline).catch((error: unknown) => {
+      throw error instanceof VarveError || clock.now() < deadline
+        ? error
+        : timedOut('read its checkpoint in time', error);
+    });
     const handle = this.client.log(log);
-    if (stored && !handle.identity) await handle.head().catch(ignoreRetriable);
+    if (stored && !handle.identity)
+      await handle
+        .head({ signal, timeoutMs: Math.max(1, Math.floor(deadline - clock.now())) })
+        .catch((error: unknown) => {
+          throw isRetriable(error) ? timedOut(`ask the cluster whether the log ${log} was replaced`, error) : error;
+        });
     return handle.identity ? positionIn(log, handle.identity, stored) : 0n;
   }
 
@@ -307,7 +305,12 @@ export class Projection<T> {
     const to = events[limit - 1]?.position ?? head;
     if (to <= after) return false;
     const position = await this.checkpoints.advance(name, identity, [after, to], async (transaction, stored) => {
-      for (const event of events) if (event.position > stored) await this.handle(event, transaction.connection(), name);
+      for (const event of events) {
+        if (event.position <= stored) continue;
+        const result = await this.handle(event, transaction.connection(), name);
+        // Calling a generator function runs none of its code.
+        if (isGeneratorObject(result)) throw new TypeError('a handler must not be a generator');
+      }
     });
     this.stored.set(name, { identity, position });
     if (2 * limit < MAX_BATCH) this.batchSizes.set(name, 2 * limit);

@@ -1,5 +1,7 @@
 import { invalid } from '../checks.js';
-import { VarveError } from '../errors.js';
+import { clock } from '../clock.js';
+import type { VarveError } from '../errors.js';
+import { type Database, inTurn, type Turn, waitForEnd, writes } from './turns.js';
 import type { ProjectionOptions } from './types.js';
 
 /** @internal */
@@ -10,8 +12,8 @@ export interface Transaction<T> {
   rows(sql: string): Promise<string[][]>;
 }
 
-/** The open PostgreSQL transactions of this process's projections. SQLite itself rejects a second BEGIN. */
-const open = new Map<string, { owner: { writes: boolean; refusal?: VarveError }; ended: Promise<unknown> }>();
+/** The open PostgreSQL transactions of this process's projections. */
+const open = new Map<string, { owner: { refusal?: VarveError }; turn: Turn }>();
 
 /**
  * Runs a projection's work in the application's transactions, and refuses those that cannot be trusted.
@@ -19,46 +21,56 @@ const open = new Map<string, { owner: { writes: boolean; refusal?: VarveError };
  * @internal
  */
 export class Transactions<T> {
-  /** False for an object that only polls checkpoints, which needs no transaction of its own. */
-  writes = false;
   /** Permanent, because the connection may show uncommitted checkpoints from then on. */
   refusal?: VarveError;
-  private isPostgres?: boolean;
-  private swallowsErrors = false;
-  private last: Promise<unknown> = Promise.resolve();
+  private readonly database: Database;
 
-  constructor(private readonly options: ProjectionOptions<T>) {}
+  constructor(private readonly options: ProjectionOptions<T>) {
+    this.database = { transaction: options.transaction };
+  }
 
   refuse(reason: string): VarveError {
     return (this.refusal = invalid('transaction', reason));
   }
 
-  /** Runs one transaction at a time, because the application may have only one connection. */
-  run<R>(work: (transaction: Transaction<T>) => Promise<R>): Promise<R> {
-    const result: Promise<R> = this.last.then(() =>
+  /** Work with a deadline must only read. */
+  run<R>(work: (transaction: Transaction<T>) => Promise<R>, deadline?: number): Promise<R> {
+    return inTurn(this.database, deadline, (turn) =>
       this.transact(async (transaction) => {
-        await this.claim(transaction, ended);
+        await this.claim(transaction, turn);
         return work(transaction);
       }),
     );
-    const ended = (this.last = result.catch(() => undefined));
-    return result;
+  }
+
+  /** Never abandons its transaction, because the caller may use the same connection next. */
+  poll(sql: string, deadline: number): Promise<string[][]> {
+    return this.run(async (transaction) => {
+      if (!this.database.isPostgres) return transaction.rows(sql);
+      const millis = Math.max(1, Math.ceil(deadline - clock.now()));
+      const before = await select(
+        transaction,
+        `current_setting('lock_timeout'), set_config('lock_timeout', '${millis}', true)`,
+      );
+      const rows = await transaction.rows(sql);
+      // This may be a savepoint in the caller's transaction, which would keep the setting.
+      await select(transaction, `set_config('lock_timeout', '${before}', true)`);
+      return rows;
+    }, deadline);
   }
 
   /** Runs an UPDATE or DELETE, and returns a receipt for `confirm` if a row matched. */
   async write(transaction: Transaction<T>, sql: string): Promise<string[] | undefined> {
-    const ids = this.isPostgres ? 'txid_current() AS top, CAST(xmin AS TEXT) AS own' : '1';
+    const ids = this.database.isPostgres ? 'txid_current() AS top, CAST(xmin AS TEXT) AS own' : '1';
     return (await transaction.rows(`${sql} RETURNING ${ids}`))[0];
   }
 
   /** A write in a savepoint has an id of its own, and its enclosing transaction may still be open. */
   async confirm([top = '', own = '']: string[]): Promise<void> {
-    if (!this.isPostgres || (BigInt.asUintN(32, BigInt(top)) === BigInt(own) && !this.swallowsErrors)) return;
+    if (!this.database.isPostgres || BigInt.asUintN(32, BigInt(top)) === BigInt(own)) return;
     const status = await this.run((transaction) => select(transaction, `txid_status(${top})`));
     if (status === 'in progress')
       throw this.refuse('does not commit: it is only a savepoint, because its connection was already in a transaction');
-    if (status !== 'committed')
-      throw new VarveError('FAILED_PRECONDITION', 'the transaction was rolled back without an error');
   }
 
   /** Trusts only what `work` did, whatever the application's function returns, wraps, repeats or swallows. */
@@ -80,10 +92,7 @@ export class Transactions<T> {
     }
     if (!outcome) throw notAwaited();
     attempt?.abort(notAwaited());
-    return outcome.catch((error: unknown) => {
-      this.swallowsErrors = true;
-      throw error;
-    });
+    return outcome;
   }
 
   private until(ended: AbortSignal, connection: T): Transaction<T> {
@@ -103,24 +112,25 @@ export class Transactions<T> {
   }
 
   /** Refuses a transaction that another projection is in, before anything is written. */
-  private async claim(transaction: Transaction<T>, ended: Promise<unknown>): Promise<void> {
-    this.isPostgres ??= (await select(transaction, 'CAST(1 = 1 AS TEXT)')) === 'true';
-    if (!this.isPostgres) return;
+  private async claim(transaction: Transaction<T>, turn: Turn): Promise<void> {
+    this.database.connection = transaction.connection();
+    this.database.isPostgres ??= (await select(transaction, 'CAST(1 = 1 AS TEXT)')) === 'true';
+    if (!this.database.isPostgres) return;
     // One object can stand for many connections, and the reverse, so only the database can tell.
     const identify = () => select(transaction, "concat(pg_backend_pid(), ' ', now())");
     const key = await identify();
     const other = open.get(key);
     if (!other) {
-      open.set(key, { owner: this, ended });
-      void ended.then(() => open.delete(key));
-    } else if (other.owner !== this && (this.writes || other.owner.writes)) {
+      open.set(key, { owner: this, turn });
+      void turn.ended.then(() => open.delete(key));
+    } else if (other.owner !== this && (writes(turn) || writes(other.turn))) {
       const refusal = this.refuse('shares its connection with another projection; give each its own, or use a pool');
       other.owner.refusal = refusal;
       // Throwing now would roll back the owner's batch halfway.
-      await other.ended;
+      await waitForEnd(other.turn, turn.deadline);
       throw refusal;
     }
-    if (this.writes && (await identify()) !== key)
+    if (writes(turn) && (await identify()) !== key)
       throw this.refuse(
         'does not roll back: its statements commit singly; run them on one connection that is not shared',
       );

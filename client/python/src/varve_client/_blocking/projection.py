@@ -1,25 +1,35 @@
-"""The threads of a blocking projection's transactions."""
+"""Runs a blocking projection's transactions on the thread that calls `run` or `wait_for`."""
 
+import asyncio
+import threading
 from collections.abc import Coroutine
-from concurrent.futures import Future
-from contextvars import copy_context
+from concurrent.futures import Future, wait
 from typing import Any, TypeVar
 
+from .._errors import DeadlineExceededError
 from .._projection.transactions import Executor
-from .bridge import HandlerThreads, on_caller, run_inline
+from .bridge import on_caller, run_inline
 
 T = TypeVar("T")
 
-# Reused, because with Django each new thread would leave a connection open.
-_poll_threads = HandlerThreads()
+_EXIT_GRACE_SECONDS = 5
 
 
 class BlockingExecutor(Executor):
-    async def run(self, work: Coroutine[Any, Any, T], detached: bool) -> T:
-        if not detached:
-            return await on_caller(lambda: run_inline(work))
-        context = copy_context()
-        return await _poll_threads.call(lambda: context.run(run_inline, work))
+    async def run(self, work: Coroutine[Any, Any, T]) -> T:
+        """Gives up at exit, when closing the client would otherwise wait forever for a hung daemon thread."""
+        result = asyncio.create_task(on_caller(lambda: run_inline(work)))
+        try:
+            exiting = False
+            while True:
+                await asyncio.wait([result], timeout=_EXIT_GRACE_SECONDS)
+                if result.done():
+                    return result.result()
+                if exiting:
+                    raise DeadlineExceededError("the process is exiting, and the transaction has not ended")
+                exiting = all(thread.daemon or not thread.is_alive() for thread in threading.enumerate())
+        finally:
+            result.cancel()
 
-    async def wait(self, future: Future[None]) -> None:
-        future.result()
+    async def wait(self, future: Future[None], timeout: float | None) -> None:
+        wait([future], timeout)

@@ -17,6 +17,7 @@ CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
   log_position BIGINT       NOT NULL,
   PRIMARY KEY (projection, log)
 )"""
+_SELECT = "SELECT log, log_identity, log_position FROM varve_log_checkpoint"
 
 
 class Checkpoint(NamedTuple):
@@ -50,7 +51,6 @@ class Checkpoints:
         """Without a real transaction, a failure would apply events twice or not at all."""
         probe = f"_{uuid4()}"
         transactions = self._transactions
-        transactions.writes = True
 
         async def roll_back(connection: Any) -> None:
             await self._lock(connection, probe, uuid4())
@@ -68,11 +68,13 @@ class Checkpoints:
             transactions.refuse("does not commit")
         await transactions.confirm(receipt)
 
-    async def load(self, only: str | None = None, detached: bool = False) -> dict[str, Checkpoint]:
+    async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
         where = self._where(only) if only else f"WHERE projection = {self._projection}"
-        sql = f"SELECT log, log_identity, log_position FROM varve_log_checkpoint {where}"
-        rows = await self._transactions.run(lambda connection: self._transactions.rows(connection, sql), detached)
-        return {log: Checkpoint(UUID(identity), position) for log, identity, position in rows}
+        sql = f"{_SELECT} {where}"
+        return _by_log(await self._transactions.run(lambda connection: self._transactions.rows(connection, sql)))
+
+    async def poll(self, log: str, deadline: float) -> Checkpoint | None:
+        return _by_log(await self._transactions.poll(f"{_SELECT} {self._where(log)}", deadline)).get(log)
 
     async def advance(
         self, log: str, identity: UUID, after: int, to: int, apply: Callable[[Any, int], Awaitable[None]]
@@ -95,6 +97,10 @@ class Checkpoints:
 
         position, receipt = await self._transactions.run(work)
         await self._transactions.confirm(receipt)
+        # The application's context manager may have swallowed the error of a failed commit.
+        committed = (await self.load(log)).get(log)
+        if not committed or committed.require(log, identity) < position:
+            raise FailedPreconditionError("the transaction was rolled back without an exception")
         return position
 
     async def _lock(self, connection: Any, log: str, identity: UUID) -> int:
@@ -110,6 +116,10 @@ class Checkpoints:
 
     def _where(self, log: str) -> str:
         return f"WHERE projection = {self._projection} AND log = {_literal('log', log, 128)}"
+
+
+def _by_log(rows: list[Any]) -> dict[str, Checkpoint]:
+    return {log: Checkpoint(UUID(identity), position) for log, identity, position in rows}
 
 
 def _literal(field: str, name: object, longest: int) -> str:

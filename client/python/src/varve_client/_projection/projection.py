@@ -7,7 +7,14 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._clock import monotonic
-from .._errors import DeadlineExceededError, InvalidArgumentError, LogMovedError, LogNotFoundError
+from .._errors import (
+    DeadlineExceededError,
+    FailedPreconditionError,
+    InvalidArgumentError,
+    LogMovedError,
+    LogNotFoundError,
+    VarveError,
+)
 from .._events import Event
 from .._filters import Filter
 from .._log import AsyncLog
@@ -63,7 +70,6 @@ class AsyncProjection(Worker):
         self._due: dict[str, None] = {}
         self._batch_sizes: dict[str, int] = {}
         self._health = Health(self._description)
-        self._polls: dict[str, asyncio.Task[int]] = {}
         self._waiters: set[Wakeup] = set()
         self._warned = False
 
@@ -84,8 +90,8 @@ class AsyncProjection(Worker):
     async def wait_for(self, position: int, *, log: str | None = None, timeout: float | None = None) -> None:
         """Waits until the events up to a position are applied. A projection of a prefix needs the `log`.
 
-        If this object is not running, it polls the checkpoint, in the blocking client on another thread. Raises
-        `DeadlineExceededError` after the timeout, with the cause if the log is failing here.
+        If this object is not running, it polls the checkpoint in the caller's thread or task, and always finishes a
+        poll, so set the driver's timeouts. Raises `DeadlineExceededError` after the timeout, with the cause if known.
         """
         name = self._log.name if log is None else text("log", log)
         if not self._covers(name):
@@ -108,34 +114,25 @@ class AsyncProjection(Worker):
             self._logs_by_name(name)._state.learn(info.identity.bytes, info.head)
 
     async def _poll(self, log: str, deadline: float) -> int:
-        """Returns 0 if there is no answer in time. Waiters share a poll, so none pile up behind a hung database."""
-
-        def forget(done: asyncio.Task[int]) -> None:
-            del self._polls[log]
-            if not done.cancelled():
-                done.exception()  # All waiters may have left.
-
-        if not (poll := self._polls.get(log)):
-            poll = self._polls[log] = asyncio.create_task(self._load_position(log, detached=True))
-            poll.add_done_callback(forget)
-        await asyncio.wait([poll], timeout=deadline - monotonic())
-        if self._is_running():
-            return self._applied(log)
-        if not poll.done():
-            return 0
-        if "same thread" in str(poll.exception()):
-            # By default, a sqlite3 connection works only on the thread that opened it.
-            return await self._load_position(log, detached=False)
-        return poll.result()
-
-    async def _load_position(self, log: str, detached: bool) -> int:
-        if not (stored := (await self._checkpoints.load(log, detached)).get(log)):
-            return 0
+        try:
+            stored = await self._checkpoints.poll(log, deadline)
+        except VarveError:
+            raise
+        except Exception as error:
+            if monotonic() >= deadline:
+                raise DeadlineExceededError(f"{self._description} cannot read its checkpoint in time") from error
+            # A sqlite3 connection is bound to its thread, which may be about to call `run`.
+            if "same thread" in str(error) and (not self._ended or self._is_running()):
+                return 0
+            raise
         handle = self._logs_by_name(log)
-        if not handle.identity:
-            with contextlib.suppress(*RETRIABLE):
-                await handle.head()
-        return stored.require(log, handle.identity) if handle.identity else 0
+        if stored and not handle.identity:
+            try:
+                await handle.head(timeout=max(0.001, deadline - monotonic()))
+            except RETRIABLE as error:
+                message = f"{self._description} cannot ask the cluster whether the log {log} was replaced"
+                raise DeadlineExceededError(message) from error
+        return stored.require(log, handle.identity) if stored and handle.identity else 0
 
     def _applied(self, log: str) -> int:
         stored, info = self._stored.get(log), self._logs.get(log)
@@ -165,6 +162,9 @@ class AsyncProjection(Worker):
                     waiter.set()
         except Exception as error:
             health.record(ALL_LOGS, error)
+            raise
+        except BaseException:
+            health.record(ALL_LOGS, FailedPreconditionError(f"{self._description} was cancelled or interrupted"))
             raise
         finally:
             watch.cancel()
@@ -215,6 +215,10 @@ class AsyncProjection(Worker):
                 if await self._apply_batch(self._logs[log]):
                     self._due[log] = None
             self._health.succeeded(log)
+        except asyncio.CancelledError:
+            # It may come from a handler, as does sys.exit() in the blocking client.
+            logger.warning("%s has ended: it was cancelled or interrupted in the log %s", self._description, log)
+            raise
         except Exception as error:
             self._transactions.raise_if_refused()
             if log in self._logs:

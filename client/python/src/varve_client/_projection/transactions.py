@@ -4,39 +4,62 @@ import asyncio
 import contextlib
 from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from concurrent.futures import Future
+from contextvars import ContextVar
+from dataclasses import dataclass, field
 from typing import Any, NoReturn, TypeVar
 
+from .._clock import monotonic
 from .._errors import FailedPreconditionError, invalid
-from .._waiting import resolve
+from .._waiting import Wakeup, resolve
+from . import sqlite
 
 T = TypeVar("T")
 
-# The open transactions of this process's projections, with their owners and their ends.
-_open: dict[object, tuple["Transactions", Future[None]]] = {}
+_SQLITE_COMMIT_CHECKS = 10
+_ONLY_A_SAVEPOINT = "does not commit: it is only a savepoint, because its connection was already in a transaction"
+
+
+@dataclass
+class _Use:
+    """One call of the application's transaction function. Only polls have a deadline."""
+
+    owner: "Transactions"
+    deadline: float | None
+    ending: bool = False
+    ended: Future[None] = field(default_factory=Future)
+
+    @property
+    def writes(self) -> bool:
+        return self.deadline is None
+
+    def time_left(self) -> float | None:
+        return None if self.deadline is None else max(0, self.deadline - monotonic())
+
+
+# The open transactions of this process's projections.
+_open: dict[object, _Use] = {}
+_enclosing: ContextVar[_Use | None] = ContextVar("enclosing", default=None)
 
 
 class Executor:
     """Decides where transactions run. This one is for asyncio."""
 
-    async def run(self, work: Coroutine[Any, Any, T], detached: bool) -> T:
-        """The caller of `detached` work must be able to leave before it ends."""
+    async def run(self, work: Coroutine[Any, Any, T]) -> T:
         return await work
 
-    async def wait(self, future: Future[None]) -> None:
-        """Waits inside a transaction."""
-        await asyncio.shield(asyncio.wrap_future(future))
+    async def wait(self, future: Future[None], timeout: float | None) -> None:
+        """Waits inside a transaction. A timeout is no error."""
+        await asyncio.wait([asyncio.wrap_future(future)], timeout=timeout)
 
 
 class Transactions:
-    """Runs one transaction at a time, because the application may have only one connection."""
-
     def __init__(self, begin: Callable[[], Any], query: Callable[[Any, str], Any] | None, executor: Executor) -> None:
         if not callable(begin):
             raise invalid("transaction", "must be a function that returns a context manager, such as pool.connection")
-        #: False for an object that only polls checkpoints, which needs no transaction of its own.
-        self.writes = False
         self._begin, self._query, self._executor = begin, query or _query_cursor, executor
-        self._lock = asyncio.Lock()
+        self._polls = 0
+        self._poll_ended = Wakeup()
+        self._sqlite_left_open = False
         self._is_postgres: bool | None = None
         self._refusal: str | None = None
 
@@ -49,10 +72,33 @@ class Transactions:
         if self._refusal:
             self.refuse(self._refusal)
 
-    async def run(self, work: Callable[[Any], Awaitable[T]], detached: bool = False) -> T:
-        async with self._lock:
-            self.raise_if_refused()
-            return await self._executor.run(self._transact(work), detached)
+    async def run(self, work: Callable[[Any], Awaitable[T]]) -> T:
+        """Waits for polls that began before the projection ran, because there may be only one connection."""
+        while self._polls:
+            await self._poll_ended.wait(1)
+        return await self._executor.run(self._transact(work, _Use(self, None)))
+
+    async def poll(self, sql: str, deadline: float) -> list[Any]:
+        """Never abandons or cancels its transaction, because the caller may use the same connection next."""
+
+        async def work(connection: Any) -> list[Any]:
+            if not self._is_postgres:
+                return await self.rows(connection, sql)
+            millis = int(max(0, deadline - monotonic()) * 1000) + 1
+            [(before, _)] = await self.rows(
+                connection, f"SELECT current_setting('lock_timeout'), set_config('lock_timeout', '{millis}', true)"
+            )
+            rows = await self.rows(connection, sql)
+            # This may be a savepoint in the caller's transaction, which would keep the setting.
+            await self.rows(connection, f"SELECT set_config('lock_timeout', '{before}', true)")
+            return rows
+
+        self._polls += 1
+        try:
+            return await self._executor.run(self._transact(work, _Use(self, deadline)))
+        finally:
+            self._polls -= 1
+            self._poll_ended.set()
 
     async def rows(self, connection: Any, sql: str) -> list[Any]:
         rows = await resolve(self._query(connection, sql))
@@ -60,52 +106,74 @@ class Transactions:
 
     async def write(self, connection: Any, sql: str) -> list[Any]:
         """Runs an UPDATE or DELETE, and returns a receipt for `confirm`, which is empty if no row matched."""
-        ids = "txid_current() AS top, CAST(xmin AS TEXT) AS own" if self._is_postgres else "0 AS top, 0 AS own"
+        ids = "txid_current() AS top, CAST(xmin AS TEXT) AS own" if self._is_postgres else "1"
         return await self.rows(connection, f"{sql} RETURNING {ids}")
 
     async def confirm(self, receipt: list[Any]) -> None:
         """A write in a savepoint has an id of its own, and its enclosing transaction may still be open."""
+        if not self._is_postgres:
+            return await self._confirm_sqlite()
         [(top, own)] = receipt
         if int(top) % 2**32 == int(own):
             return
         [(status,)] = await self.run(lambda connection: self.rows(connection, f"SELECT txid_status({top})"))
         if status == "in progress":
-            self.refuse("does not commit: it is only a savepoint, because its connection was already in a transaction")
-        if status != "committed":
-            raise FailedPreconditionError("the transaction was rolled back without an exception")
+            self.refuse(_ONLY_A_SAVEPOINT)
 
-    async def _transact(self, work: Callable[[Any], Awaitable[T]]) -> T:
+    async def _confirm_sqlite(self) -> None:
+        """Checks repeatedly, because a pool may have handed the connection to another thread."""
+        for _ in range(_SQLITE_COMMIT_CHECKS):
+            if not self._sqlite_left_open:
+                return
+            await self.run(lambda connection: self.rows(connection, "SELECT 1"))
+        self.refuse(_ONLY_A_SAVEPOINT)
+
+    async def _transact(self, work: Callable[[Any], Awaitable[T]], use: _Use) -> T:
+        def check_ended(driver: object) -> None:
+            self._sqlite_left_open = sqlite.in_transaction(driver)
+
+        self.raise_if_refused()
         # Awaiting something that is also a context manager, such as asyncpg's `acquire()`, would skip its release.
         if not hasattr(context := self._begin(), "__aenter__"):
             context = await resolve(context)
         with contextlib.ExitStack() as after_end:
             async with contextlib.AsyncExitStack() as stack:
-                if hasattr(context, "__aenter__"):
+                if is_async := hasattr(context, "__aenter__"):
                     connection = await stack.enter_async_context(context)
                 else:
                     connection = stack.enter_context(context)
-                await self._claim(connection, stack, after_end)
-                return await work(connection)
+                await self._claim(connection, use, after_end)
+                # A busy async pool hands the connection on before this task resumes.
+                if not self._is_postgres and not is_async:
+                    after_end.callback(check_ended, await sqlite.driver_connection(connection))
+                after_end.callback(_enclosing.set, _enclosing.get())
+                _enclosing.set(use)
+                try:
+                    return await work(connection)
+                finally:
+                    use.ending = True
         raise FailedPreconditionError("the transaction's context manager has suppressed an exception")
 
-    async def _claim(
-        self, connection: Any, before_end: contextlib.AsyncExitStack, after_end: contextlib.ExitStack
-    ) -> None:
+    async def _claim(self, connection: Any, use: _Use, after_end: contextlib.ExitStack) -> None:
         """Refuses a transaction that another projection is in, before anything is written."""
         if (key := await self._identify(connection)) is None:
             return
-        owner, ended = _open.setdefault(key, (self, Future()))
-        if owner is self:
-            after_end.callback(ended.set_result, None)
-            # SQLite's key is the connection, which a pool may hand on as soon as the transaction ends.
-            (after_end if self._is_postgres else before_end).callback(_open.pop, key)
-        elif self.writes or owner.writes:
-            reason = "shares its connection with another projection; give each its own, or use a pool"
-            self._refusal = owner._refusal = reason
-            # Raising now would roll back the owner's batch halfway.
-            await self._executor.wait(ended)
-            self.refuse(reason)
-        if self.writes and await self._identify(connection) != key:
+        while (other := _open.setdefault(key, use)) is not use:
+            # A poll may overlap another, or be part of a handler.
+            if not use.writes and (not other.writes or other is _enclosing.get()):
+                return
+            # SQLite's key is the connection, which a pool may hand on while its last user is still returning.
+            if self._is_postgres or not other.ending:
+                reason = "shares its connection with another projection; give each its own, or use a pool"
+                self._refusal = other.owner._refusal = reason
+            # Raising now would roll back the other's batch halfway.
+            await self._executor.wait(other.ended, use.time_left())
+            self.raise_if_refused()
+            if not other.ended.done():
+                raise TimeoutError("another projection is using the connection")
+        after_end.callback(use.ended.set_result, None)
+        after_end.callback(_open.pop, key)
+        if use.writes and await self._identify(connection) != key:
             self.refuse(
                 "does not roll back: its statements commit singly; is the connection in autocommit mode, or shared?"
             )
@@ -116,7 +184,8 @@ class Transactions:
             self._is_postgres = await self.rows(connection, "SELECT CAST(1 = 1 AS TEXT)") == [["true"]]
         if self._is_postgres:
             return (await self.rows(connection, "SELECT concat(pg_backend_pid(), ' ', now())"))[0][0]
-        return id(connection) if hasattr(connection, "total_changes") else None
+        driver = await sqlite.driver_connection(connection)
+        return None if driver is None else id(driver)
 
 
 async def _query_cursor(connection: Any, sql: str) -> Any:
