@@ -11,7 +11,7 @@ import uuid
 
 import pytest
 
-from varve_client import Client
+from varve_client import Client, NewEvent
 from varve_client._blocking.bridge import run
 from varve_client._protocol import pb, rpc
 
@@ -47,6 +47,11 @@ def client(settings):
     with Client(**settings) as client:
         client.logs.create(client.name)
         yield client
+
+
+@pytest.fixture
+def stored(client):
+    return lambda data: next(client.read(from_position=client.append(NewEvent("a", "T", data)).last_position, limit=1))
 
 
 @pytest.fixture

@@ -1,11 +1,11 @@
 """Typed payloads are written as Java reads them, and decoded without silent loss."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field, make_dataclass
 from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from enum import Enum
-from typing import Literal, NewType
-from uuid import UUID
+from typing import Annotated, Any, Final, Literal, NamedTuple, NewType
+from uuid import UUID, uuid4
 
 import pydantic
 import pytest
@@ -26,14 +26,13 @@ class Line:
     count: int = 1
 
 
+class Rate(Enum):
+    LOW = 0.1
+
+
 class Paid(pydantic.BaseModel):
     net_amount: Decimal = pydantic.Field(alias="netAmount")
     at: datetime
-
-
-@pytest.fixture
-def stored(client):
-    return lambda data: next(client.read(from_position=client.append(NewEvent("a", "T", data)).last_position, limit=1))
 
 
 @pytest.mark.parametrize(
@@ -46,6 +45,9 @@ def stored(client):
         ((NOON.date(), NOON.time(), 0.1), tuple[date, time, float], '["2024-03-01","12:00:00",0.1]'),
         ([NOON.replace(tzinfo=None)], list[datetime], '["2024-03-01T12:00:00"]'),
         ([{"é", "b", "a"}], list[set[NewType("Name", str)]], '[["a","b","é"]]'),
+        ({Rate.LOW: {True: Method.CARD}}, dict[Rate, dict[bool, Literal[Method.CARD]]], '{"0.1":{"true":"CARD"}}'),
+        ([NOON.date(), NOON], list[date | datetime], '["2024-03-01","2024-03-01T12:00:00Z"]'),
+        ([], Annotated[list[int] | list[str], "note"], "[]"),
         (["all", 2**63], list[Literal["all"] | int], '["all",9223372036854775808]'),
     ],
 )
@@ -71,6 +73,7 @@ def test_fractions_are_floats_unless_exact(stored):
     ("data", "expected"),
     [
         ("", Line(None)),
+        ('{"id":1}', make_dataclass("Noted", [("id", Final[int]), ("note", Any)])(1, None)),
         ('{"unit_price":"1.10","added":1}', Line(Decimal("1.10"))),
         ('"2024-03-01T12:00:00.123456789Z"', NOON.replace(microsecond=123456)),
         ('"2024-03-01T13:00:00.5+01:00[Europe/Zurich]"', NOON.replace(microsecond=500000)),
@@ -106,3 +109,19 @@ def test_erased_event_is_not_decoded_as_an_empty_one(client, stored):
 
     with pytest.raises(EventsGoneError):
         next(client.read(limit=1)).decode(Line)
+
+
+def test_unsupported_type_is_named(stored):
+    class Point(NamedTuple):
+        x: int
+
+    with pytest.raises(TypeError, match=r"data\[0\]: cannot decode into .*Point"):
+        stored([Point(1)]).decode(list[Point])
+
+
+def test_field_without_init_gets_its_stored_value(stored):
+    @dataclass(frozen=True)
+    class Opened:
+        id: UUID = field(init=False, default_factory=uuid4)
+
+    assert stored(opened := Opened()).decode(Opened) == opened

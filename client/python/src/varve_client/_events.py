@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timedelta
 from decimal import Decimal
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias, TypeVar, overload
 
 from ._collections import collection, tags_or_prefixes
 from ._errors import EventsGoneError, invalid
@@ -155,14 +155,19 @@ class Event:
             raise EventsGoneError(f"the event at position {self.position} is erased")
         return json.loads(self.data, parse_float=Decimal if exact else None)
 
-    def decode(self, into: builtins.type[T]) -> T:
+    @overload
+    def decode(self, into: builtins.type[T]) -> T: ...
+
+    @overload
+    def decode(self, into: object) -> Any: ...
+
+    def decode(self, into: object) -> Any:
         """Converts the payload to a dataclass, a pydantic model, or a type such as `list[Decimal]`.
 
         An empty payload counts as `{}`. Raises as `json` does, `ValueError` if the payload does not fit the type, and
         `TypeError` if the type is not supported.
         """
-        decoded: T = convert(self.json(exact=True) if self.data or self.is_erased else {}, into, "data")
-        return decoded
+        return convert(self.json(exact=True) if self.data or self.is_erased else {}, into, "data")
 
     @property
     def is_erased(self) -> bool:

@@ -1,17 +1,19 @@
 """Converts parsed JSON, whose fractions are Decimals, to a given type."""
 
 import contextlib
+import json
 import re
 from collections.abc import Collection, Mapping, Sequence, Set
 from dataclasses import MISSING, fields, is_dataclass
-from datetime import date, time
+from datetime import date, datetime, time
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
 from types import NoneType, UnionType
-from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Final, Literal, Union, get_args, get_origin, get_type_hints
 from uuid import UUID
 
+from .ignored_fields import normalize, require_none_ignored
 from .models import is_model, load_model
 
 _ARRAYS = {list: list, tuple: tuple, set: set, frozenset: frozenset, Sequence: list, Collection: list, Set: set}
@@ -25,12 +27,14 @@ def convert(value: Any, kind: Any, path: str) -> Any:
         return value
     if hasattr(kind, "__supertype__"):  # NewType
         return convert(value, kind.__supertype__, path)
+    if hasattr(kind, "__value__"):  # The alias of a type statement
+        return convert(value, kind.__value__, path)
+    if origin in (Annotated, Final) and arguments:
+        return convert(value, arguments[0], path)
     if origin in (Union, UnionType):
         return _to_union(value, arguments, path)
     if origin is Literal:
-        if value not in arguments:
-            raise ValueError(f"{path}: must be one of {arguments}")
-        return arguments[arguments.index(value)]
+        return _to_literal(value, arguments, path)
     if origin is tuple and arguments and arguments[-1] is not ...:
         if len(_expect(value, path, list)) != len(arguments):
             raise ValueError(f"{path}: must have {len(arguments)} items, but has {len(value)}")
@@ -43,9 +47,13 @@ def convert(value: Any, kind: Any, path: str) -> Any:
         return {_to_key(key, keys, f"a key of {path}"): convert(item, of, f"{path}[*]") for key, item in members}
     if arguments or not isinstance(kind, type):
         raise TypeError(f"{path}: cannot decode into {kind}")
+    if is_model(kind):
+        model = load_model(kind, value)
+        require_none_ignored(model, value, path)
+        return model
     if is_dataclass(kind):
         return _to_dataclass(_expect(value, path, dict), kind, path)
-    return load_model(kind, value) if is_model(kind) else _to_scalar(value, kind, path)
+    return _to_scalar(value, kind, path)
 
 
 def _expect(value: Any, path: str, *kinds: type) -> Any:
@@ -64,10 +72,13 @@ def _to_scalar(value: Any, kind: Any, path: str) -> Any:
             return Decimal(_expect(value, path, Decimal, int, str))
         if kind is UUID:
             return UUID(_expect(value, path, str))
+        if issubclass(kind, datetime) and len(_expect(value, path, str)) <= len("2000-01-01"):
+            raise ValueError("a date has no time")
         if issubclass(kind, (date, time)):
             return kind.fromisoformat(_to_python_iso(_expect(value, path, str)))
         if issubclass(kind, Enum):
-            return kind(value)
+            has_floats = isinstance(value, Decimal) and any(isinstance(member.value, float) for member in kind)
+            return kind(float(value) if has_floats else value)
     except (ValueError, ArithmeticError):
         # The cause quotes the value, which must not outlive its erasure in an error message.
         raise ValueError(f"{path}: is not a valid {kind.__name__}") from None
@@ -80,10 +91,22 @@ def _to_python_iso(text: str) -> str:
     return re.sub(r"\.\d+", lambda fraction: fraction[0].ljust(7, "0")[:7], text)
 
 
+def _to_literal(value: Any, options: tuple[Any, ...], path: str) -> Any:
+    for option in options:
+        with contextlib.suppress(ValueError):
+            if _to_scalar(value, type(option), path) == option:
+                return option
+    raise ValueError(f"{path}: must be one of {options}")
+
+
 def _to_key(key: str, kind: Any, path: str) -> Any:
-    if isinstance(kind, type) and issubclass(kind, int) and re.fullmatch("-?[0-9]+", key):
-        return convert(int(key), kind, path)
-    return convert(key, kind, path)
+    try:
+        return convert(key, kind, path)
+    except ValueError:
+        # JSON quotes a key that is a number, a boolean or null.
+        with contextlib.suppress(ValueError):
+            return convert(json.loads(key, parse_float=Decimal), kind, path)
+        raise
 
 
 def _to_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
@@ -95,7 +118,8 @@ def _to_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
     matches = []
     for kind in others:
         with contextlib.suppress(ValueError):
-            matches.append(convert(value, kind, path))
+            if (match := convert(value, kind, path)) not in matches:
+                matches.append(match)
     if len(matches) != 1:
         raise ValueError(f"{path}: must fit exactly one type of its union, but fits {len(matches)}")
     return matches[0]
@@ -103,20 +127,21 @@ def _to_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
 
 def _to_dataclass(members: dict[str, Any], kind: Any, path: str) -> Any:
     hints, arguments = _type_hints(kind), {}
-    unknown = {_normalize(name): name for name in members if name not in hints}
-    for field in (one for one in fields(kind) if one.init):
+    unknown = {normalize(name): name for name in members if name not in hints}
+    for field in fields(kind):
         name, where = field.name, f"{path}.{field.name}"
         if name in members:
             arguments[name] = convert(members[name], hints[name], where)
-        elif spelling := unknown.get(_normalize(name)):
+        elif spelling := unknown.get(normalize(name)):
             raise ValueError(f"{where}: is spelled {spelling} in the payload")
-        elif field.default is MISSING and field.default_factory is MISSING:
+        elif field.init and field.default is MISSING and field.default_factory is MISSING:
             # Java omits nulls.
-            if NoneType not in get_args(hints[name]):
+            if hints[name] not in (Any, object) and NoneType not in get_args(hints[name]):
                 raise ValueError(f"{where}: is missing")
             arguments[name] = None
-    return kind(**arguments)
-
-
-def _normalize(name: str) -> str:
-    return name.replace("_", "").replace("-", "").lower()
+    assigned = {one.name: arguments.pop(one.name) for one in fields(kind) if not one.init and one.name in arguments}
+    decoded = kind(**arguments)
+    for name, value in assigned.items():
+        if getattr(decoded, name, MISSING) != value:
+            object.__setattr__(decoded, name, value)  # The class may be frozen.
+    return decoded

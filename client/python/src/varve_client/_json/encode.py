@@ -10,7 +10,7 @@ from typing import Any, ClassVar, Protocol, TypeAlias
 from uuid import UUID
 
 from .._errors import invalid
-from .models import Model, dump_model, is_model
+from .models import Model, Unordered, dump_model, is_model
 
 
 class _Dataclass(Protocol):
@@ -58,15 +58,15 @@ def _write(value: Any) -> str:
         return _write(value.value)
     if isinstance(value, Mapping):
         return "{" + ",".join(f"{_write_key(key)}:{_write(item)}" for key, item in value.items()) + "}"
-    if isinstance(value, (list, tuple)):
-        return "[" + ",".join(map(_write, value)) + "]"
-    if isinstance(value, (set, frozenset)):
+    if isinstance(value, (set, frozenset, Unordered)):
         # A set's order differs between processes.
         return "[" + ",".join(sorted(map(_write, value))) + "]"
-    if is_dataclass(type(value)):
-        return _write({field.name: getattr(value, field.name) for field in fields(value)})
+    if isinstance(value, (list, tuple)):
+        return "[" + ",".join(map(_write, value)) + "]"
     if is_model(type(value)):
         return _write(dump_model(value))
+    if is_dataclass(type(value)):
+        return _write({field.name: getattr(value, field.name) for field in fields(value)})
     raise TypeError(f"{type(value).__name__} has no JSON form; convert it first")
 
 

@@ -1,5 +1,12 @@
 """Supports the models of pydantic 1 and 2 without importing it."""
 
+import contextlib
+import math
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import asdict, is_dataclass
+from decimal import Decimal
+from functools import partial
 from typing import Any, Protocol
 
 
@@ -8,17 +15,88 @@ class Model(Protocol):
     def parse_obj(cls, obj: Any) -> Any: ...
 
 
+class Unordered(list[object]):
+    """The items of a set, whose JSON forms need not be hashable."""
+
+
 def is_model(kind: type) -> bool:
-    return hasattr(kind, "model_validate") or hasattr(kind, "parse_obj")
+    """Includes the dataclasses of pydantic 2."""
+    return hasattr(kind, "model_validate") or hasattr(kind, "parse_obj") or "__pydantic_validator__" in vars(kind)
 
 
 def dump_model(model: Any) -> object:
-    # Pydantic's own JSON has a Decimal as a string (2) or as a rounded float (1).
+    """Returns the model's JSON form, except for the values that pydantic would not write faithfully."""
     if hasattr(model, "model_dump"):
-        return model.model_dump(by_alias=True, round_trip=True)
-    return model.dict(by_alias=True)
+        dump = model.model_dump
+    elif hasattr(model, "__pydantic_serializer__"):
+        dump = partial(model.__pydantic_serializer__.to_python, model)
+    else:
+        members = model.dict(by_alias=True)
+        return _apply_encoders(members.get("__root__", members), model.__config__.json_encoders)
+    return _restore(dump(mode="json", by_alias=True, round_trip=True), dump(by_alias=True, round_trip=True))
+
+
+def _apply_encoders(value: Any, encoders: dict[type, Callable[[Any], object]]) -> object:
+    """As pydantic 1 does in `json()`, which would round a Decimal."""
+    if not encoders or isinstance(value, (str, int, float)):
+        return value
+    if isinstance(value, dict):
+        return {key: _apply_encoders(item, encoders) for key, item in value.items()}
+    if isinstance(value, (list, tuple, set, frozenset)):
+        items = [_apply_encoders(item, encoders) for item in value]
+        return items if isinstance(value, (list, tuple)) else Unordered(items)
+    for base in type(value).__mro__:
+        if base in encoders:
+            return encoders[base](value)
+    if is_dataclass(type(value)):
+        return _apply_encoders(asdict(value), encoders)
+    return value
+
+
+def _restore(dumped: Any, original: Any) -> object:
+    """Puts back Decimals, which pydantic 2 quotes, and the values that it loses, so that the encoder refuses them."""
+    if isinstance(dumped, dict) and isinstance(original, dict):
+        # A key that is not a str has changed, but has kept its place.
+        originals = dict(zip(dumped, original.values(), strict=False)) | original
+        return {key: _restore(item, originals.get(key)) for key, item in dumped.items()}
+    if isinstance(dumped, list) and isinstance(original, (set, frozenset)):
+        originals = {str(item): item for item in original}
+        return Unordered(_restore(item, originals.get(str(item))) for item in dumped)
+    if isinstance(dumped, list) and isinstance(original, Sequence) and len(dumped) == len(original):
+        return list(map(_restore, dumped, original))
+    quoted = isinstance(original, Decimal) and dumped == str(original)
+    masked = hasattr(original, "get_secret_value") and dumped == "**********"
+    nulled = isinstance(original, float) and not math.isfinite(original) and dumped is None
+    return original if quoted or masked or nulled or isinstance(original, Iterator) else dumped
 
 
 def load_model(kind: Any, value: object) -> object:
-    # A strict model would reject the strings that JSON has for UUIDs and times.
-    return kind.model_validate(value, strict=False) if hasattr(kind, "model_validate") else kind.parse_obj(value)
+    if not hasattr(kind, "__pydantic_validator__"):
+        return kind.parse_obj(value)
+    validate = getattr(kind, "model_validate", None) or kind.__pydantic_validator__.validate_python
+    try:
+        # A strict model would reject the strings that JSON has for UUIDs and times.
+        return validate(value, strict=False)
+    except ValueError as failure:
+        errors = defaultdict(list)
+        for error in failure.errors() if hasattr(failure, "errors") else ():
+            errors[id(error["input"])].append(error)
+        with contextlib.suppress(ValueError):
+            return validate(_adapt(value, errors), strict=False)
+        raise
+
+
+def _adapt(value: Any, errors: dict[int, list[Any]]) -> object:
+    """Converts what pydantic 2 has rejected only for its form: fractions, and Java's omitted nulls and zone ids."""
+    own = errors.get(id(value), [])
+    reasons = {error["type"] for error in own}
+    if isinstance(value, dict):
+        omitted = dict.fromkeys(error["loc"][-1] for error in own if error["type"] == "missing")
+        return omitted | {key: _adapt(item, errors) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_adapt(item, errors) for item in value]
+    if isinstance(value, Decimal) and reasons & {"enum", "literal_error", "invalid-json-value"}:
+        return float(value)
+    if isinstance(value, str) and reasons & {"datetime_parsing", "datetime_from_date_parsing"}:
+        return value.partition("[")[0]
+    return value
