@@ -1,10 +1,11 @@
-"""One append's deadline must not end the stream for the others. Needs no cluster."""
+"""An append's deadline covers all its attempts, and must not end the stream for the others. Needs no cluster."""
 
 import asyncio
 from types import SimpleNamespace
 
 import pytest
 
+from varve_client import AsyncClient, DeadlineExceededError, NewEvent, ScopeTooWideError, _log_base
 from varve_client._append import appender, stream
 from varve_client._append.leader_search import Found
 from varve_client._protocol import pb
@@ -66,3 +67,19 @@ def test_retries_get_until_the_last_deadline_but_at_most_ten_seconds(node, timeo
     asyncio.run(main())
 
     assert node.timeouts[len(timeouts) :] == resent_millis
+
+
+def test_narrowing_scopes_does_not_restart_the_timeout(monkeypatch):
+    timeouts = []
+
+    async def reject(self, append, timeout):
+        timeouts.append(timeout)
+        raise ScopeTooWideError("too wide")
+
+    monkeypatch.setattr(appender.Appender, "append", reject)
+    monkeypatch.setattr(_log_base.LogBase, "_narrow_scopes", lambda *_: asyncio.sleep(0))
+    monkeypatch.setattr(_log_base, "monotonic", lambda: 40 * len(timeouts))
+
+    with pytest.raises(DeadlineExceededError):
+        asyncio.run(AsyncClient("node:1").append(NewEvent("a", "T"), timeout=60))
+    assert timeouts == [60, 20]

@@ -142,3 +142,22 @@ def test_appends_and_erasures_reject_misleading_collections(client, form):
             call()
         assert raised.value.field.endswith(field)
     assert [event.type for event in client.read()] == ["T"]
+
+
+def test_lazy_arguments_may_call_the_client(client):
+    def copy(event, context):
+        context.append(NewEvent("b", "Copied") for _ in client.read("a"))
+
+    client.append(EVENT)
+    group = client.group("copies")
+    group.create(filter=Filter(types=["T"]), attempts=1)
+    group.consumer(copy, until_idle=True).run()
+
+    assert client.erase(positions=(event.position for event in client.read("b")), reason="asked").events == 1
+
+
+@pytest.mark.parametrize("form", [handlers, flags(True)])
+@pytest.mark.parametrize("name", ["tags", "source_prefixes"])
+def test_erasure_rejects_any_mapping_of_names(client, name, form):
+    with pytest.raises(InvalidArgumentError, match="values would be ignored"):
+        client.erase(filter=Filter(**{name: form(["customer"])}), reason="asked")

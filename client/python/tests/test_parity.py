@@ -23,3 +23,8 @@ def test_errors_keep_their_fields_between_processes(client):
     copy = pickle.loads(pickle.dumps(raised.value))
 
     assert (str(copy), copy.failed) == ("a is at version 0, not 3", raised.value.failed)
+
+
+@pytest.mark.parametrize("name", ["AppendId", "ExpectedVersion", "FailedCondition", "Scope", "SourceExists"])
+def test_pickles_of_earlier_releases_find_their_classes(name):
+    assert pickle.loads(f"cvarve_client._append.types\n{name}\n.".encode()) is getattr(varve_client, name)

@@ -1,11 +1,13 @@
 """However a process starts or ends, calls keep their timeouts, and no accepted append is dropped silently."""
 
+import gc
 import socket
+from concurrent.futures import wait
 
 import pytest
-from conftest import TIMEOUT
+from conftest import TIMEOUT, eventually
 
-from varve_client import Client, ClientClosedError, NewEvent, OverloadedError
+from varve_client import Client, ClientClosedError, ConflictError, NewEvent, OverloadedError
 
 
 @pytest.fixture
@@ -67,6 +69,59 @@ def test_multiprocessing_child_waits_for_submitted_appends(client, program, work
 
     assert process.communicate(timeout=TIMEOUT) == ("", "")
     assert client.head() == stored
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        "child = billiard.Process(target=work); child.start(); child.join()",
+        # As in Celery, the pool has an exit callback of its own.
+        "pool = billiard.pool.Pool(1, on_process_exit=stop); pool.apply(work, (1,)); pool.close(); pool.join()",
+        "atexit.register(work)",
+    ],
+)
+def test_submitted_appends_survive_where_atexit_does_not_close_the_client(client, program, start):
+    process = program(f"""
+        import atexit, billiard.pool
+
+        def work(count=50):
+            client = Client(**settings)
+            for _ in range(count):
+                client.submit(NewEvent("a", "T"))
+
+        def stop(pid, code):
+            work(49)
+            time.sleep = lambda seconds: None  # The worker's last pause would hide a loss.
+
+        {start}
+    """)
+
+    errors = process.communicate(timeout=TIMEOUT)[1]
+    # Python 3.12 and later may refuse the client's thread at exit.
+    assert client.head() == 50 or "can't create new thread" in errors, errors
+
+
+def test_only_unchecked_failures_are_logged(client, caplog):
+    checked, kept, dropped = (client.submit(NewEvent(source, "T"), expected_version=1) for source in "abc")
+    wait([kept, dropped])
+    with pytest.raises(ConflictError):
+        checked.result()
+
+    del dropped
+    eventually(lambda: (gc.collect(), caplog.messages)[1])
+    client.close()
+
+    first, second = caplog.messages
+    assert "c is at version 0" in first and "b is at version 0" in second and second.startswith("1 ")
+
+
+def test_read_in_a_callback_is_refused(program, silent_node):
+    process = program(f"""
+        client = Client("{silent_node}", timeout=2)
+        client.submit(NewEvent("a", "T")).add_done_callback(lambda _: list(client.read()))
+    """)
+
+    assert "would deadlock" in process.communicate(timeout=TIMEOUT)[1]
 
 
 def test_appends_that_fail_at_exit_are_logged(program, silent_node):

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from conftest import TIMEOUT, eventually
 
-from varve_client import AsyncClient, Client, ClientClosedError, LogNotFoundError, NewEvent
+from varve_client import AsyncClient, Client, ClientClosedError, FailedPreconditionError, LogNotFoundError, NewEvent
 
 EVENT = NewEvent("a", "T")
 
@@ -110,7 +110,8 @@ def test_subscription_resumes_after_its_connection_goes_silent(client, settings)
 def test_read_reports_the_head_at_which_it_was_served(client, source):
     client.append([NewEvent("a", "T"), NewEvent("b", "T")])
     events = client.read(source)
-    assert events.head is None
+    with pytest.raises(FailedPreconditionError):
+        _ = events.head
 
     list(events)
     client.append(NewEvent(source, "T"))

@@ -8,7 +8,7 @@ from typing import Any, Literal
 from ._collections import collection
 from ._errors import FailedPreconditionError, invalid
 from ._events import ERASED, NOTICE, Event, from_new_event
-from ._filters import Filter, require_no_none, to_filter
+from ._filters import Filter, require_unambiguous, to_filter
 from ._log_base import LogBase
 from ._protocol import pb, rpc
 from ._values import at_most_one, integer, non_empty
@@ -49,10 +49,7 @@ async def erase(
 ) -> ErasureReport:
     at_most_one(source=source, prefix=prefix, filter=filter, positions=positions)
     erasure = _Erasure(log, template, timeout)
-    if isinstance(positions, Mapping) and any(type(value) is int for value in positions.values()):
-        raise invalid("positions", "is a mapping, whose keys or values could be meant; pass its keys() or values()")
-    given = [] if positions is None else collection("positions", positions, "int")
-    listed = sorted({integer("positions", position, 1) for position in given})
+    listed = [] if positions is None else copy_positions(positions)
     scan: Callable[[], Awaitable[None]]
     if source is not None:
         scan = partial(erasure.scan_with_timers, erasure.scan_source, non_empty("source", source))
@@ -60,7 +57,7 @@ async def erase(
         scan = partial(erasure.scan_with_timers, erasure.scan_prefix, non_empty("prefix", prefix))
     elif filter is not None:
         to_filter(filter)
-        require_no_none(filter)
+        require_unambiguous(filter)
         scan = partial(erasure.scan_filter, filter)
     elif positions is not None:
         scan = partial(erasure.scan_positions, listed)
@@ -76,6 +73,12 @@ async def erase(
     raise FailedPreconditionError(
         f"{erasure.report().events} events are erased, but more keep being appended: stop their writer, and erase again"
     )
+
+
+def copy_positions(positions: Iterable[int]) -> list[int]:
+    if isinstance(positions, Mapping) and any(type(value) is int for value in positions.values()):
+        raise invalid("positions", "is a mapping, whose keys or values could be meant; pass its keys() or values()")
+    return sorted({integer("positions", position, 1) for position in collection("positions", positions, "int")})
 
 
 def _has_system_records(source: str) -> bool:

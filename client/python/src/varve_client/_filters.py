@@ -1,6 +1,6 @@
 """Filters, which select events by their labels."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, fields
 from functools import partial
 from typing import Any
@@ -43,6 +43,8 @@ class Filter:
     def __new__(cls, **given: object) -> "Filter":
         filter = super().__new__(cls)
         object.__setattr__(filter, "_given_none", [name for name, value in given.items() if value is None])
+        mappings = [name for name in ("tags", "source_prefixes") if isinstance(given.get(name), Mapping)]
+        object.__setattr__(filter, "_given_mappings", mappings)
         return filter
 
     def __post_init__(self) -> None:
@@ -78,11 +80,13 @@ def _labels(filter: Filter) -> dict[str, Any]:
     return {name: value for name in ("types", "tags", *_LABELS) if (value := getattr(filter, name)) is not None}
 
 
-def require_no_none(filter: Filter) -> None:
-    """For erasures: a variable that happens to be None must not select everyone's events."""
+def require_unambiguous(filter: Filter) -> None:
+    """For erasures: neither a variable that happens to be None nor an ignored value may select everyone's events."""
     for one in (filter, *(filter.any_of or ())):
         for name in vars(one)["_given_none"]:
             raise invalid(f"filter.{name}", "is None, which would match any event; leave it out if you mean that")
+        for name in vars(one)["_given_mappings"]:
+            raise invalid(f"filter.{name}", "is a mapping, whose values would be ignored; pass a list of str")
 
 
 def to_filter(filter: object) -> pb.Filter:

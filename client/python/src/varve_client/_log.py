@@ -13,7 +13,10 @@ from ._values import text
 
 
 class AsyncLog(LogBase):
-    """One log. Calls raise `VarveError`. A `timeout` is in seconds, and covers all retries."""
+    """One log. Calls raise `VarveError`.
+
+    A `timeout` is in seconds, and covers all retries. In `decide`, `erase` and streams, it applies to each step.
+    """
 
     async def decide(
         self,

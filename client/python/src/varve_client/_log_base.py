@@ -1,5 +1,6 @@
 """Appends to one log, and reads it."""
 
+import asyncio
 from collections.abc import AsyncGenerator, Coroutine, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -11,9 +12,11 @@ from uuid import UUID, uuid4
 from ._append.appender import Appender
 from ._append.types import Appended, ShareCheck, from_appended, to_append, to_append_id, to_entries
 from ._append_id import AppendId
+from ._clock import monotonic
 from ._collections import collection
 from ._conditions import Condition, ExpectedVersion, FailedCondition, Scope, conflict
 from ._errors import (
+    DeadlineExceededError,
     FailedPreconditionError,
     InvalidArgumentError,
     OutcomeUnknownError,
@@ -319,14 +322,19 @@ class LogBase:
     ) -> Appended:
         if traceparent := append_id.traceparent if append_id else self._cluster.tracing.traceparent():
             inject_traceparent(append, traceparent)
+        deadline = monotonic() + self._cluster.timeout(timeout)
         for narrowings in range(_MAX_NARROWINGS + 1):
             try:
                 response = await self._appender.append(append, timeout)
                 break
-            except ScopeTooWideError:
+            except ScopeTooWideError as error:
                 if narrowings == _MAX_NARROWINGS:
                     raise
-                await self._narrow_scopes(append, conditions, timeout)
+                try:
+                    await asyncio.wait_for(self._narrow_scopes(append, conditions, timeout), deadline - monotonic())
+                except asyncio.TimeoutError:
+                    raise DeadlineExceededError("a concurrency scope is too wide to read within the timeout") from error
+                timeout = max(0.001, deadline - monotonic())
             except OutcomeUnknownError as error:
                 if error.append_id:
                     error.append_id = replace(error.append_id, traceparent=traceparent)

@@ -7,7 +7,14 @@ from uuid import UUID
 
 from .._append_id import AppendId
 from .._collections import collection
-from .._conditions import Condition, ExpectedVersion, write_condition
+from .._conditions import (  # noqa: F401 - pickles of earlier releases name the conditions in this module
+    Condition,
+    ExpectedVersion,
+    FailedCondition,
+    Scope,
+    SourceExists,
+    write_condition,
+)
 from .._errors import invalid
 from .._events import Entries, Entry, write_entry
 from .._protocol import pb

@@ -2,7 +2,7 @@
 
 import atexit
 import inspect
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from functools import partial
 from typing import Any, TypeAlias, TypeVar
@@ -12,6 +12,7 @@ from .._append.types import Appended, to_entries
 from .._append_id import AppendId
 from .._client import AsyncClient
 from .._decide import AsyncDecider, AsyncDecision
+from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
 from .._filters import Filter
@@ -56,7 +57,10 @@ def _on_caller(decider: Decider) -> AsyncDecider:
 
 
 class Log:
-    """One log. Thread-safe. Calls raise `VarveError`. A `timeout` is in seconds, and covers all retries."""
+    """One log. Thread-safe. Calls raise `VarveError`.
+
+    A `timeout` is in seconds, and covers all retries. In `decide`, `erase` and streams, it applies to each step.
+    """
 
     def __init__(self, core: AsyncLog, submissions: Submissions) -> None:
         self._core, self._submissions = core, submissions
@@ -78,6 +82,23 @@ class Log:
         """As `AsyncLog.decide`. The decider runs on the calling thread."""
         return run(self._core.decide(_on_caller(decider), attempts=attempts, append_id=append_id, timeout=timeout))
 
+    def erase(
+        self,
+        *,
+        source: str | None = None,
+        prefix: str | None = None,
+        filter: Filter | None = None,
+        positions: Iterable[int] | None = None,
+        reason: str,
+        by: str = "",
+        dry_run: bool = False,
+        timeout: float | None = None,
+    ) -> ErasureReport:
+        """As `AsyncLog.erase`. The positions are iterated on the calling thread."""
+        listed = None if positions is None else copy_positions(positions)
+        erase = partial(self._core.erase, source=source, prefix=prefix, filter=filter, positions=listed)
+        return run(erase(reason=reason, by=by, dry_run=dry_run, timeout=timeout))
+
     append = blocking(AsyncLog.append)
     submit = submitting(AsyncLog.append)
     new_append_id = blocking(AsyncLog.new_append_id)
@@ -86,7 +107,6 @@ class Log:
     version = blocking(AsyncLog.version)
     position_at = blocking(AsyncLog.position_at)
     check_share = blocking(AsyncLog.check_share)
-    erase = blocking(AsyncLog.erase)
     read = reading(AsyncLog.read)
     subscribe = streaming(AsyncLog.subscribe)
     read_latest = streaming(AsyncLog.read_latest)
@@ -289,9 +309,9 @@ class Client(Log):
             submit(self._core.close())
             return
         else:
-            pending = self._submissions.pending.copy()
+            futures = self._submissions.pending_or_failed()
             run(self._core.close())
-            report_failures(pending)
+            report_failures(futures)
         atexit.unregister(self.close)
 
     def __enter__(self) -> "Client":

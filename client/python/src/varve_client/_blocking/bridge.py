@@ -42,9 +42,10 @@ def submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
         raise
     with _lock:
         if _loop is None:
-            _loop = _RealTimeLoop()
-            _thread = threading.Thread(target=_loop.run_forever, name="varve-client", daemon=True)
-            _thread.start()
+            loop = _RealTimeLoop()
+            _thread = threading.Thread(target=loop.run_forever, name="varve-client", daemon=True)
+            _thread.start()  # Python 3.12 refuses this at exit, and a loop without a thread would hang the next call.
+            _loop = loop
     return asyncio.run_coroutine_threadsafe(coroutine, _loop)
 
 
@@ -58,11 +59,18 @@ def is_serving() -> bool:
     return threading.get_ident() in _serving
 
 
+def check_may_block() -> None:
+    if threading.current_thread() is _thread:
+        raise FailedPreconditionError("a blocking call in a future's callback or in on_confirmed would deadlock")
+
+
 def run(coroutine: Coroutine[Any, Any, T]) -> T:
     """Waits for a coroutine, and runs what it passes to `on_caller`. An interrupt, such as Ctrl-C, cancels it."""
-    if threading.current_thread() is _thread:
+    try:
+        check_may_block()
+    except FailedPreconditionError:
         coroutine.close()
-        raise FailedPreconditionError("a blocking call in a future's callback or in on_confirmed would deadlock")
+        raise
     work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
     token = _caller.set(work)
     try:

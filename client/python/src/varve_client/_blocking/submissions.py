@@ -1,23 +1,49 @@
-"""Tracks the appends that `submit` has accepted, so that none is dropped silently when the process ends."""
+"""Tracks the appends that `submit` has accepted, so that none is dropped silently."""
 
 import contextlib
-import multiprocessing
 import threading
 from collections.abc import Callable, Coroutine
 from concurrent.futures import CancelledError, Future
-from functools import cache
-from typing import Any, TypeVar
-from weakref import WeakSet
+from typing import Any, TypeVar, cast
+from weakref import WeakSet, WeakValueDictionary
 
 from .._errors import ClientClosedError, OverloadedError
 from .._transport.cluster import Cluster, logger
-from .bridge import is_running, submit
+from .bridge import submit
+from .exit_hooks import at_child_exit, is_in_atexit
 
 T = TypeVar("T")
 
 _MAX_PENDING = 2048
-_EXIT_THREAD = "varve-exit"
 _instances: "WeakSet[Submissions]" = WeakSet()
+
+
+class _Submission(Future[T]):
+    """Like an asyncio future, logs a failure that nobody has retrieved."""
+
+    _retrieved = False
+
+    def result(self, timeout: float | None = None) -> T:
+        try:
+            return super().result(timeout)
+        finally:
+            self._retrieved = self.done()
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        error = super().exception(timeout)
+        self._retrieved = True
+        return error
+
+    def _unretrieved_error(self) -> BaseException | None:
+        """Waits for the outcome."""
+        with contextlib.suppress(CancelledError):
+            if (error := super().exception()) and not self._retrieved:
+                return error
+        return None
+
+    def __del__(self) -> None:
+        if not self._retrieved and self.done():
+            report_failures({self})
 
 
 class Submissions:
@@ -26,7 +52,11 @@ class Submissions:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self._window = threading.Semaphore(_MAX_PENDING)
-        self.pending: set[Future[Any]] = set()
+        self._pending: set[_Submission[Any]] = set()
+        # Unlike a WeakSet, it can be copied while another thread adds to it.
+        self._failed: WeakValueDictionary[int, _Submission[Any]] = WeakValueDictionary()
+        # A hook that is registered during atexit never runs, so nothing would close such a client.
+        self._created_at_exit = is_in_atexit()
         _instances.add(self)
 
     def start(self, append: Callable[[], Coroutine[Any, Any, T]], timeout: Any) -> Future[T]:
@@ -35,51 +65,34 @@ class Submissions:
         if not self._window.acquire(timeout=self._cluster.timeout(timeout)):
             raise OverloadedError(f"too many pending appends (limit {_MAX_PENDING:,}), and none ended in time")
         try:
-            future = submit(append())
+            future = cast("_Submission[T]", submit(append()))
         except BaseException:
             self._window.release()
             raise
-        self.pending.add(future)
+        # asyncio creates the future, and chaining a second one would slow every append.
+        future.__class__ = _Submission
+        self._pending.add(future)
         future.add_done_callback(self._finish)
-        _install_exit_hook()
+        at_child_exit(_wait_for_submissions)
+        if self._created_at_exit and is_in_atexit():
+            report_failures({future})
         return future
 
-    def _finish(self, future: Future[Any]) -> None:
-        self.pending.discard(future)
+    def pending_or_failed(self) -> set[_Submission[Any]]:
+        return self._pending.copy() | {future for ref in self._failed.valuerefs() if (future := ref())}
+
+    def _finish(self, future: Any) -> None:
+        if future._unretrieved_error():
+            self._failed[id(future)] = future
+        self._pending.discard(future)
         self._window.release()
 
 
-def report_failures(futures: set[Future[Any]]) -> None:
-    """Waits for the futures and logs their failures, which a program that is ending may never look at."""
-    errors = []
-    for future in futures:
-        with contextlib.suppress(CancelledError):
-            if error := future.exception():
-                errors.append(error)
-    if errors:
-        logger.error("%d submitted appends failed during shutdown, for example: %r", len(errors), errors[0])
-
-
-@cache
-def _install_exit_hook() -> None:
-    """A forked child of multiprocessing skips `atexit`, but waits for its threads."""
-    if multiprocessing.parent_process():
-        try:
-            # The hook that concurrent.futures uses. An earlier start would deadlock code that joins all threads.
-            threading._register_atexit(_start_exit_thread)  # type: ignore[attr-defined]
-        except RuntimeError:  # The main thread has already ended.
-            _start_exit_thread()
-
-
-def _start_exit_thread() -> None:
-    if is_running():
-        threading.Thread(target=_wait_for_submissions, name=_EXIT_THREAD, daemon=False).start()
+def report_failures(futures: set[_Submission[Any]]) -> None:
+    """Waits for the futures, and logs the failures that nobody has retrieved."""
+    if errors := [future.exception() for future in futures if future._unretrieved_error()]:
+        logger.error("%d submitted appends failed, and their futures were not checked: %r", len(errors), errors[0])
 
 
 def _wait_for_submissions() -> None:
-    def may_submit(thread: threading.Thread) -> bool:
-        return not thread.daemon and thread.name != _EXIT_THREAD and thread.is_alive()
-
-    while thread := next(filter(may_submit, threading.enumerate()), None):
-        thread.join()
-    report_failures({future for one in list(_instances) for future in one.pending.copy()})
+    report_failures({future for one in list(_instances) for future in one.pending_or_failed()})

@@ -9,7 +9,7 @@ from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 from .._events import Event
 from .._read.read import AsyncReadStream
 from .._streams import AsyncStream
-from .bridge import run, submit
+from .bridge import check_may_block, run, submit
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -33,6 +33,7 @@ class Stream(Generic[T]):
 
     def __next__(self) -> T:
         while not self._items and not self._closed and (self._fetch or not self._core._exhausted):
+            check_may_block()
             self._fetch = self._fetch or submit(self._core._next_page())
             if (page := self._fetch.result()) is None:
                 break
@@ -63,7 +64,7 @@ class ReadStream(Stream[Event]):
     _core: AsyncReadStream
 
     @property
-    def head(self) -> int | None:
+    def head(self) -> int:
         """As `AsyncReadStream.head`."""
         return self._core.head
 

@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncGenerator
 
-from .._errors import OutOfRangeError, VarveError
+from .._errors import FailedPreconditionError, OutOfRangeError, VarveError
 from .._events import MISSING, Event, from_recorded
 from .._protocol import pb, rpc
 from .._streams import AsyncStream, LastPage
@@ -117,9 +117,11 @@ class AsyncReadStream(AsyncStream[Event]):
         self._read = read
 
     @property
-    def head(self) -> int | None:
-        """The log's head at which the read is served; None until the iteration has begun.
+    def head(self) -> int:
+        """The log's head at which the read is served. Raises `FailedPreconditionError` until the iteration has begun.
 
         After reading all events without a `limit`, pass it to a `Scope`, or subscribe after it.
         """
+        if self._read.head is None:
+            raise FailedPreconditionError("a read has no head until it is iterated")
         return self._read.head
