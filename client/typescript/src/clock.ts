@@ -22,9 +22,12 @@ export function nextTurn(): Promise<void> {
   return new Promise((resolve) => clock.setImmediate(resolve));
 }
 
-/** A suffix for a timeout's message if fake timers may have stalled gRPC, and otherwise empty. */
-export function fakeTimersHint(): string {
+let warnedOfStall = false;
+
+/** Warns at the call, because a test runner times out before the call does. A process warning would stall too. */
+export function warnIfFakesStallGrpc(): void {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- inspected, not called
-  const stalled = [globalThis.setImmediate, process.nextTick].some(isFake);
-  return stalled ? '; gRPC needs the real setImmediate and nextTick, so exclude them from fake timers' : '';
+  if (warnedOfStall || !(isFake(globalThis.setImmediate) || isFake(process.nextTick))) return;
+  warnedOfStall = true;
+  console.warn('varve-client: gRPC needs the real setImmediate and nextTick, so exclude them from fake timers');
 }

@@ -10,6 +10,9 @@ const MARKED = new RegExp(`"${MARK}([^"]*)"`, 'g');
 
 /** A number in an event's `json` that is written digit for digit, as Java writes a `BigDecimal`. */
 export class JsonNumber {
+  /** `JSON.stringify` writes the digits as a string. `structuredClone` throws, since its copy would be no number. */
+  readonly toJSON: () => string = toDigits;
+
   /** @throws VarveError `INVALID_ARGUMENT` unless `digits` is a JSON number, such as `'19.90'` */
   constructor(readonly digits: string) {
     if (!NUMBER.test(text('digits', digits))) throw invalid('digits', `must be a JSON number, but is "${digits}"`);
@@ -18,6 +21,10 @@ export class JsonNumber {
   toString(): string {
     return this.digits;
   }
+}
+
+function toDigits(this: JsonNumber): string {
+  return this.digits;
 }
 
 /** How to parse a payload. */
@@ -30,8 +37,22 @@ export interface JsonOptions {
 export function stringifyExactly(root: unknown, check: (holder: object, key: string, value: unknown) => void): string {
   return JSON.stringify(root, function (this: object, key, value: unknown) {
     check(this, key, value);
-    return typeof value === 'bigint' || value instanceof JsonNumber ? MARK + value.toString() : value;
+    const exact = exactNumber(this, key, value);
+    return exact === undefined ? value : MARK + exact.toString();
   }).replace(MARKED, '$1');
+}
+
+/** Gets `value` after any `toJSON()`. An application's `BigInt.prototype.toJSON` may write a string, but not round. */
+function exactNumber(holder: object, key: string, value: unknown): bigint | JsonNumber | undefined {
+  if (typeof value === 'bigint' || value instanceof JsonNumber) return value;
+  if (typeof value === 'string' && NUMBER.test(value)) {
+    const original: unknown = Reflect.get(holder, key);
+    if (original instanceof JsonNumber) return original;
+  } else if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER) {
+    const original: unknown = Reflect.get(holder, key);
+    if (typeof original === 'bigint') return original;
+  }
+  return undefined;
 }
 
 /** @internal */

@@ -133,7 +133,19 @@ test('log names, deciders and generations reject other collections', async (cont
 test('an erasure rejects each part of a filter that restricts nothing', async (context) => {
   const [, client] = await MockNode.start(context);
   const items = [{ customer: '7' }, { tags: [] }, { tags: undefined }, { source: '' }];
-  const filters = [{}, { anyOf: [{}] }, { sourcePrefixes: [''] }, { anyOf: ANY_OF, customer: '7' }];
+  class Customer {
+    types = ['T'];
+    get tags() {
+      return undefined;
+    }
+  }
+  const filters = [
+    {},
+    { anyOf: [{}] },
+    { anyOf: [new Customer()] },
+    { sourcePrefixes: [''] },
+    { anyOf: ANY_OF, customer: '7' },
+  ];
 
   for (const filter of [...filters, ...items.map((item) => ({ anyOf: [{ types: ['T'], ...item }] }))])
     await assert.rejects(erase(client, { filter }), INVALID, inspect(filter));

@@ -42,6 +42,19 @@ test('a handler that throws refuses its event, and those before it in the batch 
   assert.deepEqual(group.answers, [{ delivery: 1n, verdict: REFUSE, handled: 2, error: 'no such customer' }]);
 });
 
+test('a generator handler fails its event', async (context) => {
+  const group = await consume(context, async function* () {
+    yield await Promise.resolve(EVENT);
+  });
+
+  group.deliver([1]);
+  await group.answered(1);
+
+  assert.deepEqual(group.answers, [
+    { delivery: 1n, verdict: REFUSE, handled: 0, error: 'a handler must not be a generator' },
+  ]);
+});
+
 test('only acknowledgements are told as confirmed', async (context) => {
   const confirmed: bigint[] = [];
   const handler: Handler = ({ source }) => assert.notEqual(source, 's1');

@@ -24,3 +24,22 @@ test('malformed numbers are rejected', () => {
     assert.throws(() => recorded(digits).json({ parseNumber: String }), SyntaxError);
   }
 });
+
+test('a JsonNumber never turns into an object', () => {
+  const amount = new JsonNumber('19.90');
+
+  assert.equal(JSON.stringify([amount]), '["19.90"]');
+  assert.throws(() => structuredClone(amount), { name: 'DataCloneError' });
+});
+
+test('a toJSON of bigints may quote them, but not round them', (context) => {
+  context.after(() => Reflect.deleteProperty(BigInt.prototype, 'toJSON'));
+  const writtenWith = (convert: (value: bigint) => unknown) => {
+    Reflect.set(BigInt.prototype, 'toJSON', function (this: bigint) {
+      return convert(this);
+    });
+    return written([9007199254740993n]);
+  };
+
+  assert.deepEqual([String, Number].map(writtenWith), ['["9007199254740993"]', '[9007199254740993]']);
+});

@@ -26,17 +26,17 @@ function run(script: string): Promise<string> {
 }
 
 for (const [library, enable] of Object.entries({ Sinon: fake(''), 'node:test': NODE_FAKES })) {
-  test(`calls time out with advice when ${library} fakes all timers`, async (context) => {
+  test(`calls warn once and time out when ${library} fakes all timers`, async (context) => {
     const [node] = await MockNode.start(context);
 
     const printed = await run(`${connect(node)} ${enable}
       const soon = { timeoutMs: 100 };
       Promise.allSettled([append(soon), client.head(soon), client.read(soon).next()]).then((outcomes) => {
-        console.log(outcomes.map(({ reason }) => reason.message).join());
+        console.log(outcomes.map(({ status }) => status).join());
         client.close();
       });`);
 
-    assert.equal(printed.match(/exclude them from fake timers/g)?.length, 3, printed);
+    assert.match(printed, /^rejected,rejected,rejected\n.*exclude them from fake timers\n$/);
   });
 }
 

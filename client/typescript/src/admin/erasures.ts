@@ -115,8 +115,11 @@ function parse(selection: ErasureSelection): {
 
 /** Neither a variable that happens to be empty nor an ignored property may select everyone's events. */
 function requireRestrictive(part: object, { known }: Shape): void {
-  if (!known.some((name) => name in part)) throw invalid('filter', `must have one of ${known.join(', ')}`);
-  for (const [name, value] of Object.entries(part)) {
+  // Unlike Object.keys, this finds the getters of a class.
+  const present = known.filter((name) => name in part);
+  if (present.length === 0) throw invalid('filter', `must have one of ${known.join(', ')}`);
+  for (const name of [...Object.keys(part), ...present]) {
+    const value: unknown = Reflect.get(part, name);
     if (!known.includes(name)) throw invalid(`filter.${name}`, `would be ignored; use ${known.join(', ')}`);
     if (!value || (Array.isArray(value) && (value.length === 0 || value.includes(''))))
       throw invalid(`filter.${name}`, 'is empty, which would match any event; leave it out if you mean that');

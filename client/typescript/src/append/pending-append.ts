@@ -1,5 +1,4 @@
 import { randomFillSync } from 'node:crypto';
-import { fakeTimersHint } from '../clock.js';
 import { OutcomeUnknownError, VarveError } from '../errors.js';
 import type { Append } from '../generated/varve/v1/append.js';
 import { formatUuid } from '../wire.js';
@@ -93,7 +92,7 @@ export class PendingAppend {
   /** @param trouble why the client has no stream, if it has none */
   expire(trouble: VarveError | undefined): void {
     const cause = this.lastFailure ?? trouble;
-    if (!cause) this.giveUp(new VarveError('DEADLINE_EXCEEDED', `no answer within the timeout${fakeTimersHint()}`));
+    if (!cause) this.giveUp(new VarveError('DEADLINE_EXCEEDED', 'no answer within the timeout'));
     else if (cause.code === 'OVERLOADED') this.giveUp(cause);
     else this.giveUp(new VarveError('UNAVAILABLE', `no success within the timeout: ${cause.message}`, { cause }));
   }

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
@@ -27,7 +28,9 @@ export class HandlerDispatch {
     try {
       await this.client.cluster.tracing.process(this.group, event, context, async () => {
         try {
-          await this.call(event, context);
+          // Calling a generator function runs none of its code, which must not count as success.
+          if (types.isGeneratorObject(await this.call(event, context)))
+            throw new TypeError('a handler must not be a generator');
         } finally {
           await context.finish();
         }

@@ -1,6 +1,6 @@
 // A stream of answers that goes on with another node when one is lost.
 import type { StatusObject } from '@grpc/grpc-js';
-import { clock, fakeTimersHint } from '../clock.js';
+import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType } from '../events.js';
 import type { Selection } from '../filters.js';
@@ -61,7 +61,7 @@ export async function* answersOf<Q, R>(
       } else if (state.status?.code.valueOf() === 0) {
         return;
       } else if (state.abandoned) {
-        throw unavailable(`${address} is ${state.abandoned}${fakeTimersHint()}`);
+        throw unavailable(`${address} is ${state.abandoned}`);
       } else if (state.status) {
         throw fromStatus(address, state.status);
       } else {

@@ -1,6 +1,6 @@
 import { type ClientDuplexStream, Metadata, type StatusObject } from '@grpc/grpc-js';
 import { DAY_MS, integer, invalid } from '../checks.js';
-import { clock, fakeTimersHint } from '../clock.js';
+import { clock, warnIfFakesStallGrpc } from '../clock.js';
 import { VarveError } from '../errors.js';
 import type { ClientOptions } from '../client-options.js';
 import { LogServiceService } from '../generated/varve/v1/log_service.js';
@@ -69,6 +69,8 @@ export class Cluster {
   }
 
   signals({ signal }: CallOptions = {}): Signals {
+    // Every call passes here, even one that uses an open stream.
+    warnIfFakesStallGrpc();
     return [this.closing.signal, signal];
   }
 
@@ -107,7 +109,7 @@ export class Cluster {
       call.on('metadata', (headers: Metadata) => (leader = this.learn(address, headers)));
       const timer = clock.setTimeout(
         () => {
-          resolve({ error: unavailable(`${address} is silent${fakeTimersHint()}`) });
+          resolve({ error: unavailable(`${address} is silent`) });
           call.cancel();
         },
         Math.max(0, timeoutMs) + DEADLINE_GRACE_MS,
