@@ -122,3 +122,16 @@ else:
         assert event.decode(Noted) == Noted(at=datetime(2024, 3, 1, tzinfo=timezone.utc), note=None)
         with pytest.raises(pydantic.ValidationError, match="Field required"):
             event.decode(model(int))
+
+    def test_validator_that_changes_its_input_takes_effect_once(stored):
+        class Paid(BaseModel):
+            cents: int
+            note: str | None
+
+            @pydantic.model_validator(mode="before")
+            @classmethod
+            def upcast(cls, members):
+                members["cents"] *= 100
+                return members
+
+        assert stored({"cents": 7}).decode(Paid).cents == 700

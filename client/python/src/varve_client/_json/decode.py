@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import math
 import re
 from collections.abc import Collection, Mapping, Sequence, Set
 from dataclasses import MISSING, fields, is_dataclass
@@ -66,10 +67,11 @@ def _to_scalar(value: Any, kind: Any, path: str) -> Any:
     if kind in (str, int, bool, NoneType):
         return _expect(value, path, kind)
     try:
-        if kind is float:
-            return float(_expect(value, path, Decimal, int))
-        if kind is Decimal:
-            return Decimal(_expect(value, path, Decimal, int, str))
+        if kind in (float, Decimal):
+            number = kind(value if kind is Decimal and type(value) is str else _expect(value, path, Decimal, int))
+            if not (math.isfinite(number) if kind is float else number.is_finite()):
+                raise ValueError("not finite")
+            return number
         if kind is UUID:
             return UUID(_expect(value, path, str))
         if issubclass(kind, datetime) and len(_expect(value, path, str)) <= len("2000-01-01"):

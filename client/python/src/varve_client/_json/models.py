@@ -4,6 +4,7 @@ import contextlib
 import math
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from copy import deepcopy
 from dataclasses import asdict, is_dataclass
 from decimal import Decimal
 from functools import partial
@@ -74,27 +75,29 @@ def load_model(kind: Any, value: object) -> object:
     if not hasattr(kind, "__pydantic_validator__"):
         return kind.parse_obj(value)
     validate = getattr(kind, "model_validate", None) or kind.__pydantic_validator__.validate_python
+    # A validator may change its input, and a second attempt must not see that.
+    copies: dict[int, Any] = {}
     try:
         # A strict model would reject the strings that JSON has for UUIDs and times.
-        return validate(value, strict=False)
+        return validate(deepcopy(value, copies), strict=False)
     except ValueError as failure:
         errors = defaultdict(list)
         for error in failure.errors() if hasattr(failure, "errors") else ():
             errors[id(error["input"])].append(error)
         with contextlib.suppress(ValueError):
-            return validate(_adapt(value, errors), strict=False)
+            return validate(_adapt(value, lambda part: errors[id(copies.get(id(part), part))]), strict=False)
         raise
 
 
-def _adapt(value: Any, errors: dict[int, list[Any]]) -> object:
+def _adapt(value: Any, errors_of: Callable[[object], list[Any]]) -> object:
     """Converts what pydantic 2 has rejected only for its form: fractions, and Java's omitted nulls and zone ids."""
-    own = errors.get(id(value), [])
+    own = errors_of(value)
     reasons = {error["type"] for error in own}
     if isinstance(value, dict):
         omitted = dict.fromkeys(error["loc"][-1] for error in own if error["type"] == "missing")
-        return omitted | {key: _adapt(item, errors) for key, item in value.items()}
+        return omitted | {key: _adapt(item, errors_of) for key, item in value.items()}
     if isinstance(value, list):
-        return [_adapt(item, errors) for item in value]
+        return [_adapt(item, errors_of) for item in value]
     if isinstance(value, Decimal) and reasons & {"enum", "literal_error", "invalid-json-value"}:
         return float(value)
     if isinstance(value, str) and reasons & {"datetime_parsing", "datetime_from_date_parsing"}:
