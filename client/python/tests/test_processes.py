@@ -2,10 +2,11 @@
 
 import gc
 import socket
+import threading
 from concurrent.futures import wait
 
 import pytest
-from conftest import TIMEOUT, eventually
+from conftest import TIMEOUT, eventually, running
 
 from varve_client import Client, ClientClosedError, ConflictError, NewEvent, OverloadedError
 
@@ -144,6 +145,55 @@ def test_submit_raises_if_it_cannot_accept_the_append(silent_node, monkeypatch):
 
     with pytest.raises(ClientClosedError):
         client.submit(NewEvent("a", "T"))
+
+
+def test_close_accepts_no_append_that_it_would_cut_off(silent_node):
+    client = Client(silent_node, timeout=TIMEOUT)
+    first = client.submit(NewEvent("a", "T"))
+    closing = threading.Thread(target=client.close)
+    closing.start()
+    eventually(lambda: client._core._cluster.draining)
+
+    for call in (client.append, client.submit):
+        with pytest.raises(ClientClosedError):
+            call(NewEvent("a", "T"), timeout=1)
+    first.cancel()
+    closing.join()
+
+
+def test_close_in_a_signal_handler_lets_the_interrupted_submit_finish(client, program):
+    process = program("""
+        client = Client(**settings)
+        signal.signal(signal.SIGTERM, lambda *_: client.close())
+
+        def interrupted():
+            with client._submissions._window._cond:
+                signal.raise_signal(signal.SIGTERM)
+            yield NewEvent("a", "T")
+
+        for events in (NewEvent("a", "T"), interrupted(), NewEvent("a", "T")):
+            client.submit(events)
+    """)
+
+    assert process.communicate(timeout=TIMEOUT)[1].endswith("ClientClosedError: the client is closed\n")
+    assert client.head() == 2
+
+
+def test_close_logs_the_failed_submit_of_a_finishing_handler(client, caplog):
+    started, futures = threading.Event(), []
+
+    def handle(event, context):
+        started.set()
+        eventually(lambda: consumer._core._stopping)
+        futures.append(client.submit(NewEvent("a", "T"), expected_version=0))
+
+    client.append(NewEvent("a", "T"))
+    client.group("g").create()
+    with running(consumer := client.group("g").consumer(handle)):
+        assert started.wait(TIMEOUT)
+        client.close()
+
+    assert "a is at version 1, not 0" in caplog.text
 
 
 def test_short_lived_event_loops_leave_no_tracebacks(program):

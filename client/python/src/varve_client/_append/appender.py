@@ -5,7 +5,15 @@ import contextlib
 from collections import deque
 
 from .._clock import monotonic
-from .._errors import FateUnknownError, LogIdentityMismatchError, OverloadedError, UnavailableError, VarveError, invalid
+from .._errors import (
+    ClientClosedError,
+    FateUnknownError,
+    LogIdentityMismatchError,
+    OverloadedError,
+    UnavailableError,
+    VarveError,
+    invalid,
+)
 from .._protocol import pb
 from .._transport.cluster import Cluster
 from .._transport.failure import RETRIABLE, from_detail
@@ -44,6 +52,8 @@ class Appender:
     async def append(self, append: pb.Append, timeout: float | None) -> pb.AppendStreamResponse:
         """Returns the response, which is appended or a conflict."""
         self._cluster.check_usable()
+        if self._cluster.draining:
+            raise ClientClosedError("the client is closed")
         timeout = self._cluster.timeout(timeout)
         pending = PendingAppend(append, monotonic() + timeout)
         if pending.size > _MAX_APPEND_BYTES:

@@ -27,7 +27,7 @@ from .._transport.channels import Tls
 from .._waiting import run_handler
 from .bridge import HandlerThreads, is_running, is_serving, on_caller, require_blocking, run, run_inline, submit
 from .projection import BlockingExecutor
-from .submissions import Submissions, report_failures
+from .submissions import Submissions, defer_if_submitting, report_failures
 from .wrappers import blocking, reading, streaming, submitting
 
 C = TypeVar("C")
@@ -303,15 +303,18 @@ class Client(Log):
 
     def close(self) -> None:
         """As `AsyncClient.close`. In a handler, or a signal handler that interrupts a call, it does not wait."""
+        if defer_if_submitting(self.close):
+            return
         if not is_running():
             self._core._cluster.closed = True
         elif is_serving():
             submit(self._core.close())
             return
         else:
+            # Holding the futures gives one report, instead of one as each is collected.
             futures = self._submissions.pending_or_failed()
             run(self._core.close())
-            report_failures(futures)
+            report_failures(futures | self._submissions.pending_or_failed())
         atexit.unregister(self.close)
 
     def __enter__(self) -> "Client":

@@ -18,6 +18,22 @@ _MAX_PENDING = 2048
 _instances: "WeakSet[Submissions]" = WeakSet()
 
 
+class _CurrentSubmit(threading.local):
+    #: What to run when this thread's `submit` ends; None outside one.
+    deferred: list[Callable[[], None]] | None = None
+
+
+_current = _CurrentSubmit()
+
+
+def defer_if_submitting(action: Callable[[], None]) -> bool:
+    """For signal handlers: the interrupted `submit` may hold locks that the background loop needs."""
+    if _current.deferred is None:
+        return False
+    _current.deferred.append(action)
+    return True
+
+
 class _Submission(Future[T]):
     """Like an asyncio future, logs a failure that nobody has retrieved."""
 
@@ -60,7 +76,19 @@ class Submissions:
         _instances.add(self)
 
     def start(self, append: Callable[[], Coroutine[Any, Any, T]], timeout: Any) -> Future[T]:
-        if self._cluster.closed:
+        if _current.deferred is not None:
+            return self._start(append, timeout)
+        deferred: list[Callable[[], None]] = []
+        try:
+            _current.deferred = deferred
+            return self._start(append, timeout)
+        finally:
+            _current.deferred = None
+            for action in deferred:
+                action()
+
+    def _start(self, append: Callable[[], Coroutine[Any, Any, T]], timeout: Any) -> Future[T]:
+        if self._cluster.closed or self._cluster.draining:
             raise ClientClosedError("the client is closed")
         if not self._window.acquire(timeout=self._cluster.timeout(timeout)):
             raise OverloadedError(f"too many pending appends (limit {_MAX_PENDING:,}), and none ended in time")

@@ -54,6 +54,8 @@ class Cluster:
         self.calls: set[Call[Any]] = set()
         #: For each running consumer and projection, its end and how to stop it.
         self.workers: dict[asyncio.Future[None], Callable[[], None]] = {}
+        #: Whether `close` has begun to wait for the pending appends. It would cut off a later one.
+        self.draining = False
         self.closed = False
         self._timeout = seconds("timeout", timeout)
         self._loop: asyncio.AbstractEventLoop | None = None
