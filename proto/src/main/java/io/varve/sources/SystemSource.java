@@ -42,7 +42,10 @@ public enum SystemSource {
   /** The records of shares: one source per holder, in any log. */
   SHARES("shares/", Writer.CLUSTER, false, false),
   /** The positions of replaced and withdrawn shares of all logs, for restores. */
-  WITHDRAWALS("withdrawals", Writer.CLUSTER, false, false);
+  WITHDRAWALS("withdrawals", Writer.CLUSTER, false, false),
+
+  /** One event for each dropped field index, keyed by its name, in any log. */
+  INDEXES("indexes", Writer.CLUSTER, false, false);
 
   /** The prefix of all system sources. Other names with it are reserved for administrators. */
   public static final String PREFIX = "_varve/";
@@ -101,8 +104,8 @@ public enum SystemSource {
   }
 
   /**
-   * Whether a source holds system records, which exist only in the default log and are never
-   * erased. Intents, verdicts, timers and shares are application data instead.
+   * Whether a source holds system records, which callers write only in the default log, and which
+   * are never erased. Intents, verdicts, timers and shares are application data instead.
    */
   public static boolean hasRecords(String source) {
     return isReserved(source)

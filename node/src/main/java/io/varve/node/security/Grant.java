@@ -63,10 +63,11 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
       throw new IllegalArgumentException("the rights gateway and administer take no prefixes");
     }
     if (!prefixes.isEmpty()
-        && Stream.of(Right.ERASE, Right.RULES, Right.CONSUME, Right.GROUPS, Right.SCHEMAS)
+        && Stream.of(
+                Right.ERASE, Right.RULES, Right.CONSUME, Right.GROUPS, Right.SCHEMAS, Right.INDEXES)
             .anyMatch(rights::contains)) {
       throw new IllegalArgumentException(
-          "the rights erase, rules, consume, groups and schemas are for whole logs, and take no prefixes");
+          "the rights erase, rules, consume, groups, schemas and indexes are for whole logs, and take no prefixes");
     }
     if (!prefixes.isEmpty() && rights.contains(Right.BACKUP)) {
       throw new IllegalArgumentException(

@@ -29,6 +29,9 @@ public enum Right {
   SCHEMAS,
   /** Give, withdraw and list shares, under the token's prefixes if it has any. */
   SHARE,
+  /** Create, drop and list the field indexes of the token's logs. */
+  INDEXES,
+
   /** All rights, plus managing tokens and members. */
   ADMINISTER;
 
@@ -53,7 +56,7 @@ public enum Right {
                         + word
                         + "' is not one of the rights read, append, gateway, backup,"
                         + " create-logs, drop-logs, erase, rules, consume, groups, schemas,"
-                        + " share, administer"));
+                        + " share, indexes, administer"));
   }
 
   boolean includes(Right other) {

@@ -39,7 +39,8 @@ public enum Capability {
   ERASURE_OF_SAGAS(7, "erasing running sagas"),
   /** Expiry marks tell the notices of system sources from the application's. */
   SYSTEM_EXPIRY_MARKS(7, "expiry marks for system sources"),
-  GROUP_FILTERS(7, "group filter changes");
+  GROUP_FILTERS(7, "group filter changes"),
+  INDEXES(7, "field indexes");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;

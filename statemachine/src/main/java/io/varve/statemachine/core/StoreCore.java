@@ -213,7 +213,8 @@ public final class StoreCore implements AutoCloseable {
       }
       case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
       case ACTIVATION -> activate(command.getFormat());
-      case KIND_NOT_SET -> throw new UnknownCommandException("the command is of an unknown kind");
+      case CHANGE_INDEXES, KIND_NOT_SET ->
+          throw new UnknownCommandException("the command is of an unknown kind");
     };
   }
 
