@@ -65,6 +65,9 @@ public interface Erasures {
    * @param relatedLogs the log's original and exact copies that may still have these events, sorted
    *     by name. Repeat the erasure there. A log that the token is not for appears as "(another
    *     log)"
+   * @param unindexable for a selection by field, the events and timers that are not covered,
+   *     because an index of the filter cannot read their value. An upper bound: an event counts
+   *     once for each such index, whatever its other labels
    */
   record Report(
       long events,
@@ -73,7 +76,20 @@ public interface Erasures {
       List<String> examples,
       Expired expired,
       List<String> blockedGroups,
-      List<String> relatedLogs) {
+      List<String> relatedLogs,
+      long unindexable) {
+    /** A report without unindexable events. */
+    public Report(
+        long events,
+        long unprovable,
+        long sources,
+        List<String> examples,
+        Expired expired,
+        List<String> blockedGroups,
+        List<String> relatedLogs) {
+      this(events, unprovable, sources, examples, expired, blockedGroups, relatedLogs, 0);
+    }
+
     /** A report without related logs. */
     public Report(
         long events,

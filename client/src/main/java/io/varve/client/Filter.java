@@ -95,8 +95,26 @@ public record Filter(
     }
   }
 
-  /** Returns whether the event matches, by the same rules as on the server. */
+  /** Returns whether any item names a field index. */
+  public boolean hasFields() {
+    for (FilterItem item : anyOf) {
+      if (!item.fields().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether the event matches, by the same rules as on the server.
+   *
+   * @throws IllegalStateException if this filter {@linkplain #hasFields has fields}
+   */
   public boolean matches(Event event) {
+    if (hasFields()) {
+      throw new IllegalStateException(
+          "only the server can evaluate a filter that names a field index: read with it instead");
+    }
     if (exceptTypes.isPresent() && exceptTypes.get().contains(event.type())) {
       return false;
     }
@@ -122,6 +140,22 @@ public record Filter(
   /** Events that carry all of these tags. */
   public static Filter tags(String... tags) {
     return anyOf(FilterItem.builder().tags(tags).build());
+  }
+
+  /**
+   * Events that have this value in a {@linkplain VarveClient#indexes() field index}; for reads,
+   * conditions and erasures. These fail with {@link FailedPreconditionException} if the index is
+   * unknown or still building. Subscriptions, groups and projections reject the filter.
+   *
+   * @param value 1 to 512 bytes
+   */
+  public static Filter field(String index, String value) {
+    return anyOf(FilterItem.builder().field(index, value).build());
+  }
+
+  /** Like {@link #field(String, String)}. The number 7 and the string "7" are one value. */
+  public static Filter field(String index, long value) {
+    return field(index, Long.toString(value));
   }
 
   /** Events with this source type. */

@@ -15,6 +15,7 @@ import java.util.Objects;
  * @param streamId the stream id
  * @param types the event type is any of these; at most 64
  * @param tags the event carries all of these; at most 32
+ * @param fields the event has all of these indexed values; at most 16. See {@link Filter#field}
  */
 public record FilterItem(
     String source,
@@ -22,7 +23,8 @@ public record FilterItem(
     String streamType,
     String streamId,
     List<String> types,
-    List<String> tags) {
+    List<String> tags,
+    List<FieldMatch> fields) {
 
   public FilterItem {
     Objects.requireNonNull(source, "source");
@@ -31,6 +33,18 @@ public record FilterItem(
     Objects.requireNonNull(streamId, "streamId");
     types = List.copyOf(types);
     tags = List.copyOf(tags);
+    fields = List.copyOf(fields);
+  }
+
+  /** Creates an item without fields. */
+  public FilterItem(
+      String source,
+      String sourceType,
+      String streamType,
+      String streamId,
+      List<String> types,
+      List<String> tags) {
+    this(source, sourceType, streamType, streamId, types, tags, List.of());
   }
 
   boolean matches(Event event) {
@@ -55,6 +69,7 @@ public record FilterItem(
     private String streamId = "";
     private final List<String> types = new ArrayList<>();
     private final List<String> tags = new ArrayList<>();
+    private final List<FieldMatch> fields = new ArrayList<>();
 
     private Builder() {}
 
@@ -104,9 +119,20 @@ public record FilterItem(
       return this;
     }
 
+    /** Adds a value that the event must have in a field index. */
+    public Builder field(String index, String value) {
+      fields.add(new FieldMatch(index, value));
+      return this;
+    }
+
+    /** Adds an integer that the event must have in a field index. */
+    public Builder field(String index, long value) {
+      return field(index, Long.toString(value));
+    }
+
     /** Builds the item. */
     public FilterItem build() {
-      return new FilterItem(source, sourceType, streamType, streamId, types, tags);
+      return new FilterItem(source, sourceType, streamType, streamId, types, tags, fields);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.indexes.Indexes;
 import io.varve.client.internal.DefaultVarveClient;
 import io.varve.client.internal.transport.ClientSettings;
 import java.time.Duration;
@@ -121,6 +122,17 @@ public interface VarveClient extends AutoCloseable {
    */
   default Schemas schemas() {
     throw new UnsupportedOperationException(getClass().getName() + " does not support schemas");
+  }
+
+  // ---- field indexes ----
+
+  /**
+   * Returns the field indexes of this client's log.
+   *
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default Indexes indexes() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
   }
 
   // ---- consumer groups ----

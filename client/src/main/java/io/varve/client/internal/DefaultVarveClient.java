@@ -46,6 +46,7 @@ import io.varve.client.TimersPage;
 import io.varve.client.Tracing;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
+import io.varve.client.indexes.Indexes;
 import io.varve.client.internal.append.AppendFrame;
 import io.varve.client.internal.append.AppendOp;
 import io.varve.client.internal.append.Appender;
@@ -209,6 +210,13 @@ public final class DefaultVarveClient implements VarveClient {
     return new DefaultSchemas(
         new BlockingCalls(shared, route, this::await),
         SchemaScope.newBuilder().setLog(log.name()).build());
+  }
+
+  // ---- field indexes ----
+
+  @Override
+  public Indexes indexes() {
+    return new DefaultIndexes(log.name(), new BlockingCalls(shared, route, this::await));
   }
 
   // ---- consumer groups ----

@@ -10,6 +10,7 @@ import io.varve.client.Condition;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.ExpectedVersion.Exactly;
+import io.varve.client.FieldMatch;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.InternalException;
@@ -32,6 +33,7 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SourceVersion;
+import io.varve.sources.FieldFilters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -108,14 +110,14 @@ public final class Convert {
     List<io.varve.proto.v1.FilterItem> items = filter.anyOf().stream().map(Convert::item).toList();
     io.varve.proto.v1.Filter.Builder to = io.varve.proto.v1.Filter.newBuilder();
     if (filter.exceptTypes().isEmpty()) {
-      return to.addAllAnyOf(items).build();
+      return FieldFilters.wrap(to.addAllAnyOf(items).build());
     }
     BroadFilter.Builder broad =
         filter.sourcePrefixes().isEmpty()
             ? to.getBroadBuilder()
             : to.getPrefixedBuilder().addAllSourcePrefixes(filter.sourcePrefixes()).getOfBuilder();
     broad.addAllAnyOf(items).addAllExceptTypes(filter.exceptTypes().get());
-    return to.build();
+    return FieldFilters.wrap(to.build());
   }
 
   private static io.varve.proto.v1.FilterItem item(FilterItem item) {
@@ -126,7 +128,21 @@ public final class Convert {
         .setStreamId(item.streamId())
         .addAllTypes(item.types())
         .addAllTags(item.tags())
+        .addAllFields(fields(item.fields()))
         .build();
+  }
+
+  public static List<io.varve.proto.v1.FieldMatch> fields(List<FieldMatch> fields) {
+    return fields.isEmpty()
+        ? List.of()
+        : fields.stream()
+            .map(
+                field ->
+                    io.varve.proto.v1.FieldMatch.newBuilder()
+                        .setIndex(field.index())
+                        .setValue(field.value())
+                        .build())
+            .toList();
   }
 
   public static io.varve.proto.v1.ReadConsistency consistency(ReadConsistency consistency) {
@@ -269,7 +285,8 @@ public final class Convert {
     throw new IllegalStateException("the server reported a condition type unknown to this client");
   }
 
-  public static Filter filter(io.varve.proto.v1.Filter from) {
+  public static Filter filter(io.varve.proto.v1.Filter sent) {
+    io.varve.proto.v1.Filter from = FieldFilters.unwrap(sent);
     if (!from.hasBroad() && !from.hasPrefixed()) {
       return new Filter(items(from.getAnyOfList()));
     }
@@ -290,7 +307,10 @@ public final class Convert {
               item.getStreamType(),
               item.getStreamId(),
               item.getTypesList(),
-              item.getTagsList()));
+              item.getTagsList(),
+              item.getFieldsList().stream()
+                  .map(field -> new FieldMatch(field.getIndex(), field.getValue()))
+                  .toList()));
     }
     return items;
   }
