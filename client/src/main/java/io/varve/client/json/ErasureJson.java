@@ -21,6 +21,9 @@ public final class ErasureJson {
       out.writeStringField(
           "expired", report.expired().name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
+    if (report.unindexable() > 0) {
+      out.writeNumberField("unindexable", report.unindexable());
+    }
     if (!report.blockedGroups().isEmpty()) {
       Json.writeTexts(out, "blockedGroups", report.blockedGroups());
     }

@@ -3,6 +3,7 @@ package io.varve.client.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.ConcurrencyScope;
+import io.varve.client.FieldMatch;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import java.io.IOException;
@@ -92,6 +93,16 @@ public final class FilterJson {
       Json.label(out, "streamId", item.streamId());
       Json.labels(out, "types", item.types());
       Json.labels(out, "tags", item.tags());
+      if (!item.fields().isEmpty()) {
+        out.writeArrayFieldStart("fields");
+        for (FieldMatch match : item.fields()) {
+          out.writeStartObject();
+          out.writeStringField("index", match.index());
+          out.writeStringField("value", match.value());
+          out.writeEndObject();
+        }
+        out.writeEndArray();
+      }
       out.writeEndObject();
     }
     out.writeEndArray();
@@ -152,10 +163,30 @@ public final class FilterJson {
         case "streamId" -> item.streamId(text(name, value));
         case "types" -> item.types(texts(name, value));
         case "tags" -> item.tags(texts(name, value));
+        case "fields" -> addFields(item, value);
         default -> throw new JsonSyntaxException("an item has no field '" + name + "'");
       }
     }
     return item.build();
+  }
+
+  private static void addFields(FilterItem.Builder item, JsonNode fields) {
+    String expected = "\"fields\" must be an array of {\"index\":NAME,\"value\":VALUE}";
+    if (!fields.isArray()) {
+      throw new JsonSyntaxException(expected);
+    }
+    for (JsonNode match : fields) {
+      if (match.size() != 2 || !match.has("index") || !match.has("value")) {
+        throw new JsonSyntaxException(expected);
+      }
+      JsonNode value = match.get("value");
+      if (!value.isTextual() && !value.isIntegralNumber()) {
+        throw new JsonSyntaxException("\"value\" must be a string, or an integer in digits");
+      }
+      item.field(
+          text("index", match.get("index")),
+          value.isTextual() ? text("value", value) : value.asText());
+    }
   }
 
   private static void requireObject(JsonNode node, String what) {
