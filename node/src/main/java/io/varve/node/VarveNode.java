@@ -16,6 +16,7 @@ import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.DataFiles;
 import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRecords;
+import io.varve.node.indexes.IndexJob;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.NodeChannels;
 import io.varve.node.metrics.Metrics;
@@ -109,6 +110,7 @@ public final class VarveNode implements AutoCloseable {
         RetentionJob.start(
             leader, rules, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
     timers = open(new TimerJob(leader, cluster::agreedTime, scheduler, metrics));
+    open(new IndexJob(leader, scheduler, metrics));
     LogQuota quota = config.pipeline().logQuota();
     Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));

@@ -158,6 +158,8 @@ public sealed interface AppendOutcome {
     LOG_MOVING,
     /** The log would have more than {@link TimerState#MAX_PENDING} pending timers. */
     TOO_MANY_TIMERS,
+    /** A scope names a field index that is unknown or still building. */
+    INDEX_NOT_READY,
     /** The log is not founded yet. */
     NOT_FOUNDED
   }

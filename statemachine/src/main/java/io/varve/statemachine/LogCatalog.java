@@ -54,6 +54,9 @@ public interface LogCatalog {
    */
   Optional<Set<String>> takeTimerChanges();
 
+  /** Like {@link #takeTimerChanges}, for field indexes and their counts. */
+  Optional<Set<String>> takeIndexChanges();
+
   /** A number that changes whenever a log's move state does. Cheap. */
   long moveEpoch();
 

@@ -50,6 +50,9 @@ public interface LogImage {
   /** Whether the log has had shares. */
   boolean hasShares();
 
+  /** Whether the log has had field indexes. */
+  boolean hasIndexes();
+
   /** One mark of each group and consumed log that this log has reactions of. */
   List<Reaction> reactions();
 }

@@ -3,6 +3,7 @@ package io.varve.statemachine;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.IndexStatus;
 import io.varve.proto.v1.Reaction;
 import java.util.List;
 import java.util.Optional;
@@ -167,6 +168,15 @@ public interface LogReader {
    */
   OptionalLong sharesFrom();
 
+  /** The log's field indexes. */
+  FieldIndexes indexes();
+
+  /**
+   * The progress and counts of each field index. Without {@code withPositions}, omits those of
+   * unindexable and expired events.
+   */
+  List<IndexStatus> indexStatuses(boolean withPositions);
+
   /** The position of the newest event with a key; 0 if there is none, or it is gone. */
   long newestOfKey(String source, String key);
 
@@ -200,6 +210,7 @@ public interface LogReader {
    * The events a filter matches, from a position on (inclusive), found through the indexes.
    *
    * @throws IllegalArgumentException if the filter has no item, or an item names no label
+   * @throws IndexNotReadyException if it names a field index that is unknown or still building
    */
   EventCursor filter(Filter filter, long fromPosition, Direction direction);
 

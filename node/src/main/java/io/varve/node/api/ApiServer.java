@@ -13,6 +13,7 @@ import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.rpc.RpcHandlers;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.IndexServiceGrpc;
 import io.varve.proto.v1.MoveServiceGrpc;
 import io.varve.proto.v1.SchemaServiceGrpc;
 import java.io.IOException;
@@ -122,6 +123,7 @@ public final class ApiServer implements AutoCloseable {
                 .bindService(),
             new ClusterServiceGrpc.ClusterServiceImplBase() {}.bindService(),
             new MoveServiceGrpc.MoveServiceImplBase() {}.bindService(),
+            new IndexServiceGrpc.IndexServiceImplBase() {}.bindService(),
             new SchemaServiceGrpc.SchemaServiceImplBase() {}.bindService());
     for (ServerServiceDefinition service : forClients) {
       transport.addService(

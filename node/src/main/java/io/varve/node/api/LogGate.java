@@ -10,6 +10,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.sources.FieldFilters;
 import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
@@ -82,6 +83,13 @@ final class LogGate {
                     ? checkLevel("append.recorded", Capability.RECORDED_TIMES)
                     : Optional.empty())
         .or(() -> validator.check(append).map(Errors::of))
+        .or(
+            () ->
+                FieldFilters.hasFields(append)
+                    ? checkLevel(
+                        "append.conditions.concurrency_scope.filter.with_fields",
+                        Capability.INDEXES)
+                    : Optional.empty())
         .or(
             () ->
                 TimerRecords.hasTimers(append)

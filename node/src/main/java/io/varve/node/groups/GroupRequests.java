@@ -1,7 +1,6 @@
 package io.varve.node.groups;
 
 import com.google.common.collect.Comparators;
-import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
 import io.varve.node.wire.Timestamps;
@@ -26,11 +25,9 @@ import io.varve.proto.v1.UpdateGroupRequest;
 import io.varve.proto.v1.Verdict;
 import io.varve.sources.GroupFilters;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Validates group requests and fills in defaults. Immutable. */
@@ -190,7 +187,7 @@ public final class GroupRequests {
   private void check(Group group) {
     checkWhole("group.name", group.getName());
     if (group.hasFilter()) {
-      refuseIfPresent(validator.check(group.getFilter(), "group.filter"));
+      Errors.throwIfRefused(validator.checkLive(group.getFilter(), "group.filter"));
     }
     requireRange("group.attempts", group.getAttempts(), MAX_ATTEMPTS);
     requireRange("group.max_behind", group.getMaxBehind(), MAX_BEHIND);
@@ -301,13 +298,7 @@ public final class GroupRequests {
   }
 
   private void checkSource(String source) {
-    refuseIfPresent(validator.checkPrefix(source, "source"));
-  }
-
-  private static void refuseIfPresent(Optional<AppendOutcome.Refused> refused) {
-    if (refused.isPresent()) {
-      throw new ErrorException(Errors.of(refused.get()));
-    }
+    Errors.throwIfRefused(validator.checkPrefix(source, "source"));
   }
 
   private static void requireRange(String field, int unsigned, int max) {

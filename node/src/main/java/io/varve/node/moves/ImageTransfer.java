@@ -122,6 +122,9 @@ public final class ImageTransfer {
       if (leader.logs().readImage(log, LogImage::hasShares)) {
         leader.requireLevel(Capability.SHARES);
       }
+      if (leader.logs().readImage(log, LogImage::hasIndexes)) {
+        leader.requireLevel(Capability.INDEXES);
+      }
       if (leader.logs().readImage(log, LogImage::timersPaused)) {
         leader.requireLevel(Capability.PAUSED_TIMERS);
       }

@@ -143,6 +143,8 @@ public final class MoveStatus {
           .setFormatLevel(leader.defaultLog().formatLevel())
           .setHasShares(
               leader.readable(name).filter(reader -> reader.sharesFrom().isPresent()).isPresent())
+          .setHasIndexes(
+              leader.readable(name).filter(reader -> reader.indexes().wereCreated()).isPresent())
           .setTimersPaused(leader.readable(name).filter(LogReader::timersPaused).isPresent())
           .setHasTimers(leader.readable(name).flatMap(LogReader::timerState).isPresent())
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))

@@ -11,6 +11,7 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
+import io.varve.statemachine.IndexNotReadyException;
 import io.varve.statemachine.LogGoneException;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -74,7 +75,7 @@ final class BatchReads {
                 name, read.hasSource() ? source.getLogIdentity() : events.getLogIdentity())) {
           bytes += answer(read, logs.apply(name), answer);
         }
-      } catch (ErrorException | LogGoneException refused) {
+      } catch (ErrorException | LogGoneException | IndexNotReadyException refused) {
         // Leave it unanswered: the individual RPC will report the error.
       }
       response.addAnswers(answer);

@@ -16,7 +16,7 @@ final class History {
   /** The heap that an event takes beside its encoding: two object headers and two array slots. */
   private static final int EVENT_OVERHEAD = 56;
 
-  private final long erased;
+  private final long epoch;
   private final long upTo;
   private final long[] positions;
   private final ByteString[] events;
@@ -24,14 +24,14 @@ final class History {
   private final long firstBookkeeping;
 
   private History(
-      long erased,
+      long epoch,
       long upTo,
       long[] positions,
       ByteString[] events,
       long bytes,
       long firstBookkeeping) {
     this.firstBookkeeping = firstBookkeeping;
-    this.erased = erased;
+    this.epoch = epoch;
     this.upTo = upTo;
     this.positions = positions;
     this.events = events;
@@ -41,16 +41,16 @@ final class History {
   /**
    * Starts a history.
    *
-   * @param erased the log's count of erased events, taken before any event is read
+   * @param epoch see {@link HistoryCache#epoch}; taken before any event is read
    */
-  static History empty(long erased) {
-    return new History(erased, 0, new long[0], new ByteString[0], 0, Long.MAX_VALUE);
+  static History empty(long epoch) {
+    return new History(epoch, 0, new long[0], new ByteString[0], 0, Long.MAX_VALUE);
   }
 
   /** Returns this history, extended by all of its events up to a later position. */
   History plus(List<StoredEvent> later, long newUpTo) {
     if (later.isEmpty()) {
-      return new History(erased, newUpTo, positions, events, bytes, firstBookkeeping);
+      return new History(epoch, newUpTo, positions, events, bytes, firstBookkeeping);
     }
     long[] allPositions = Arrays.copyOf(positions, size() + later.size());
     ByteString[] all = Arrays.copyOf(events, allPositions.length);
@@ -66,7 +66,7 @@ final class History {
       all[index] = UnsafeByteOperations.unsafeWrap(event.message().toByteArray());
       allBytes += all[index++].size() + EVENT_OVERHEAD;
     }
-    return new History(erased, newUpTo, allPositions, all, allBytes, bookkeeping);
+    return new History(epoch, newUpTo, allPositions, all, allBytes, bookkeeping);
   }
 
   /** The position of the first event that can expire without a gap marker, or the maximum. */
@@ -74,8 +74,8 @@ final class History {
     return firstBookkeeping;
   }
 
-  long erased() {
-    return erased;
+  long epoch() {
+    return epoch;
   }
 
   /** The position up to which no event is missing. */

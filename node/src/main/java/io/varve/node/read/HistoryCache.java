@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import io.varve.node.metrics.Metrics;
 import io.varve.proto.v1.Filter;
+import io.varve.sources.FieldFilters;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.RemovalTotals;
 import java.util.concurrent.atomic.LongAdder;
@@ -78,13 +79,21 @@ final class HistoryCache {
   boolean isCurrent(Key key, Filter filter, History history, LogReader reader) {
     RemovalTotals gone = reader.gone();
     boolean current =
-        gone.erased() == history.erased()
+        epoch(filter, reader, gone) == history.epoch()
             && gone.newestExpired() < history.firstBookkeeping()
             && (gone.expired() == 0 || reader.newestExpired(filter) == 0);
     if (!current) {
       histories.invalidate(key);
     }
     return current;
+  }
+
+  /**
+   * A number that rises with each erasure and, for a filter with fields, with each drop of an
+   * index.
+   */
+  static long epoch(Filter filter, LogReader reader, RemovalTotals gone) {
+    return gone.erased() + (FieldFilters.hasFields(filter) ? reader.indexes().drops() : 0);
   }
 
   /** Caches a history unless it is empty or too long, and returns false if it is too long. */

@@ -106,7 +106,7 @@ final class ReadPages {
     if (key != null && rest.from() <= 1) {
       cache.countRead(hit);
       if (!hit) {
-        history = History.empty(reader.gone().erased());
+        history = History.empty(HistoryCache.epoch(filter, reader, reader.gone()));
       }
     }
     if (!hit) {

@@ -1,14 +1,13 @@
 package io.varve.node.read;
 
-import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.sources.FieldFilters;
 import io.varve.sources.SystemType;
-import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.validation.AppendValidator;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +26,10 @@ public final class Selections {
   Selection of(ReadRequest request) {
     return switch (request.getSelectorCase()) {
       case SOURCE -> new Selection.OneSource(source(request.getSource()), 0);
-      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures());
+      case FILTER -> {
+        Errors.throwIfRefused(validator.check(request.getFilter(), "filter"));
+        yield matching(FieldFilters.unwrap(request.getFilter()), request.getTellErasures());
+      }
       case SELECTOR_NOT_SET -> new Selection.WholeLog(true);
     };
   }
@@ -36,26 +38,24 @@ public final class Selections {
     return switch (request.getSelectorCase()) {
       case SOURCE ->
           new Selection.OneSource(source(request.getSource()), request.getAfterVersion() + 1);
-      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures());
+      case FILTER -> {
+        Errors.throwIfRefused(validator.checkLive(request.getFilter(), "filter"));
+        yield matching(request.getFilter(), request.getTellErasures());
+      }
       case SELECTOR_NOT_SET -> new Selection.WholeLog(true);
     };
   }
 
   /** Validates and returns a source name. */
   String source(String source) {
-    throwIfPresent(validator.checkSource(source, "source"));
+    Errors.throwIfRefused(validator.checkSource(source, "source"));
     return source;
   }
 
   /** Validates and returns a required name. */
   String name(String name, String field) {
-    throwIfPresent(validator.checkName(name, field));
+    Errors.throwIfRefused(validator.checkName(name, field));
     return name;
-  }
-
-  private Filter checked(Filter filter) {
-    throwIfPresent(validator.check(filter, "filter"));
-    return filter;
   }
 
   /** Builds the selection for a valid filter, optionally including erasure notices. */
@@ -93,11 +93,5 @@ public final class Selections {
                   filter.addAnyOfBuilder().setSource(source).addTypes(SystemType.NOTICE.type()));
     }
     return new Selection.Matching(filter.build());
-  }
-
-  private static void throwIfPresent(Optional<AppendOutcome.Refused> refused) {
-    if (refused.isPresent()) {
-      throw new ErrorException(Errors.of(refused.get()));
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.varve.node.rpc;
 
 import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRequests;
+import io.varve.node.indexes.IndexCalls;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.moves.ImageTransfer;
 import io.varve.node.moves.MoveStatus;
@@ -30,6 +31,7 @@ public record RpcHandlers(
     GroupRequests groupRequests,
     SchemaChanges schemas,
     StoredEventValidator schemaTrials,
+    IndexCalls indexes,
     MoveSteps moves,
     ImageTransfer images,
     MoveStatus moveStatus) {
@@ -56,6 +58,7 @@ public record RpcHandlers(
         new GroupRequests(validator),
         schemaChanges,
         new StoredEventValidator(leader, schemas),
+        new IndexCalls(leader),
         new MoveSteps(leader, groups, cluster::clusterId),
         new ImageTransfer(leader, groups),
         new MoveStatus(leader, schemaChanges, related));

@@ -8,6 +8,7 @@ import static io.varve.node.rpc.Rpc.Route.PRIORITY;
 import com.google.common.base.Preconditions;
 import io.grpc.MethodDescriptor;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.varve.node.indexes.IndexRequests;
 import io.varve.node.moves.MoveRequests;
 import io.varve.node.removal.Erasure;
 import io.varve.node.removal.ErasureRecord;
@@ -26,6 +27,7 @@ import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupServiceGrpc;
+import io.varve.proto.v1.IndexServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.MoveServiceGrpc;
 import io.varve.proto.v1.ReadBatchRequest;
@@ -46,6 +48,7 @@ public final class RpcTable {
     logs();
     groups();
     schemas();
+    indexes();
     moves();
     internal();
   }
@@ -307,6 +310,36 @@ public final class RpcTable {
         .log(r -> r.getLog())
         .permit((grant, r) -> TokenPermissions.readAll(grant))
         .run(ANY_NODE, (node, r, logs) -> node.schemaTrials().check(r));
+  }
+
+  private static void indexes() {
+    row(IndexServiceGrpc.getCreateIndexMethod())
+        .changes(r -> r.getLog())
+        .log(r -> r.getLog())
+        .right(Right.INDEXES)
+        .validate((node, r) -> IndexRequests.check(r))
+        .requires(Capability.INDEXES)
+        .audit()
+        .run(LEADER, (node, r, logs) -> node.indexes().create(r));
+    row(IndexServiceGrpc.getDropIndexMethod())
+        .changes(r -> r.getLog())
+        .log(r -> r.getLog())
+        .right(Right.INDEXES)
+        .validate((node, r) -> IndexRequests.check(r))
+        .requires(Capability.INDEXES)
+        .audit()
+        .run(LEADER, (node, r, logs) -> node.indexes().drop(r));
+    row(IndexServiceGrpc.getListIndexesMethod())
+        .reads(r -> r.getLog())
+        .log(r -> r.getLog())
+        .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.INDEXES))
+        .run(ANY_NODE, (node, r, logs) -> node.indexes().list(r));
+    row(IndexServiceGrpc.getMatchFieldsMethod())
+        .reads(r -> r.getLog())
+        .log(r -> r.getLog())
+        .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.INDEXES))
+        .validate((node, r) -> IndexRequests.check(r))
+        .run(ANY_NODE, (node, r, logs) -> node.indexes().match(r));
   }
 
   private static void moves() {

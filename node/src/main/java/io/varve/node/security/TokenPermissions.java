@@ -179,6 +179,9 @@ public final class TokenPermissions {
     if (grant.covers("")) {
       return Optional.empty();
     }
+    if (filter.hasWithFields()) {
+      return filter(grant, filter.getWithFields(), field);
+    }
     if (filter.hasPrefixed()) {
       return filter.getPrefixed().getSourcePrefixesList().stream()
           .flatMap(prefix -> source(grant, prefix, field).stream())

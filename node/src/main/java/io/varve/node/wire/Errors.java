@@ -7,9 +7,11 @@ import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CorruptStoreException;
+import io.varve.statemachine.IndexNotReadyException;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.StoreDiskException;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +80,9 @@ public final class Errors {
     if (failure instanceof LogGoneException gone) {
       return notOpen(gone.log());
     }
+    if (failure instanceof IndexNotReadyException) {
+      return of(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, failure.getMessage());
+    }
     if (failure instanceof LogClosedException) {
       return of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is closing or replacing its store");
     }
@@ -93,6 +98,13 @@ public final class Errors {
     }
     LOG.error("Unexpected error in a call", failure);
     return of(ErrorCode.ERROR_CODE_INTERNAL, "internal server error: " + failure);
+  }
+
+  /** Throws a rejection, if there is one, as an {@link ErrorException}. */
+  public static void throwIfRefused(Optional<AppendOutcome.Refused> refused) {
+    if (refused.isPresent()) {
+      throw new ErrorException(of(refused.get()));
+    }
   }
 
   /** Returns the same error whether a log never existed, was dropped, or is forbidden. */
@@ -126,7 +138,7 @@ public final class Errors {
       case SCOPE_TOO_WIDE -> ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE;
       case LOG_NOT_FOUND -> ErrorCode.ERROR_CODE_LOG_NOT_FOUND;
       case LOG_MOVING -> ErrorCode.ERROR_CODE_OVERLOADED;
-      case TOO_MANY_TIMERS -> ErrorCode.ERROR_CODE_FAILED_PRECONDITION;
+      case TOO_MANY_TIMERS, INDEX_NOT_READY -> ErrorCode.ERROR_CODE_FAILED_PRECONDITION;
       case NOT_FOUNDED -> ErrorCode.ERROR_CODE_UNAVAILABLE;
     };
   }

@@ -13,6 +13,7 @@ import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupServiceGrpc;
+import io.varve.proto.v1.IndexServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.SchemaServiceGrpc;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ final class Rpcs {
     methods.addAll(ClusterServiceGrpc.getServiceDescriptor().getMethods());
     methods.addAll(GroupServiceGrpc.getServiceDescriptor().getMethods());
     methods.addAll(SchemaServiceGrpc.getServiceDescriptor().getMethods());
+    methods.addAll(IndexServiceGrpc.getServiceDescriptor().getMethods());
     return methods;
   }
 

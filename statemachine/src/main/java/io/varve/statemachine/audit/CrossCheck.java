@@ -1,5 +1,7 @@
 package io.varve.statemachine.audit;
 
+import io.varve.statemachine.FieldIndex;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
@@ -9,7 +11,9 @@ import io.varve.statemachine.store.StoreContents.LatestRow;
 import io.varve.statemachine.store.StoreContents.PostingRow;
 import io.varve.statemachine.store.StoreContents.SequenceRow;
 import io.varve.statemachine.store.StoreContents.VersionRow;
+import io.varve.statemachine.store.column.IndexCounts;
 import io.varve.statemachine.store.column.Label;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -32,12 +36,15 @@ final class CrossCheck {
   private final RangeDigests digests;
   private final NameHashes sources;
   private final NameHashes labels;
+  private final FieldIndexes indexes;
+  private final IndexCounts counts = new IndexCounts();
 
   /** {@code contents} should not report malformed rows, since they are scanned repeatedly. */
   CrossCheck(StoreContents contents, AuditProblems problems, long head, RemovalTotals gone) {
     this.contents = contents;
     this.problems = problems;
     this.keysMayBeGone = gone.newest() > 0;
+    this.indexes = problems.reading("meta", FieldIndexes.NONE, contents::indexes);
     this.numbering = new Numbering(contents);
     this.digests = new RangeDigests(head);
     this.sources =
@@ -50,7 +57,8 @@ final class CrossCheck {
 
   void add(long position, StoredEvent event) {
     digests.add(position, digests.hash(hash(event.source()), event.version()));
-    for (Label label : Label.allOf(event)) {
+    counts.add(indexes, event, 1);
+    for (Label label : Label.allOf(event, indexes)) {
       digests.add(position, hash(label));
     }
     if (!event.key().isEmpty()) {
@@ -99,10 +107,11 @@ final class CrossCheck {
 
   /** Reports the differences, after all events and entries were passed. */
   void report() {
+    problems.reading("meta", this::compareCounts);
     if (!digests.differs()) {
       return;
     }
-    IndexLookups lookups = new IndexLookups(contents, numbering, problems, keysMayBeGone);
+    IndexLookups lookups = new IndexLookups(contents, numbering, indexes, problems, keysMayBeGone);
     problems.reading(
         "events", () -> contents.forEachEvent(ifDiffers(EventRow::position, lookups::audit)));
     problems.reading(
@@ -119,6 +128,23 @@ final class CrossCheck {
         () -> contents.forEachSequence(ifDiffers(SequenceRow::position, lookups::audit)));
     if (problems.count() == 0) {
       problems.add("events: a scan of the indexes does not match them, although lookups do");
+    }
+  }
+
+  private void compareCounts() {
+    IndexCounts stored = contents.indexCounts();
+    for (FieldIndex index : indexes.all()) {
+      List<Long> expected = List.of(counts.indexed(index), counts.unindexable(index));
+      List<Long> found = List.of(stored.indexed(index), stored.unindexable(index));
+      if (!found.equals(expected)) {
+        problems.add(
+            "meta: index "
+                + index.definition().getName()
+                + " counts "
+                + found
+                + " indexed and unindexable events, not "
+                + expected);
+      }
     }
   }
 

@@ -76,7 +76,9 @@ final class IndexAudit {
   Lists postings() {
     // A restore by 0.3 could cut off all removed events, and leave their label numbers unused.
     boolean restored = contents.sourceNumber(SystemSource.RESTORES.source()) != 0;
-    Lists lists = new Lists("labels", gone.newest() > 0 || restored);
+    // A field index numbers its labels backward, and deletes them when it is dropped.
+    Lists lists =
+        new Lists("labels", gone.newest() > 0 || restored || contents.indexes().wereCreated());
     contents.forEachPosting(row -> audit(row, lists));
     return lists;
   }

@@ -1,5 +1,6 @@
 package io.varve.statemachine.audit;
 
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.StoreContents;
@@ -17,15 +18,21 @@ import java.util.function.Predicate;
 final class IndexLookups {
   private final StoreContents contents;
   private final Numbering numbering;
+  private final FieldIndexes indexes;
   private final AuditProblems problems;
 
   /** Whether a key may lack its row, because its newest event is gone. */
   private final boolean keysMayBeGone;
 
   IndexLookups(
-      StoreContents contents, Numbering numbering, AuditProblems problems, boolean keysMayBeGone) {
+      StoreContents contents,
+      Numbering numbering,
+      FieldIndexes indexes,
+      AuditProblems problems,
+      boolean keysMayBeGone) {
     this.contents = contents;
     this.numbering = numbering;
+    this.indexes = indexes;
     this.problems = problems;
     this.keysMayBeGone = keysMayBeGone;
   }
@@ -45,7 +52,8 @@ final class IndexLookups {
     if (!holds(
         row.position(),
         event ->
-            Label.allOf(event).stream().anyMatch(label -> numbering.of(label) == row.label()))) {
+            Label.allOf(event, indexes).stream()
+                .anyMatch(label -> numbering.of(label) == row.label()))) {
       problems.add("labels " + row.label() + ", " + row.position() + ": no event has this label");
     }
   }
@@ -89,7 +97,7 @@ final class IndexLookups {
     } else {
       audit(position, event, source);
     }
-    for (Label label : Label.allOf(event)) {
+    for (Label label : Label.allOf(event, indexes)) {
       audit(position, label);
     }
     if (event.clientSequence() != 0) {

@@ -7,6 +7,7 @@ import io.varve.proto.v1.ExpectedVersion;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.AppendOutcome.FailedCondition;
+import io.varve.statemachine.IndexNotReadyException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,15 @@ public final class ConditionCheck {
       if (condition.hasExpectedVersion()) {
         check(i, condition, condition.getExpectedVersion()).ifPresent(failed::add);
       } else {
-        check(i, condition, condition.getConcurrencyScope(), budget).ifPresent(failed::add);
+        try {
+          check(i, condition, condition.getConcurrencyScope(), budget).ifPresent(failed::add);
+        } catch (IndexNotReadyException e) {
+          return Optional.of(
+              new AppendOutcome.Refused(
+                  AppendOutcome.Refusal.INDEX_NOT_READY,
+                  field(i) + ".concurrency_scope.filter",
+                  e.getMessage()));
+        }
         if (budget.exceeded()) {
           return Optional.of(tooWide(i, budget));
         }

@@ -1,7 +1,9 @@
 package io.varve.statemachine.condition;
 
+import io.varve.proto.v1.FieldMatch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.LogReader.Direction;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +20,8 @@ public final class FilterItems {
         || !item.getStreamType().isEmpty()
         || !item.getStreamId().isEmpty()
         || item.getTypesCount() > 0
-        || item.getTagsCount() > 0;
+        || item.getTagsCount() > 0
+        || item.getFieldsCount() > 0;
   }
 
   /**
@@ -39,11 +42,12 @@ public final class FilterItems {
 
   /**
    * The walks whose intersection is an item's matches, in a fixed order: source, source type,
-   * stream type, stream id, the union of the event types, then each tag.
+   * stream type, stream id, the union of the event types, each tag, then each field.
    *
    * @param direction the direction of {@code index}
    */
-  public static List<Walk> walks(FilterItem item, LogIndex index, Direction direction) {
+  public static List<Walk> walks(
+      FilterItem item, LogIndex index, FieldIndexes fields, Direction direction) {
     List<Walk> walks = new ArrayList<>(4 + item.getTagsCount());
     if (!item.getSource().isEmpty()) {
       walks.add(index.source(item.getSource()));
@@ -62,6 +66,10 @@ public final class FilterItems {
     }
     for (String tag : item.getTagsList()) {
       walks.add(index.label(LabelKind.TAG, tag));
+    }
+    for (FieldMatch field : item.getFieldsList()) {
+      walks.add(
+          index.label(LabelKind.FIELD, fields.ready(field.getIndex()).label(field.getValue())));
     }
     return walks;
   }

@@ -1,5 +1,6 @@
 package io.varve.statemachine.condition;
 
+import com.google.common.base.Preconditions;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.StoredEvent;
@@ -28,6 +29,7 @@ public final class FilterMatcher {
   }
 
   private static boolean matches(FilterItem item, StoredEvent event) {
+    Preconditions.checkState(item.getFieldsCount() == 0, "only an index can match a field");
     return isUnsetOr(item.getSource(), event.source())
         && isUnsetOr(item.getSourceType(), event.sourceType())
         && isUnsetOr(item.getStreamType(), event.streamType())

@@ -6,7 +6,9 @@ public enum LabelKind {
   STREAM_TYPE(2),
   STREAM_ID(3),
   EVENT_TYPE(4),
-  TAG(5);
+  TAG(5),
+  /** A value in a field index. Expiry marks use code 6. */
+  FIELD(7);
 
   private final int code;
 

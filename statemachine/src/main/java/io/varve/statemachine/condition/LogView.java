@@ -1,6 +1,7 @@
 package io.varve.statemachine.condition;
 
 import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.FieldIndexes;
 
 /**
  * The log as conditions see it: everything up to the append being decided, earlier appends of the
@@ -22,4 +23,9 @@ public interface LogView {
 
   /** Finds events walking backward from the head. */
   LogIndex backward();
+
+  /** The log's field indexes. */
+  default FieldIndexes indexes() {
+    return FieldIndexes.NONE;
+  }
 }

@@ -1,7 +1,11 @@
 package io.varve.statemachine.condition;
 
 import io.varve.proto.v1.ConcurrencyScope;
+import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.sources.FieldFilters;
+import io.varve.statemachine.FieldIndex;
+import io.varve.statemachine.IndexNotReadyException;
 import io.varve.statemachine.LogReader.Direction;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +29,14 @@ final class ScopeCheck {
   /**
    * The position of the newest event above {@code after} that the filter matches; {@link Walk#NONE}
    * if there is none, or if the budget is exceeded before one is found.
+   *
+   * @throws IndexNotReadyException if the filter names an index that is unknown or still building
    */
   long newestMatch(ConcurrencyScope scope, StepBudget budget) {
-    long newest = Walk.NONE;
-    long floor = scope.getAfter();
-    for (FilterItem item : scope.getFilter().getAnyOfList()) {
+    Filter filter = FieldFilters.unwrap(scope.getFilter());
+    long newest = newestDrop(filter, scope.getAfter());
+    long floor = Math.max(newest, scope.getAfter());
+    for (FilterItem item : filter.getAnyOfList()) {
       long match = newestMatch(item, floor, budget);
       if (budget.exceeded()) {
         return Walk.NONE;
@@ -42,9 +49,21 @@ final class ScopeCheck {
     return newest;
   }
 
+  /**
+   * A read before a drop went through another index, so the drop is a conflict. Position 0 relies
+   * on no read.
+   */
+  private long newestDrop(Filter filter, long after) {
+    long newest = Walk.NONE;
+    for (FieldIndex index : log.indexes().ready(filter)) {
+      newest = Math.max(newest, index.stored().getPredecessorDroppedAt());
+    }
+    return after > 0 && newest > after ? newest : Walk.NONE;
+  }
+
   private long newestMatch(FilterItem item, long floor, StepBudget budget) {
     List<Walk> walks = new ArrayList<>();
-    for (Walk walk : FilterItems.walks(item, log.backward(), Direction.BACKWARD)) {
+    for (Walk walk : FilterItems.walks(item, log.backward(), log.indexes(), Direction.BACKWARD)) {
       walks.add(new BoundedWalk(walk, floor, budget));
     }
     long candidate = log.head();

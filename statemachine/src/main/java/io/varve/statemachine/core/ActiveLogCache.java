@@ -9,7 +9,9 @@ import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.IdsInStore;
+import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.store.write.StagedStore;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -30,6 +32,9 @@ final class ActiveLogCache {
 
   /** Scales the limit with the name cache: 8,192 logs for 128 MiB. */
   private static final int NAME_CACHE_BYTES_PER_WEIGHT = 1_024;
+
+  /** Compiled index definitions take many times their encoded size. */
+  private static final int INDEX_BYTES_PER_WEIGHT = 32;
 
   private static final class ActiveLog {
     private final LogCore core;
@@ -108,14 +113,16 @@ final class ActiveLogCache {
     weight -= gone == null ? 0 : gone.weight;
   }
 
-  /** Adds the logs in which the current entry has changed a timer. */
-  void addChangedTimers(List<String> names) {
+  /** The names of the matching logs that the current entry has used, in a new list. */
+  List<String> usedLogs(Predicate<StagedLog> filter) {
+    List<String> names = new ArrayList<>();
     used.forEach(
         (name, log) -> {
-          if (log.core.staged().timers().isChanged()) {
+          if (filter.test(log.core.staged())) {
             names.add(name);
           }
         });
+    return names;
   }
 
   /** Called after the entry is written. Evicts logs, and returns the names of those it used. */
@@ -126,7 +133,10 @@ final class ActiveLogCache {
     for (ActiveLog log : used.values()) {
       log.core.published();
       weight -= log.weight;
-      log.weight = BASE_WEIGHT + log.core.staged().cachedOrigins();
+      log.weight =
+          BASE_WEIGHT
+              + log.core.staged().cachedOrigins()
+              + log.core.staged().indexes().stored().getSerializedSize() / INDEX_BYTES_PER_WEIGHT;
       weight += log.weight;
     }
     for (Iterator<ActiveLog> eldest = active.values().iterator();

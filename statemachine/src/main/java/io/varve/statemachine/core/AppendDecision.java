@@ -4,6 +4,7 @@ import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Reaction;
+import io.varve.sources.FieldFilters;
 import io.varve.sources.ShareRecords;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
@@ -86,6 +87,9 @@ final class AppendDecision {
       return landPlain(recordedMicros);
     }
     Append append = bytes.parse();
+    if (!Capability.INDEXES.isIn(log.formatLevel()) && FieldFilters.hasFields(append)) {
+      append = FieldFilters.withoutFields(append);
+    }
     Optional<Refused> malformed = AppendStructure.check(append, log.formatLevel());
     if (malformed.isPresent()) {
       return malformed.get();

@@ -26,7 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the non-default logs of a {@link StoreCore} directly from its store. */
 final class CoreLogs implements LogCatalog {
@@ -35,6 +34,9 @@ final class CoreLogs implements LogCatalog {
   private static final int REMEMBERED_ENTRIES = 64;
 
   private record Change(long index, Set<String> names) {}
+
+  final ChangedLogs timerChanges = new ChangedLogs();
+  final ChangedLogs indexChanges = new ChangedLogs();
 
   private final LogSizes sizes = new LogSizes();
   private final LogStore store;
@@ -46,9 +48,6 @@ final class CoreLogs implements LogCatalog {
   // Guarded by this.
   private final Deque<Change> changes = new ArrayDeque<>();
   private long forgottenUpTo;
-
-  /** Null until it is first taken. */
-  private @Nullable Set<String> timerChanges;
 
   CoreLogs(LogStore store, Supplier<PublishedState> published, SuspendedSearches searches) {
     this.store = store;
@@ -98,17 +97,14 @@ final class CoreLogs implements LogCatalog {
     return Optional.of(names);
   }
 
-  synchronized void timersChanged(List<String> names) {
-    if (timerChanges != null) {
-      timerChanges.addAll(names);
-    }
+  @Override
+  public Optional<Set<String>> takeTimerChanges() {
+    return timerChanges.take();
   }
 
   @Override
-  public synchronized Optional<Set<String>> takeTimerChanges() {
-    Optional<Set<String>> taken = Optional.ofNullable(timerChanges);
-    timerChanges = new HashSet<>();
-    return taken;
+  public Optional<Set<String>> takeIndexChanges() {
+    return indexChanges.take();
   }
 
   @Override

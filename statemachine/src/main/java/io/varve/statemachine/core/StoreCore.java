@@ -3,6 +3,7 @@ package io.varve.statemachine.core;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.proto.features.Capability;
+import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Erase;
@@ -42,6 +43,7 @@ import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import io.varve.statemachine.store.write.ExpireOperation;
 import io.varve.statemachine.store.write.FireOperation;
+import io.varve.statemachine.store.write.IndexOperation;
 import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.store.write.StagedStore;
 import java.nio.ByteBuffer;
@@ -144,24 +146,27 @@ public final class StoreCore implements AutoCloseable {
     }
     failed = true;
     ApplyResult applied = decide(command);
-    List<String> timersChanged = new ArrayList<>();
-    others.addChangedTimers(timersChanged);
+    List<String> timersChanged = others.usedLogs(of -> of.timers().isChanged());
+    List<String> indexesChanged = others.usedLogs(of -> of.fields().isChanged());
     StoreState state = staged.commit(term, index);
     Set<String> changed = others.published();
     if (applied instanceof ApplyResult.LogsChanged listed) {
       changed = Set.copyOf(listed.names());
       timersChanged.addAll(changed);
+      indexesChanged.addAll(changed);
     }
     if (applied instanceof ApplyResult.Moved moved) {
       changed = Set.of(moved.name());
       timersChanged.addAll(changed);
+      indexesChanged.addAll(changed);
       logs.moved(index);
     }
     if (!changed.isEmpty()) {
       logs.changed(index, changed);
     }
     publish(state);
-    logs.timersChanged(timersChanged);
+    logs.timerChanges.add(timersChanged);
+    logs.indexChanges.add(indexesChanged);
     advanced = false;
     failed = false;
     return applied;
@@ -206,6 +211,7 @@ public final class StoreCore implements AutoCloseable {
       case EXPIRE -> expire(command.getExpire());
       case FIRE_TIMERS -> fire(command.getFireTimers());
       case PAUSE_TIMERS -> pause(command.getPauseTimers());
+      case CHANGE_INDEXES -> changeIndexes(command.getChangeIndexes());
       case REMOVE_MARKS -> {
         requireActive(Capability.GROUPS.level());
         staged.removeMarks(command.getRemoveMarks().getGroupId());
@@ -213,8 +219,7 @@ public final class StoreCore implements AutoCloseable {
       }
       case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
       case ACTIVATION -> activate(command.getFormat());
-      case CHANGE_INDEXES, KIND_NOT_SET ->
-          throw new UnknownCommandException("the command is of an unknown kind");
+      case KIND_NOT_SET -> throw new UnknownCommandException("the command is of an unknown kind");
     };
   }
 
@@ -291,6 +296,13 @@ public final class StoreCore implements AutoCloseable {
         .distinct()
         .forEachOrdered(name -> named(name).map(firing::apply).ifPresent(fired::add));
     return new ApplyResult.Appends(fired);
+  }
+
+  private ApplyResult changeIndexes(ChangeIndexes command) {
+    requireActive(Capability.INDEXES.level());
+    staged.seedSalts(command.getStamped().getSaltSeed());
+    named(command.getLog()).ifPresent(of -> IndexOperation.apply(of, command, encoded));
+    return new ApplyResult.Appends(List.of());
   }
 
   private ApplyResult pause(PauseTimers command) {

@@ -71,6 +71,11 @@ final class SwitchingLogs implements LogCatalog {
   }
 
   @Override
+  public Optional<Set<String>> takeIndexChanges() {
+    return generations.read(core -> core.logs().takeIndexChanges());
+  }
+
+  @Override
   public long moveEpoch() {
     return generations.read(core -> core.logs().moveEpoch());
   }

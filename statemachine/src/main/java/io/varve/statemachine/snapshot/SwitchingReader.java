@@ -3,10 +3,12 @@ package io.varve.statemachine.snapshot;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.IndexStatus;
 import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -171,6 +173,16 @@ final class SwitchingReader implements LogReader {
   @Override
   public OptionalLong sharesFrom() {
     return read(LogReader::sharesFrom);
+  }
+
+  @Override
+  public FieldIndexes indexes() {
+    return read(LogReader::indexes);
+  }
+
+  @Override
+  public List<IndexStatus> indexStatuses(boolean withPositions) {
+    return read(reader -> reader.indexStatuses(withPositions));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import io.varve.proto.features.Capability;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.column.EventsColumn;
@@ -21,7 +22,7 @@ import java.util.TreeMap;
  */
 public final class ListTails {
   /** Limited because a lookup decodes the whole row. */
-  private static final int POSITIONS_PER_ROW = 128;
+  public static final int POSITIONS_PER_ROW = 128;
 
   private final LogStore store;
 
@@ -66,6 +67,7 @@ public final class ListTails {
       return 0;
     }
     LogStore store = log.store();
+    FieldIndexes indexes = log.fieldIndexes();
     Map<String, Long> sources = new HashMap<>();
     Map<Label, Long> labels = new HashMap<>();
     long bytes = 0;
@@ -75,7 +77,7 @@ public final class ListTails {
         bytes += event.size();
         long source = sources.computeIfAbsent(event.source(), log.sources()::number);
         store.bySource().add(log.list(source), event.version(), event.position());
-        for (Label label : Label.allOf(event)) {
+        for (Label label : Label.allOf(event, indexes)) {
           store
               .labels()
               .add(log.list(labels.computeIfAbsent(label, log.names()::number)), event.position());

@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.Lookup;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
@@ -8,6 +9,7 @@ import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.IndexesColumn;
 import io.varve.statemachine.store.column.Landing;
 import io.varve.statemachine.store.column.LandingsColumn;
 import io.varve.statemachine.store.column.LatestColumn;
@@ -48,7 +50,8 @@ public record LogColumns(
     RemovalsColumn gone,
     MarksColumn marks,
     LandingsColumn landings,
-    TimersColumn timers) {
+    TimersColumn timers,
+    IndexesColumn indexes) {
 
   LogColumns(LogStore store, int number, Map<String, Family> families) {
     this(
@@ -66,7 +69,8 @@ public record LogColumns(
         new RemovalsColumn(families.get(MetaColumn.NAME), number),
         new MarksColumn(families.get(MetaColumn.NAME), number),
         new LandingsColumn(families.get(AppendsColumn.NAME), number),
-        new TimersColumn(families.get(MetaColumn.NAME), number));
+        new TimersColumn(families.get(MetaColumn.NAME), number),
+        new IndexesColumn(families.get(MetaColumn.NAME), number));
   }
 
   /** Converts a list number of this log to the store-wide one. */
@@ -97,6 +101,11 @@ public record LogColumns(
     for (LogSection section : LogSection.values()) {
       section.column(this).deleteAll(batch, section.range(this));
     }
+  }
+
+  /** The current field indexes. */
+  public FieldIndexes fieldIndexes() {
+    return indexes.read(store.listReads());
   }
 
   /** The current totals of erased and expired events. */

@@ -2,6 +2,7 @@ package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
@@ -13,6 +14,7 @@ import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.IndexCounts;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.LatestColumn;
 import io.varve.statemachine.store.column.LogSettings;
@@ -296,6 +298,14 @@ public final class StoreContents implements AutoCloseable {
   /** The stored state of the timers; empty if the log has had none. */
   public Optional<TimerState> timerState() {
     return log.timers().state();
+  }
+
+  public FieldIndexes indexes() {
+    return log.fieldIndexes();
+  }
+
+  public IndexCounts indexCounts() {
+    return log.indexes().counts(log.store().listReads());
   }
 
   // ---- One row

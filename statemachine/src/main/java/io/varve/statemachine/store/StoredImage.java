@@ -127,6 +127,11 @@ public final class StoredImage implements LogImage {
   }
 
   @Override
+  public boolean hasIndexes() {
+    return log.fieldIndexes().wereCreated();
+  }
+
+  @Override
   public boolean timersPaused() {
     return log.timers().isPaused();
   }

@@ -69,6 +69,10 @@ public final class AppendStructure {
    * @param path the filter's path in the request
    */
   public static Optional<Refused> check(Filter filter, String path) {
+    if (filter.hasWithFields()) {
+      return FieldStructure.checkWrapper(filter, path)
+          .or(() -> check(filter.getWithFields(), path));
+    }
     if (filter.getAnyOfCount() == 0) {
       return refused(path + ".any_of", "a filter needs at least one item");
     }
@@ -85,6 +89,13 @@ public final class AppendStructure {
       empty = item.getTagsList().indexOf("");
       if (empty >= 0) {
         return refused(itemPath + ".tags[" + empty + "]", "a tag must not be empty");
+      }
+      Optional<Refused> refused =
+          item.getFieldsCount() == 0
+              ? Optional.empty()
+              : FieldStructure.check(item.getFieldsList(), itemPath + ".fields");
+      if (refused.isPresent()) {
+        return refused;
       }
     }
     return Optional.empty();

@@ -12,6 +12,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.PrefixFilter;
+import io.varve.sources.FieldFilters;
 import io.varve.statemachine.AppendOutcome.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -95,6 +96,23 @@ public final class AppendValidator {
    *     filter.any_of[0].types[2]}
    */
   public Optional<Refused> check(Filter filter, String path) {
+    return FieldStructure.checkWrapper(filter, path)
+        .or(() -> checkUnwrapped(FieldFilters.unwrap(filter), path));
+  }
+
+  /**
+   * Validates the filter of a subscription or group, whose events must not depend on an index that
+   * can be dropped.
+   */
+  public Optional<Refused> checkLive(Filter filter, String path) {
+    return filter.hasWithFields()
+        ? refused(
+            path + ".with_fields",
+            "subscriptions and groups cannot filter by fields: only reads and conditions can")
+        : check(filter, path);
+  }
+
+  private Optional<Refused> checkUnwrapped(Filter filter, String path) {
     if (filter.hasPrefixed()) {
       return filter.getAnyOfCount() > 0 || filter.hasBroad()
           ? refused(path + ".prefixed", "a filter can have only one of any_of, broad and prefixed")
@@ -132,12 +150,12 @@ public final class AppendValidator {
         names(path, ".except_types", filter.getExceptTypesList(), limits.types());
     return refused.isPresent() || filter.getAnyOfCount() == 0
         ? refused
-        : check(Filter.newBuilder().addAllAnyOf(filter.getAnyOfList()).build(), path);
+        : checkUnwrapped(Filter.newBuilder().addAllAnyOf(filter.getAnyOfList()).build(), path);
   }
 
   private static Optional<Refused> checkNarrow(List<Condition> conditions) {
     for (int i = 0; i < conditions.size(); i++) {
-      Filter filter = conditions.get(i).getConcurrencyScope().getFilter();
+      Filter filter = FieldFilters.unwrap(conditions.get(i).getConcurrencyScope().getFilter());
       if (filter.hasPrefixed()) {
         return refused(
             "append.conditions[" + i + "].concurrency_scope.filter.prefixed",
@@ -193,10 +211,12 @@ public final class AppendValidator {
       ExpectedVersion expected = condition.getExpectedVersion();
       return name(path, ".expected_version.source", expected.getSource());
     }
+    Filter filter = condition.getConcurrencyScope().getFilter();
+    String filterPath = path + ".concurrency_scope.filter";
     return first(
         position(path, ".concurrency_scope.after", condition.getConcurrencyScope().getAfter()),
-        checkLimits(
-            condition.getConcurrencyScope().getFilter(), path + ".concurrency_scope.filter"));
+        FieldStructure.checkWrapper(filter, filterPath),
+        checkLimits(FieldFilters.unwrap(filter), filterPath));
   }
 
   private Optional<Refused> checkLimits(Filter filter, String path) {

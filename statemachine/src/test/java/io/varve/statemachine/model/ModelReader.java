@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.IndexStatus;
 import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
@@ -62,6 +64,16 @@ final class ModelReader implements LogReader {
   @Override
   public OptionalLong sharesFrom() {
     return OptionalLong.empty();
+  }
+
+  @Override
+  public FieldIndexes indexes() {
+    return FieldIndexes.NONE;
+  }
+
+  @Override
+  public List<IndexStatus> indexStatuses(boolean withPositions) {
+    return List.of();
   }
 
   @Override

@@ -162,6 +162,7 @@ public final class MetaColumn extends Column {
     if (CatalogColumn.has(key)
         || RemovalsColumn.has(key)
         || MarksColumn.has(key)
+        || IndexesColumn.has(key)
         || TimersColumn.has(key)) {
       return true;
     }
@@ -189,6 +190,7 @@ public final class MetaColumn extends Column {
     }
     return RemovalsColumn.isWellFormed(key, value)
         || TimersColumn.isWellFormed(key, value)
+        || IndexesColumn.isWellFormed(key, value)
         || Arrays.equals(key, SETTINGS_KEY)
         || (Arrays.equals(key, SHARES_KEY) && value.length == Long.BYTES)
         || (Arrays.equals(key, STATE_KEY) && readState(new ByteReader(value)).head() >= 0)

@@ -50,12 +50,13 @@ public abstract class ListColumn extends Column {
 
   /** Puts all tails into a batch, in key order, in which RocksDB inserts fastest. */
   public final void putTails(Batch batch, int positionsPerRow) {
-    tails.forEach(
-        (list, tail) -> {
-          for (int from = 0; from < tail.size(); from += positionsPerRow) {
-            put(batch, list, tail, from, Math.min(tail.size(), from + positionsPerRow));
-          }
-        });
+    tails.forEach((list, tail) -> putRows(batch, list, tail, positionsPerRow));
+  }
+
+  public final void putRows(Batch batch, long list, ListBlock block, int positionsPerRow) {
+    for (int from = 0; from < block.size(); from += positionsPerRow) {
+      put(batch, list, block, from, Math.min(block.size(), from + positionsPerRow));
+    }
   }
 
   /** Drops the tails, after the batch of {@link #putTails} is written. */

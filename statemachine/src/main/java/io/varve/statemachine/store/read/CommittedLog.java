@@ -3,10 +3,12 @@ package io.varve.statemachine.store.read;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.IndexStatus;
 import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -260,6 +262,16 @@ public final class CommittedLog implements LogReader {
   @Override
   public Optional<TimerState> timerState() {
     return readingUnbounded(log.timers()::state);
+  }
+
+  @Override
+  public FieldIndexes indexes() {
+    return reading(log::fieldIndexes);
+  }
+
+  @Override
+  public List<IndexStatus> indexStatuses(boolean withPositions) {
+    return readingUnbounded(() -> IndexStatuses.of(log, withPositions));
   }
 
   @Override

@@ -1,12 +1,16 @@
 package io.varve.statemachine.store.read;
 
+import io.varve.proto.v1.FieldMatch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.proto.v1.IndexField;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
+import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.column.IndexesColumn;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.PrefixScan;
@@ -24,6 +28,9 @@ import org.rocksdb.ReadOptions;
 final class ExpiryBounds {
   private static final List<String> BOOKKEEPING = List.of(SystemSource.PREFIX, SystemSource.LEASES);
 
+  private static final List<String> NOT_INDEXED =
+      List.of(TimerRecords.SOURCES, SystemSource.TOKENS.source(), SystemSource.LEASES);
+
   /** With more sources, the marks of event types give a coarser bound. */
   private static final int MAX_SOURCES = 1_000;
 
@@ -31,6 +38,7 @@ final class ExpiryBounds {
   private static final int TYPE = LabelKind.EVENT_TYPE.code();
 
   private final RemovalsColumn marks;
+  private final IndexesColumn indexes;
   private final ReadOptions reads;
   private final long ofLog;
 
@@ -39,6 +47,7 @@ final class ExpiryBounds {
 
   ExpiryBounds(LogColumns log, ReadOptions reads) {
     this.marks = log.gone();
+    this.indexes = log.indexes();
     this.reads = reads;
     this.ofLog = marks.totals(reads).newestExpired();
   }
@@ -48,6 +57,18 @@ final class ExpiryBounds {
       ofApplication = ofSources("", BOOKKEEPING).orElseGet(this::ofTypes);
     }
     return ofApplication;
+  }
+
+  /** Values expire with their events, so any expired event of an index's types may have matched. */
+  long ofIndex(FieldIndex index) {
+    List<IndexField> fields = index.definition().getFieldsList();
+    return fields.stream().anyMatch(field -> field.getTypesCount() == 0)
+        ? ofSources("", NOT_INDEXED).orElseGet(this::ofTypes)
+        : fields.stream()
+            .flatMap(field -> field.getTypesList().stream())
+            .mapToLong(type -> marks.mark(TYPE, type, reads))
+            .max()
+            .orElse(0);
   }
 
   long under(String prefix) {
@@ -70,6 +91,11 @@ final class ExpiryBounds {
 
   private long of(FilterItem item, boolean namesBookkeeping) {
     long bound = ofLog;
+    for (FieldMatch field : item.getFieldsList()) {
+      bound =
+          Math.min(
+              bound, indexes.read(reads).find(field.getIndex()).map(this::ofIndex).orElse(ofLog));
+    }
     if (!item.getSource().isEmpty()) {
       bound = Math.min(bound, marks.mark(RemovalsColumn.SOURCE, item.getSource(), reads));
     }
@@ -89,7 +115,10 @@ final class ExpiryBounds {
               .max()
               .orElseThrow());
     }
-    if (namesBookkeeping || !item.getSource().isEmpty() || !item.getSourceType().isEmpty()) {
+    if (namesBookkeeping
+        || item.getFieldsCount() > 0
+        || !item.getSource().isEmpty()
+        || !item.getSourceType().isEmpty()) {
       return bound;
     }
     // Intents and verdicts have their user's tag.

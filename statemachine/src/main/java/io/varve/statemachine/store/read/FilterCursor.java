@@ -2,6 +2,8 @@ package io.varve.statemachine.store.read;
 
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.sources.FieldFilters;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
@@ -63,6 +65,7 @@ final class FilterCursor extends StoreCursor {
       List<String> prefixes,
       List<Walk> restrictions) {
     super(log, head);
+    FieldIndexes fields = FieldFilters.hasFields(filter) ? readyIndexes(filter) : FieldIndexes.NONE;
     this.direction = direction;
     this.index = new CommittedIndex(log, view(), head, direction);
     this.position = start(fromPosition, head, direction);
@@ -75,13 +78,26 @@ final class FilterCursor extends StoreCursor {
         meetsHoles ? prefixes.stream().mapToLong(expired::under).max().orElse(head) : 0;
     this.newestExpired = Math.min(head, Math.min(ofFilter, ofPrefixes));
     this.missing = missingFrom(position);
-    this.matches = new FilterWalk(items(filter, restrictions), direction, STEPS_AT_A_TIME);
+    this.matches = new FilterWalk(items(filter, fields, restrictions), direction, STEPS_AT_A_TIME);
   }
 
-  private List<List<Walk>> items(Filter filter, List<Walk> restrictions) {
+  /** Checks the indexes in this cursor's snapshot, since a drop starts to delete their lists. */
+  private FieldIndexes readyIndexes(Filter filter) {
+    try {
+      FieldIndexes indexes = log().indexes().read(view().reads());
+      indexes.ready(filter);
+      return indexes;
+    } catch (RuntimeException e) {
+      events().close();
+      view().close();
+      throw e;
+    }
+  }
+
+  private List<List<Walk>> items(Filter filter, FieldIndexes fields, List<Walk> restrictions) {
     List<List<Walk>> items = new ArrayList<>();
     for (FilterItem item : filter.getAnyOfList()) {
-      items.add(FilterItems.walks(item, index, direction));
+      items.add(FilterItems.walks(item, index, fields, direction));
     }
     if (items.isEmpty()) {
       items.add(holes == null ? List.of() : List.of(new RetainedWalk(holes, direction, position)));

@@ -111,6 +111,7 @@ final class Rewind {
                     .gap(source, 1)
                     .map(Gap::firstPosition)
                     .orElseGet(() -> versions.find(source, 1)));
+    IndexRewind.to(log, position, batch);
     long nextLabel = deleteLabels();
     gone();
     origins();

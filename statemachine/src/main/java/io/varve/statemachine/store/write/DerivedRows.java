@@ -22,7 +22,8 @@ final class DerivedRows {
   /** Registers an event that is being removed. Must be called in log order. */
   void add(StoredEvent event) {
     positions.add(event.position());
-    Label.allOf(event)
+    staged.fields().removed(event);
+    Label.allOf(event, staged.indexes())
         .forEach(
             label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
     if (!event.key().isEmpty()) {

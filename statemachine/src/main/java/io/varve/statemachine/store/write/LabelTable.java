@@ -3,6 +3,7 @@ package io.varve.statemachine.store.write;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.Walk;
 import io.varve.statemachine.store.LabelReads;
+import io.varve.statemachine.store.ListTails;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.NamesColumn;
@@ -10,6 +11,7 @@ import io.varve.statemachine.store.index.LabelsColumn;
 import io.varve.statemachine.store.index.ListBlock;
 import io.varve.statemachine.store.index.LongList;
 import io.varve.statemachine.store.rocksdb.Batch;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -57,15 +59,32 @@ final class LabelTable {
     if (value.isEmpty()) {
       return;
     }
+    NameCache.Entry entry = findOrCreate(kind, value, batch);
+    if (entry.get(NEWEST) != position) {
+      entry.set(NEWEST, position);
+      labels.add(log.list(entry.get(NUMBER)), position);
+    }
+  }
+
+  /** Writes rows for descending positions that precede all of a label's list. */
+  void prepend(LabelKind kind, String value, LongList descending, Batch batch) {
+    long list = log.list(findOrCreate(kind, value, batch).get(NUMBER));
+    long[] positions = new long[descending.size()];
+    Arrays.setAll(positions, i -> descending.get(positions.length - 1 - i));
+    labels.putRows(
+        batch,
+        list,
+        new ListBlock(positions[0], positions, 0, positions.length),
+        ListTails.POSITIONS_PER_ROW);
+  }
+
+  private NameCache.Entry findOrCreate(LabelKind kind, String value, Batch batch) {
     NameCache.Entry entry = find(kind, value);
     if (entry.get(NUMBER) == 0) {
       entry.set(NUMBER, nextNumber++);
       names.put(batch, new Label(kind, value), entry.get(NUMBER));
     }
-    if (entry.get(NEWEST) != position) {
-      entry.set(NEWEST, position);
-      labels.add(log.list(entry.get(NUMBER)), position);
-    }
+    return entry;
   }
 
   /** Removes ascending positions from a label's rows, and deletes the label if none remain. */

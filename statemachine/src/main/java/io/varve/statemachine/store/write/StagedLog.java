@@ -9,6 +9,7 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.ByteWriter;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.LogIndex;
@@ -52,6 +53,7 @@ public final class StagedLog implements LogView {
   private final OriginTable origins;
   private final StagedTimers timers;
   private final StagedShares shares;
+  private final StagedIndexes fields;
   private final StagedStore staged;
   private final ChainHasher chain;
   private final Salts salts;
@@ -81,6 +83,7 @@ public final class StagedLog implements LogView {
     this.origins = new OriginTable(log);
     this.timers = new StagedTimers(this, log);
     this.shares = new StagedShares(staged, this, log);
+    this.fields = new StagedIndexes(log, labels, batch);
     this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -182,6 +185,9 @@ public final class StagedLog implements LogView {
       log.latest().put(batch, source.number(), key, position);
     }
     writeRecord(encoded, index, position, version, clientSequence, origin);
+    if (!fields.isEmpty()) {
+      fields.appended(event(position));
+    }
   }
 
   private void writeRecord(
@@ -316,6 +322,15 @@ public final class StagedLog implements LogView {
     return shares;
   }
 
+  public StagedIndexes fields() {
+    return fields;
+  }
+
+  @Override
+  public FieldIndexes indexes() {
+    return fields.current();
+  }
+
   LogColumns columns() {
     return log;
   }
@@ -345,6 +360,7 @@ public final class StagedLog implements LogView {
             chain.current());
     log.meta().putState(batch, state);
     timers.stage();
+    fields.stage();
     if (log.number() != 0) {
       stageAppendIds();
     }
