@@ -24,14 +24,17 @@ import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.CreateIndexRequest;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DeleteGroupRequest;
+import io.varve.proto.v1.DropIndexRequest;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.EventSchema;
 import io.varve.proto.v1.Existence;
+import io.varve.proto.v1.FieldMatch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.FurtherAppend;
@@ -41,8 +44,10 @@ import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.GroupName;
+import io.varve.proto.v1.IndexField;
 import io.varve.proto.v1.Join;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.MatchFieldsRequest;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.PrefixFilter;
@@ -538,6 +543,41 @@ class FieldLimitsTest {
     RULES.put("CheckSchemasRequest.after_position", number());
   }
 
+  static {
+    List.of("CreateIndexRequest.definition", "IndexDefinition.ignore_case", "FilterItem.fields")
+        .forEach(field -> RULES.put(field, free()));
+    List.of("IndexDefinition.name", "DropIndexRequest.name", "FieldMatch.index")
+        .forEach(
+            field ->
+                RULES.put(field, refuses(bad("", "64"), bad("a=b", "64"), bad("-a", "letter"))));
+    List.of("IndexField.data", "IndexField.metadata")
+        .forEach(
+            field ->
+                RULES.put(
+                    field,
+                    refuses(bad("a", "'/'"), bad("/~", "~0"), bad("/" + LONG, "512", "514"))));
+    RULES.put("Filter.with_fields", refuses(bad(filter())));
+    RULES.put("FieldMatch.value", requiredName());
+    RULES.put("IndexField.id", refuses(bad(false, "true")));
+    RULES.put(
+        "IndexField.types",
+        refuses(
+            bad(names(65), "64", "65"),
+            bad(List.of("_varve/Erased"), "system").at("[0]"),
+            bad(List.of("")).at("[0]")));
+    RULES.put(
+        "IndexDefinition.fields",
+        refuses(
+            bad(List.of(), "16"),
+            bad(List.of(IndexField.getDefaultInstance()), "one of").at("[0]")));
+    RULES.put(
+        "MatchFieldsRequest.fields",
+        refuses(bad(Collections.nCopies(17, FieldMatch.getDefaultInstance()), "16", "17")));
+    RULES.put(
+        "MatchFieldsRequest.events",
+        refuses(bad(Collections.nCopies(4_097, NewEvent.getDefaultInstance()), "4096", "4097")));
+  }
+
   @TempDir private Path directory;
 
   private static FilterItem item() {
@@ -613,6 +653,19 @@ class FieldLimitsTest {
           .setField(
               empty.getDescriptorForType().findFieldByName("schema"),
               EventSchema.newBuilder().setType("T").setDefinition("{}").build())
+          .build();
+    }
+    if (empty instanceof CreateIndexRequest) {
+      CreateIndexRequest.Builder create = CreateIndexRequest.newBuilder();
+      create.getDefinitionBuilder().setName("i").addFieldsBuilder().setData("/a");
+      return create.build();
+    }
+    if (empty instanceof DropIndexRequest) {
+      return DropIndexRequest.newBuilder().setName("leaving").build();
+    }
+    if (empty instanceof MatchFieldsRequest) {
+      return MatchFieldsRequest.newBuilder()
+          .addFields(FieldMatch.newBuilder().setIndex("i").setValue("v"))
           .build();
     }
     if (empty instanceof TrimRequest) {
@@ -737,6 +790,10 @@ class FieldLimitsTest {
       List<FieldDescriptor> at = new ArrayList<>(path);
       at.add(field);
       found.add(at);
+      if (Set.of("Filter.with_fields", "FilterItem.fields", "MatchFieldsRequest.events")
+          .contains(ruleName(field))) {
+        continue; // IndexesApiTest covers the wrapper; any event can be matched.
+      }
       // These hold other requests, and refuse each by itself: BatchesApiTest.
       if (!Set.of("further", "reads").contains(field.getName())
           && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE

@@ -54,6 +54,13 @@ class TokenPermissionsTest {
           read       | a/ | ReadBatch    | reads {events {source: "a/1"}} reads {events {limit: 1}} | source
           read       | a/ | ReadBatch    | reads {source {source: "b"}} | source
           append     |    | ReadBatch    | reads {events {source: "a"}} | -
+          read | a/ | Read | filter {with_fields {any_of {fields {index: "c"}}}} | filter
+          read | a/ | Read | filter {with_fields {any_of {source: "a/1" fields {index: "c"}}}} |
+          append | a/ | Append | append {conditions {concurrency_scope {filter {with_fields {any_of {fields {}}}}}}} | append.conditions[0]
+          read | a/ | ListIndexes | log: "" | -
+          read | | ListIndexes | log: "" |
+          gateway | | CreateIndex | log: "" | -
+          indexes | | DropIndex | name: "c" |
           read | a/ | ReadLatest | source: "b" | source
           read | a/ | ReadLatest | source_prefix: "a" | source_prefix
           read | a/ | ReadLatest | source: "a/1" source_prefix: "b" | source_prefix

@@ -84,13 +84,15 @@ public final class FieldStructure {
 
   private static Optional<Refused> checkField(IndexField field, String path) {
     Optional<Refused> place =
-        field.hasData()
-            ? checkPointer(field.getData(), path + ".data")
-            : field.hasMetadata()
-                ? checkPointer(field.getMetadata(), path + ".metadata")
-                : field.getId()
-                    ? Optional.empty()
-                    : refused(path, "one of data, metadata and id must be set");
+        switch (field.getPlaceCase()) {
+          case DATA -> checkPointer(field.getData(), path + ".data");
+          case METADATA -> checkPointer(field.getMetadata(), path + ".metadata");
+          case ID ->
+              field.getId()
+                  ? Optional.empty()
+                  : refused(path + ".id", "it must be true when it is set");
+          case PLACE_NOT_SET -> refused(path, "one of data, metadata and id must be set");
+        };
     return place.isPresent() || field.getTypesCount() == 0
         ? place
         : checkEach(field.getTypesList(), path + ".types", MAX_TYPES, FieldStructure::checkType);

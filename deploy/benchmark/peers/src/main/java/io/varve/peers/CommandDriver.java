@@ -48,7 +48,7 @@ final class CommandDriver {
     }
   }
 
-  private interface Operation {
+  interface Operation {
     void run(int thread, int key) throws Exception;
   }
 
@@ -135,7 +135,7 @@ final class CommandDriver {
     } while (!appended);
   }
 
-  private static double run(IntStream chosen, Operation operation) throws InterruptedException {
+  static double run(IntStream chosen, Operation operation) throws InterruptedException {
     int[] keys = chosen.toArray();
     AtomicInteger next = new AtomicInteger();
     List<Thread> threads =

@@ -1,0 +1,199 @@
+package io.varve.statemachine.fields;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.IndexDefinition;
+import io.varve.proto.v1.IndexField;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class FieldExtractorTest {
+  private static final ObjectMapper JACKSON =
+      new ObjectMapper()
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+  private static final List<String> NAMES =
+      List.of("a", "a", "\\u0061", "b", "0", "", "ä", "a\\/~");
+  private static final List<String> POINTERS =
+      List.of("", "/a", "/a", "/b", "/a/a", "/0", "/1/a", "/a/0", "/00", "/", "/ä", "/a~1~0");
+  private static final List<String> SCALARS =
+      List.of(
+          "7",
+          "-0",
+          "7.0",
+          "70e-1",
+          "1E+2",
+          "0.5",
+          "-0.0",
+          "12345678901234567890123",
+          "true",
+          "false",
+          "null",
+          "\"7\"",
+          "\"\"",
+          "\"Köln 😀\"",
+          "\"\\ud83d\\ude00\"",
+          "\"\\ud83d\"",
+          "\"\\u0000\"",
+          "\"\\\"\\\\\\b\\f\\n\\r\\t\"");
+  private static final String UNINDEXABLE = "(unindexable)";
+
+  private final Random random = new Random(73);
+
+  @Test
+  void agreesWithJacksonOnGeneratedAndDamagedJson() {
+    int withValues = 0;
+    for (int i = 0; i < 40_000; i++) {
+      String json = i % 2 == 0 ? json(3) : damaged(json(3));
+      String pointer = pick(POINTERS);
+      Set<String> expected = byJackson(json, pointer);
+      assertThat(extract(json, pointer)).as("%s in %s", pointer, json).isEqualTo(expected);
+      withValues += Set.of(UNINDEXABLE).containsAll(expected) ? 0 : 1;
+    }
+    assertThat(withValues).isGreaterThan(1_000);
+  }
+
+  @Test
+  void arbitraryBytesYieldOnlyValidValues() {
+    for (int i = 0; i < 40_000; i++) {
+      byte[] bytes = json(3).getBytes(StandardCharsets.UTF_8);
+      for (int changes = i % 10 == 0 ? bytes.length : 1; changes > 0; changes--) {
+        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+      }
+      ByteString data =
+          ByteString.copyFrom(
+              bytes, 0, i % 3 == 0 ? 1 + random.nextInt(bytes.length) : bytes.length);
+      Set<String> found = extract(data, pick(POINTERS));
+      assertThat(found).allMatch(FieldValues::isValue);
+      if (!data.isValidUtf8()) {
+        assertThat(found).containsExactly(UNINDEXABLE);
+      }
+    }
+  }
+
+  @Test
+  void limitsAreThoseOfTheStorageFormat() {
+    assertThat(extract("[1," + "[".repeat(255) + "]".repeat(256), "/0")).containsExactly("1");
+    assertThat(extract("[1," + "[".repeat(256) + "]".repeat(257), "/0"))
+        .containsExactly(UNINDEXABLE);
+    assertThat(extract("\uFEFF\"" + "ä".repeat(256) + '"', "")).containsExactly("ä".repeat(256));
+    assertThat(extract("1e511", "")).containsExactly("1" + "0".repeat(511));
+    assertThat(extract(IntStream.range(0, 128).boxed().toList().toString(), ""))
+        .hasSize(128)
+        .contains("127");
+    assertThat(extract(IntStream.range(0, 100_000).boxed().toList().toString(), ""))
+        .hasSize(129)
+        .contains("127", UNINDEXABLE);
+    for (String json :
+        List.of(
+            "[".repeat(1 << 20),
+            "{\"a\":".repeat(200_000),
+            "9".repeat(1 << 20),
+            "1." + "0".repeat(1 << 20),
+            "1e512",
+            "1e2147483648",
+            "1e-999999999",
+            "\"x" + "ä".repeat(256) + '"')) {
+      assertThat(extract(json, "")).containsExactly(UNINDEXABLE);
+    }
+  }
+
+  @Test
+  void joinsTheFieldsOfATypeAndIgnoresOnlyAsciiCase() {
+    IndexDefinition.Builder definition = IndexDefinition.newBuilder().setIgnoreCase(true);
+    definition.addFieldsBuilder().setData("/a").addTypes("A");
+    definition.addFieldsBuilder().setMetadata("/a").addTypes("B");
+    definition.addFieldsBuilder().setId(true);
+    FieldExtractor extractor = new FieldExtractor(definition.build());
+    ByteString data = ByteString.copyFromUtf8("{\"a\":[\"ÄB\",\"id\"]}");
+    ByteString metadata = ByteString.copyFromUtf8("{\"a\":2}");
+
+    assertThat(extractor.extract("A", "ID", data, metadata).values()).containsExactly("Äb", "id");
+    assertThat(extractor.extract("B", "", data, metadata).values()).containsExactly("2");
+    assertThat(extractor.extract("C", "X", data, metadata).values()).containsExactly("x");
+  }
+
+  private static Set<String> extract(String json, String pointer) {
+    return extract(ByteString.copyFromUtf8(json), pointer);
+  }
+
+  private static Set<String> extract(ByteString data, String pointer) {
+    FieldValues values =
+        new FieldExtractor(
+                IndexDefinition.newBuilder()
+                    .addFields(IndexField.newBuilder().setData(pointer))
+                    .build())
+            .extract("T", "", data, ByteString.EMPTY);
+    Set<String> found = new HashSet<>(values.values());
+    if (values.isUnindexable()) {
+      found.add(UNINDEXABLE);
+    }
+    return found;
+  }
+
+  private static Set<String> byJackson(String json, String pointer) {
+    if (json.isEmpty()) {
+      return Set.of();
+    }
+    JsonNode found;
+    try {
+      found = JACKSON.readValue(json, JsonNode.class).at(pointer);
+    } catch (JsonProcessingException | NumberFormatException e) {
+      return Set.of(UNINDEXABLE);
+    }
+    Set<String> values = new HashSet<>();
+    for (JsonNode one : found.isArray() ? found : List.of(found)) {
+      if (one.isTextual()
+          && StandardCharsets.UTF_8.newEncoder().canEncode(one.asText())
+          && !one.asText().contains("\0")) {
+        values.add(one.asText());
+      } else if (one.canConvertToExactIntegral()) {
+        values.add(one.bigIntegerValue().toString());
+      } else if (!one.isNull() && !one.isMissingNode()) {
+        values.add(UNINDEXABLE);
+      }
+    }
+    values.remove("");
+    return values;
+  }
+
+  private String json(int depth) {
+    int kind = random.nextInt(depth + 1);
+    String space = pick(List.of("", "", " ", "\r\n\t"));
+    if (kind == 0) {
+      return space + pick(SCALARS) + space;
+    }
+    StringJoiner text =
+        kind == 1
+            ? new StringJoiner(",", "[" + space, "]")
+            : new StringJoiner("," + space, "{" + space, "}");
+    for (int i = random.nextInt(4); i > 0; i--) {
+      text.add((kind == 1 ? "" : '"' + pick(NAMES) + '"' + space + ":") + json(depth - 1));
+    }
+    return text.toString();
+  }
+
+  private String damaged(String json) {
+    int at = json.offsetByCodePoints(0, random.nextInt(json.codePointCount(0, json.length())));
+    return json.substring(0, at)
+        + pick(
+            List.of(
+                "", "", "\"", "\\", ",", ":", "[", "]", "{", "}", "0", ".", "-", "+", "\n", "x"))
+        + json.substring(json.offsetByCodePoints(at, random.nextInt(2)));
+  }
+
+  private String pick(List<String> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}
