@@ -27,6 +27,7 @@ public record Delivery(long number, UUID group, String log, List<Event> events, 
   public Optional<Reaction> reactionTo(Event event) {
     return event.source().isEmpty()
         ? Optional.empty()
-        : Optional.of(new Reaction(group, log, event.source(), event.version()));
+        : Optional.of(
+            new Reaction(group, log, event.source(), event.version()).causedBy(log, event));
   }
 }

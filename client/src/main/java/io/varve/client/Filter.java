@@ -113,7 +113,7 @@ public record Filter(
   public boolean matches(Event event) {
     if (hasFields()) {
       throw new IllegalStateException(
-          "only the server can evaluate a filter that names a field index: read with it instead");
+          "only the server can evaluate a filter that names a field index: use indexes().match");
     }
     if (exceptTypes.isPresent() && exceptTypes.get().contains(event.type())) {
       return false;

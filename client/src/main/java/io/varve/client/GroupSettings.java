@@ -48,6 +48,13 @@ public record GroupSettings(
     Objects.requireNonNull(backoff, "backoff");
     Objects.requireNonNull(maxBackoff, "maxBackoff");
     Objects.requireNonNull(retryParked, "retryParked");
+    // The server refuses it too, but a consumer of an existing group never sends its settings.
+    if (filter.filter(Filter::hasFields).isPresent()) {
+      throw new InvalidArgumentException(
+          "a group cannot filter by a field index: select the event types, and test the value in"
+              + " the handler",
+          "filter");
+    }
     if (attempts < 1 || maxBehind < 1) {
       throw new IllegalArgumentException(
           "attempts and maxBehind must be at least 1, not " + attempts + " and " + maxBehind);

@@ -1,9 +1,11 @@
 package io.varve.client;
 
+import io.varve.client.internal.append.CausationMetadata;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a delivered event, so that an append in reaction to it lands once even if the event is
@@ -15,8 +17,12 @@ import java.util.regex.Pattern;
  * @param log the name of the event's log
  * @param source the event's source
  * @param version the event's version, from 1
+ * @param causationId for {@link VarveClient.Builder#causation}; empty = record no cause. Like the
+ *     correlation id, it is not part of the {@link #text} or of equality
+ * @param correlationId recorded with the causation id
  */
-public record Reaction(UUID group, String log, String source, long version) {
+public record Reaction(
+    UUID group, String log, String source, long version, String causationId, String correlationId) {
   private static final Pattern TEXT =
       Pattern.compile(
           "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):([^:]+):([0-9]{1,18}):(.+)",
@@ -25,10 +31,24 @@ public record Reaction(UUID group, String log, String source, long version) {
   public Reaction {
     Objects.requireNonNull(group, "group");
     Objects.requireNonNull(log, "log");
+    Objects.requireNonNull(causationId, "causationId");
+    Objects.requireNonNull(correlationId, "correlationId");
     if (source.isEmpty() || version < 1) {
       throw new IllegalArgumentException(
           "only an event with a source and a version can be reacted to");
     }
+  }
+
+  /** Creates a reaction that records no cause. */
+  public Reaction(UUID group, String log, String source, long version) {
+    this(group, log, source, version, "", "");
+  }
+
+  /** Returns a copy with the causation and correlation ids that an event of a log passes on. */
+  public Reaction causedBy(String causeLog, Event cause) {
+    String id = cause.id().isEmpty() ? causeLog + "@" + cause.position() : cause.id();
+    return new Reaction(
+        group, log, source, version, id, CausationMetadata.correlationId(cause).orElse(id));
   }
 
   /**
@@ -52,5 +72,33 @@ public record Reaction(UUID group, String log, String source, long version) {
   /** Returns the text form used by HTTP and the command line. */
   public String text() {
     return group + ":" + log + ":" + version + ":" + source;
+  }
+
+  @Override
+  public final boolean equals(@Nullable Object other) {
+    return other instanceof Reaction that
+        && group.equals(that.group)
+        && log.equals(that.log)
+        && source.equals(that.source)
+        && version == that.version;
+  }
+
+  @Override
+  public final int hashCode() {
+    return Objects.hash(group, log, source, version);
+  }
+
+  /** Omits the cause's ids, which may be personal data. */
+  @Override
+  public final String toString() {
+    return "Reaction[group="
+        + group
+        + ", log="
+        + log
+        + ", source="
+        + source
+        + ", version="
+        + version
+        + "]";
   }
 }

@@ -476,6 +476,7 @@ public interface VarveClient extends AutoCloseable {
     private Optional<String> token = Optional.empty();
     private boolean learnAddresses = true;
     private Tracing tracing = Tracing.none();
+    private boolean causation;
     private Duration subscriptionSilence = Duration.ofSeconds(5);
 
     private Builder() {}
@@ -611,6 +612,18 @@ public interface VarveClient extends AutoCloseable {
     }
 
     /**
+     * Whether the events and timers of reactions and verdicts record their cause in their metadata.
+     * {@code causationId} is the cause's event id, or else {@code LOG@POSITION}. {@code
+     * correlationId} is the cause's own, or else the causation id. Keys that the caller has set are
+     * kept. Nothing is added to metadata that is not a JSON object or would exceed 16 KiB, or to an
+     * append that would exceed 3 MiB. Default false.
+     */
+    public Builder causation(boolean enabled) {
+      this.causation = enabled;
+      return this;
+    }
+
+    /**
      * For tests: the idle time after which a subscription checks that its node is not partitioned.
      */
     Builder subscriptionSilence(Duration silence) {
@@ -641,7 +654,8 @@ public interface VarveClient extends AutoCloseable {
               token,
               learnAddresses,
               subscriptionSilence,
-              tracing));
+              tracing,
+              causation));
     }
 
     private static int requireRange(int value, int min, int max, String name) {

@@ -264,6 +264,9 @@ class ReadTest extends ScriptedClusterTest {
         .isInstanceOf(UnimplementedException.class)
         .hasMessageContaining("upgrade all nodes");
     assertThat(node.readRequests.get(0).getFilter().getAnyOfList()).isEmpty();
+    assertThatThrownBy(() -> positions(client.read(ReadOptions.matching(Filter.field("i", 7)))))
+        .isInstanceOf(UnimplementedException.class)
+        .hasMessageContaining("field indexes");
     try (SubscriptionStream events =
         client.follow(SubscribeOptions.builder().filter(filter).build())) {
       assertThatThrownBy(() -> events.poll(Duration.ofMinutes(1)))

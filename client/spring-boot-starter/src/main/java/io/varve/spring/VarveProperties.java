@@ -29,6 +29,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param health The health indicator.
  * @param otherClusters Further clusters in which logs are looked up, each with target, token and
  *     tls.
+ * @param causation Whether reactions and verdicts get causationId and correlationId in their
+ *     metadata.
  */
 @ConfigurationProperties("varve")
 public record VarveProperties(
@@ -42,10 +44,39 @@ public record VarveProperties(
     @DefaultValue Tls tls,
     @DefaultValue WarmUp warmUp,
     @DefaultValue Health health,
-    @DefaultValue List<OtherCluster> otherClusters) {
+    @DefaultValue List<OtherCluster> otherClusters,
+    @DefaultValue("false") boolean causation) {
 
   @ConstructorBinding
   public VarveProperties {}
+
+  /** Creates properties without causation. */
+  public VarveProperties(
+      List<String> target,
+      @Nullable String token,
+      @Nullable String log,
+      @Nullable UUID logIdentity,
+      Duration deadline,
+      Duration connectTimeout,
+      boolean learnAddresses,
+      Tls tls,
+      WarmUp warmUp,
+      Health health,
+      List<OtherCluster> otherClusters) {
+    this(
+        target,
+        token,
+        log,
+        logIdentity,
+        deadline,
+        connectTimeout,
+        learnAddresses,
+        tls,
+        warmUp,
+        health,
+        otherClusters,
+        false);
+  }
 
   /** Creates properties for one cluster. */
   public VarveProperties(
@@ -168,7 +199,8 @@ public record VarveProperties(
             .targets(target)
             .deadline(deadline)
             .connectTimeout(connectTimeout)
-            .learnAddresses(learnAddresses);
+            .learnAddresses(learnAddresses)
+            .causation(causation);
     if (token != null) {
       builder.token(token);
     }

@@ -10,6 +10,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.Delivered;
@@ -92,6 +93,18 @@ class GroupHandlerTest {
                   .asString()
                   .contains("receipts", "there is no group");
             });
+  }
+
+  @Test
+  void causationPropertyRecordsTheCause(EmbeddedVarve varve) {
+    VarveClient log = logWithOrders(varve, "caused");
+    receipts(varve, "caused", "filter.source=us/1")
+        .withPropertyValues("varve.causation=true")
+        .run(context -> AwaitGroup.done(log, "receipts"));
+    try (var receipts = log.read(ReadOptions.ofSource("receipts"))) {
+      assertThat(receipts.stream().map(event -> event.metadata().toUtf8()))
+          .containsExactly("{\"causationId\":\"caused@3\",\"correlationId\":\"caused@3\"}");
+    }
   }
 
   @Test

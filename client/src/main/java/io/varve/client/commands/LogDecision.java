@@ -24,7 +24,8 @@ import java.util.function.BiFunction;
 final class LogDecision implements Decision {
 
   private static final String NARROW =
-      ". A filter by tag alone may have matched any expired event: add its event types, source type or source";
+      ". A filter by tag alone may have matched any expired event: add its event types, source type or source"
+          + ". So may a filter by field, unless its index names event types";
 
   private final Class<?> command;
   private final VarveClient client;
@@ -163,12 +164,9 @@ final class LogDecision implements Decision {
       head = events.head();
     }
     checks.scope(filter, head);
-    for (NewEvent next : List.copyOf(decided)) {
+    for (NewEvent next : decidedOf(filter)) {
       // Leave the version 0: reading it would make the whole source a condition.
-      Event event = next.recordedAt(0, 0, Instant.now());
-      if (filter.matches(event)) {
-        state = step.apply(state, codec.decodeOrThrow(event));
-      }
+      state = step.apply(state, codec.decodeOrThrow(next.recordedAt(0, 0, Instant.now())));
     }
     return state;
   }
@@ -189,6 +187,17 @@ final class LogDecision implements Decision {
 
   private List<NewEvent> decidedOf(String source) {
     return decided.stream().filter(event -> event.source().equals(source)).toList();
+  }
+
+  private List<NewEvent> decidedOf(Filter filter) {
+    if (decided.isEmpty()) {
+      return List.of();
+    }
+    return filter.hasFields()
+        ? client.indexes().match(filter, decided).matching().stream().map(decided::get).toList()
+        : decided.stream()
+            .filter(event -> filter.matches(event.recordedAt(0, 0, Instant.EPOCH)))
+            .toList();
   }
 
   /** Called when {@code handle()} returns, since later reads could not be checked. */

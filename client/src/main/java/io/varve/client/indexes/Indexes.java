@@ -2,6 +2,8 @@ package io.varve.client.indexes;
 
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.VarveException;
 import java.time.Duration;
 import java.util.List;
@@ -42,4 +44,22 @@ public interface Indexes {
    * @return false if there was no such index, possibly because of an earlier attempt
    */
   boolean drop(String name);
+
+  /**
+   * Evaluates a filter on events that are not in the log. The server matches the fields of those
+   * whose other labels match, which requires the same rights as {@link #list}.
+   */
+  Matches match(Filter filter, List<NewEvent> events);
+
+  /**
+   * The result of {@link #match}, as ascending indexes into its events.
+   *
+   * @param unindexable those that do not match, but have a value that an index cannot read
+   */
+  record Matches(List<Integer> matching, List<Integer> unindexable) {
+    public Matches {
+      matching = List.copyOf(matching);
+      unindexable = List.copyOf(unindexable);
+    }
+  }
 }

@@ -53,7 +53,8 @@ final class Verdicts {
 
   /** The reaction that deduplicates the verdict. */
   Reaction reaction() {
-    return new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version());
+    return new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version())
+        .causedBy(log.logName(), intent);
   }
 
   /** Appends a refusal without conditions. */

@@ -1,10 +1,10 @@
 package io.varve.client.internal;
 
-import io.grpc.MethodDescriptor;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.UnavailableException;
-import io.varve.client.UnimplementedException;
 import io.varve.client.indexes.Index;
 import io.varve.client.indexes.IndexStatus;
 import io.varve.client.indexes.IndexStatus.State;
@@ -37,7 +37,8 @@ final class DefaultIndexes implements Indexes {
             .setLog(log)
             .setDefinition(IndexMessages.message(index))
             .build();
-    return IndexMessages.status(call(IndexServiceGrpc.getCreateIndexMethod(), request).getStatus());
+    return IndexMessages.status(
+        calls.call(IndexServiceGrpc.getCreateIndexMethod(), request).getStatus());
   }
 
   @Override
@@ -88,7 +89,7 @@ final class DefaultIndexes implements Indexes {
   @Override
   public List<IndexStatus> list() {
     ListIndexesRequest request = ListIndexesRequest.newBuilder().setLog(log).build();
-    return call(IndexServiceGrpc.getListIndexesMethod(), request).getIndexesList().stream()
+    return calls.call(IndexServiceGrpc.getListIndexesMethod(), request).getIndexesList().stream()
         .map(IndexMessages::status)
         .toList();
   }
@@ -96,15 +97,15 @@ final class DefaultIndexes implements Indexes {
   @Override
   public boolean drop(String name) {
     DropIndexRequest request = DropIndexRequest.newBuilder().setLog(log).setName(name).build();
-    return call(IndexServiceGrpc.getDropIndexMethod(), request).getDropped();
+    return calls.call(IndexServiceGrpc.getDropIndexMethod(), request).getDropped();
   }
 
-  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    try {
-      return calls.call(method, request);
-    } catch (UnimplementedException older) {
-      throw new UnimplementedException(
-          "the node runs an older release, which does not support field indexes: upgrade all nodes first");
-    }
+  @Override
+  public Matches match(Filter filter, List<NewEvent> events) {
+    return FieldMatcher.match(
+        filter,
+        events,
+        request ->
+            calls.call(IndexServiceGrpc.getMatchFieldsMethod(), request.setLog(log).build()));
   }
 }

@@ -50,6 +50,7 @@ import io.varve.client.indexes.Indexes;
 import io.varve.client.internal.append.AppendFrame;
 import io.varve.client.internal.append.AppendOp;
 import io.varve.client.internal.append.Appender;
+import io.varve.client.internal.append.CausationMetadata;
 import io.varve.client.internal.append.CheckedAppend;
 import io.varve.client.internal.append.TraceMetadata;
 import io.varve.client.internal.read.HeadReads;
@@ -266,7 +267,8 @@ public final class DefaultVarveClient implements VarveClient {
 
   private CompletableFuture<AppendResult> send(AppendRequest given) {
     String traceparent = TraceMetadata.choose(given, tracing());
-    AppendRequest request = TraceMetadata.inject(given, traceparent);
+    AppendRequest caused = settings.causation() ? CausationMetadata.inject(given) : given;
+    AppendRequest request = TraceMetadata.inject(caused, traceparent);
     UnaryOperator<AppendOp> submit = op -> appender.append(op.traced(traceparent).of(request));
     long deadlineNanos =
         System.nanoTime() + request.deadline().orElse(settings.deadline()).toNanos();

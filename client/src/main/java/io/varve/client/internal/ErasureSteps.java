@@ -31,6 +31,7 @@ final class ErasureSteps {
   private long found;
   private long erased;
   private long unprovable;
+  private long unindexable;
   private Expired expired = Expired.NONE;
 
   /** Makes a dry run to report a missing right, format level or reason before reading anything. */
@@ -75,6 +76,11 @@ final class ErasureSteps {
     }
   }
 
+  /** Replaces the count of the previous pass. */
+  void setUnindexable(long events) {
+    unindexable = events;
+  }
+
   void flush() {
     if (!next.build().equals(template)) {
       EraseResponse answer = call.apply(next);
@@ -103,6 +109,7 @@ final class ErasureSteps {
         sources.first(),
         coversExpired || expired == Expired.NONE ? expired : Expired.NOT_COVERED,
         List.copyOf(blockedGroups),
-        List.copyOf(relatedLogs));
+        List.copyOf(relatedLogs),
+        unindexable);
   }
 }

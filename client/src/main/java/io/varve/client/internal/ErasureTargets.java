@@ -1,24 +1,27 @@
 package io.varve.client.internal;
 
-import com.google.protobuf.ByteString;
 import io.varve.client.Erasures.Selection;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.Filter;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.Paged;
 import io.varve.client.ReadOptions;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.transport.Convert;
+import io.varve.client.indexes.IndexStatus;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +46,8 @@ final class ErasureTargets {
   /** By source and key, the newest position in the page. */
   private final Map<String, Map<String, Long>> keys = new HashMap<>();
 
+  private long earlierPagesEnd;
+
   ErasureTargets(VarveClient client, ErasureSteps steps) {
     this.client = client;
     this.steps = steps;
@@ -65,16 +70,7 @@ final class ErasureTargets {
       }
       scanPrefix(prefix.prefix());
     } else if (selection instanceof Selection.Matching matching) {
-      scanTimers(matching.filter());
-      read(
-          ReadOptions.builder().filter(matching.filter()),
-          event -> {
-            if (!TimerRecords.areIn(event.source())) {
-              select(event, matching.filter()::matches);
-            }
-          },
-          steps::mayMatchExpired);
-      finishPage(matching.filter()::matches);
+      scanMatching(matching.filter());
     } else {
       scanPositions(new TreeSet<>(((Selection.Positions) selection).positions()));
     }
@@ -107,19 +103,57 @@ final class ErasureTargets {
     }
   }
 
-  /** Selects the timers, pending or finished, whose events match. Their labels have no index. */
-  private void scanTimers(Filter filter) {
+  private void scanMatching(Filter filter) {
+    TimerTargets timers = new TimerTargets(client.indexes(), filter, steps);
     read(
         ReadOptions.builder().filter(Filter.types(TimerRecords.SET)),
-        record ->
-            TimerRecords.parse(ByteString.copyFrom(record.data().asByteBuffer()))
-                .map(timer -> Convert.newEvent(TimerRecords.fired(timer)))
-                .filter(
-                    event ->
-                        filter.matches(event.recordedAt(record.position(), 1, record.recorded())))
-                .ifPresent(
-                    any -> steps.add(record.position(), record.source(), record.data().size())),
+        timers::add,
         steps::mayMatchExpired);
+    timers.flush();
+    Predicate<Event> selected =
+        filter.hasFields() ? event -> wasRead(filter, event.position()) : filter::matches;
+    read(
+        ReadOptions.builder().filter(filter),
+        event -> {
+          if (!TimerRecords.areIn(event.source())) {
+            select(event, selected);
+          }
+        },
+        steps::mayMatchExpired);
+    finishPage(selected);
+    if (filter.hasFields()) {
+      steps.setUnindexable(timers.unindexable() + unindexableEvents(filter));
+    }
+  }
+
+  /** Whether the read by field had this position. Only the server knows that for earlier pages. */
+  private boolean wasRead(Filter filter, long position) {
+    if (position > earlierPagesEnd) {
+      return Collections.binarySearch(
+              page, new Target(position, "", 0), Comparator.comparingLong(Target::position))
+          >= 0;
+    }
+    // A gap marker may come first.
+    ReadOptions first =
+        ReadOptions.builder().filter(filter).fromPosition(position).limit(2).tellMissing().build();
+    try (EventStream events = client.read(first)) {
+      return events.stream().anyMatch(event -> event.position() == position && !event.isMissing());
+    }
+  }
+
+  private long unindexableEvents(Filter filter) {
+    Set<String> names = new TreeSet<>();
+    filter.anyOf().forEach(item -> item.fields().forEach(field -> names.add(field.index())));
+    long events = 0;
+    for (IndexStatus index : client.indexes().list()) {
+      if (index.state() == IndexStatus.State.READY && names.remove(index.name())) {
+        events += index.unindexableEvents();
+      }
+    }
+    if (!names.isEmpty()) {
+      throw new FailedPreconditionException("indexes were dropped during the erasure: " + names);
+    }
+    return events;
   }
 
   private void scanPositions(SortedSet<Long> positions) {
@@ -156,6 +190,7 @@ final class ErasureTargets {
     }
     if (page.size() == PAGE_EVENTS) {
       finishPage(selected);
+      earlierPagesEnd = event.position();
     }
   }
 

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 enum Bookkeeping {
   TIMERS(SystemSource.TIMERS),
   SHARES(SystemSource.SHARES),
-  WITHDRAWALS(SystemSource.WITHDRAWALS);
+  WITHDRAWALS(SystemSource.WITHDRAWALS),
+  INDEXES(SystemSource.INDEXES);
 
   private static final List<Bookkeeping> ALL = List.of(values());
 
@@ -38,6 +39,7 @@ enum Bookkeeping {
           case TIMERS -> TimerRecords.TYPES;
           case SHARES -> List.of(ShareRecords.SET, ShareRecords.WITHDRAWN);
           case WITHDRAWALS -> List.of();
+          case INDEXES -> List.of(SystemSource.PREFIX + "IndexDropped");
         };
     return filter.anyOf().stream().anyMatch(item -> !Collections.disjoint(item.types(), types));
   }

@@ -251,8 +251,15 @@ public final class Projection<T> {
     /**
      * Selects the events to apply. With {@link TypedHandlers}, its types also match under their
      * former names. Default: all.
+     *
+     * @throws IllegalArgumentException if the filter names a field index
      */
     public Builder<T> filter(Filter filter) {
+      if (filter.hasFields()) {
+        throw new IllegalArgumentException(
+            "a projection cannot filter by a field index: select the event types, and test the"
+                + " value in the handler");
+      }
       this.filter = Optional.of(filter);
       return this;
     }

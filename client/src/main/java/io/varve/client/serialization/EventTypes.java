@@ -4,6 +4,7 @@ import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.commands.EventType;
+import io.varve.client.indexes.Index;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -169,6 +170,22 @@ public final class EventTypes {
         filter.sourcePrefixes());
   }
 
+  /**
+   * Returns an index that covers each of its types under the current name and all {@linkplain
+   * EventType#formerly former names}. A later rename changes the definition, so that creating it
+   * fails instead of leaving the renamed events out.
+   */
+  public Index withFormerNames(Index index) {
+    return new Index(
+        index.name(),
+        index.fields().stream()
+            .map(
+                field ->
+                    new Index.Field(field.place(), field.pointer(), withFormerNames(field.types())))
+            .toList(),
+        index.ignoreCase());
+  }
+
   private FilterItem withFormerNames(FilterItem item) {
     return new FilterItem(
         item.source(),
@@ -176,7 +193,8 @@ public final class EventTypes {
         item.streamType(),
         item.streamId(),
         withFormerNames(item.types()),
-        item.tags());
+        item.tags(),
+        item.fields());
   }
 
   private List<String> withFormerNames(List<String> names) {

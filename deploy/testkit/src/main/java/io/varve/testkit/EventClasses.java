@@ -6,6 +6,7 @@ import io.varve.client.Timer;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventType;
+import io.varve.client.indexes.Index;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
@@ -71,6 +72,7 @@ final class EventClasses {
       }
     } else if (!(named instanceof NewEvent
         || named instanceof Share
+        || named instanceof Index
         || named instanceof Specification.TimePasses)) {
       to.add(named.getClass());
     }

@@ -9,10 +9,12 @@ import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventSourceId;
+import io.varve.client.indexes.Index;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,8 @@ final class GivenHistory {
         client.append(event).orThrow();
       } else if (what instanceof Share share) {
         client.append(AppendRequest.builder().share(share).build()).orThrow();
+      } else if (what instanceof Index index) {
+        client.indexes().ensure(Duration.ofMinutes(1), index);
       } else if (what instanceof Specification.TimePasses passes) {
         node.orElseThrow(
                 () ->
@@ -64,7 +68,9 @@ final class GivenHistory {
         append(source(EventWith.of(what).event()), what);
       }
     } catch (RuntimeException e) {
-      throw new AssertionError(when + ": " + what + " cannot be appended: " + e.getMessage(), e);
+      String verb = what instanceof Index ? "created" : "appended";
+      throw new AssertionError(
+          when + ": " + what + " cannot be " + verb + ": " + e.getMessage(), e);
     }
   }
 

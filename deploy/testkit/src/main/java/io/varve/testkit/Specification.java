@@ -8,6 +8,7 @@ import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventForEventSourceId;
+import io.varve.client.indexes.Index;
 import io.varve.client.serialization.EventCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ import java.util.Optional;
  *   <li>a {@link Command}, which is executed, so that its events carry its labels. Scopes match
  *       labels, so use commands for events that a scope must see;
  *   <li>a {@link NewEvent} or a {@link Share}, which is appended unchanged;
+ *   <li>an {@link Index}, which is created and built;
  *   <li>{@link #timePasses}.
  * </ul>
  *

@@ -259,7 +259,13 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
 
   private CompletableFuture<Void> look(int index) {
     ConcurrencyScope scope = (ConcurrencyScope) request.conditions().get(index);
-    long after = lookedUpTo.getOrDefault(index, scope.after());
+    // An index can be replaced by another of its name. Advancing a position past the drop would
+    // hide that from the log, so fields are scanned only from the start, and never cached.
+    boolean hasFields = scope.filter().hasFields();
+    if (hasFields && scope.after() > 0) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long after = hasFields ? 0 : lookedUpTo.getOrDefault(index, scope.after());
     if (after == Long.MAX_VALUE) {
       return CompletableFuture.completedFuture(null); // beyond any head; the log rejects it
     }
@@ -273,7 +279,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
         .thenAccept(
             page -> {
               lookedUpTo.put(index, Math.max(after, page.head()));
-              if (page.events().isEmpty() && !found.containsKey(index)) {
+              if (page.events().isEmpty() && !found.containsKey(index) && !hasFields) {
                 before.add(scope, page.head());
               }
               for (Event event : page.events()) {

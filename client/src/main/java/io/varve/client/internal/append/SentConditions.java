@@ -7,6 +7,7 @@ import io.varve.client.Condition;
 import io.varve.client.Filter;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.VarveException;
+import io.varve.client.internal.read.BroadFilters;
 import io.varve.client.internal.read.WideFilters;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,7 +110,7 @@ final class SentConditions {
           CONDITIONS);
     }
     Matcher condition = CONDITION.matcher(refused.field());
-    if (!condition.lookingAt() || sent.size() == asked.size()) {
+    if (!condition.lookingAt()) {
       return refused;
     }
     int part = Integer.parseInt(condition.group(1));
@@ -122,6 +123,9 @@ final class SentConditions {
       partPath = item.group();
       path += ITEMS + "[" + (itemsBefore + Integer.parseInt(item.group(1))) + "]";
     }
-    return WideFilters.renamed(refused, partPath, path);
+    VarveException renamed = WideFilters.renamed(refused, partPath, path);
+    return sent.get(part) instanceof ConcurrencyScope scope && scope.filter().hasFields()
+        ? BroadFilters.explainFields(renamed)
+        : renamed;
   }
 }

@@ -24,4 +24,5 @@ public record ClientSettings(
     Optional<String> token,
     boolean learnAddresses,
     Duration subscriptionSilence,
-    Tracing tracing) {}
+    Tracing tracing,
+    boolean causation) {}

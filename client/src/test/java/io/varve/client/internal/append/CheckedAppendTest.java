@@ -17,6 +17,7 @@ import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.ScopeTooWideException;
+import io.varve.client.UnimplementedException;
 import io.varve.client.internal.read.MergedPage;
 import io.varve.client.internal.read.ScopeScanCache;
 import java.util.ArrayList;
@@ -170,6 +171,36 @@ class CheckedAppendTest {
   }
 
   // ---- one by one ----
+
+  /** A position is all that tells the log which index of this name the caller has read. */
+  @Test
+  void scopeWithFieldsIsAdvancedOnlyFromTheStartAndNotCached() {
+    Filter filter = Filter.anyOf(FilterItem.builder().types("none").field("coupon", "a").build());
+    log.mostSteps = 10;
+    land(log, new Random(1), 50);
+
+    assertThat(append(AppendRequest.builder().event(EVENT).scope(filter, 0).build()).join())
+        .isInstanceOf(AppendResult.Appended.class);
+    assertThat(before.after(ConcurrencyScope.never(filter))).isZero();
+    assertThatThrownBy(append(AppendRequest.builder().event(EVENT).scope(filter, 1).build())::join)
+        .hasCauseInstanceOf(ScopeTooWideException.class);
+  }
+
+  @Test
+  void olderNodesRefusalOfFieldsIsExplained() {
+    String path = "append.conditions[0].concurrency_scope.filter.any_of";
+    Function<AppendOp, AppendOp> older =
+        op -> {
+          op.completeExceptionally(
+              new InvalidArgumentException(path + ": a filter needs at least one item", path));
+          return op;
+        };
+    AppendRequest request = AppendRequest.builder().scope(Filter.field("coupon", "a"), 0).build();
+
+    assertThatThrownBy(append(request, older, this::read)::join)
+        .hasCauseInstanceOf(UnimplementedException.class)
+        .hasMessageContaining("field indexes");
+  }
 
   @Test
   void aFilterOfManyItemsIsSeveralConditions() {

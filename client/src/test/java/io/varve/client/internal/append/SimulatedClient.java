@@ -52,7 +52,8 @@ public final class SimulatedClient implements Network, TaskThread {
             Optional.empty(),
             true,
             Duration.ofSeconds(10),
-            Tracing.none());
+            Tracing.none(),
+            false);
     this.nodes = new Nodes(targets.stream().map(Address::parse).toList(), this, true);
   }
 

@@ -1,0 +1,114 @@
+package io.varve.testkit.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Rejection;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.indexes.Index;
+import io.varve.client.indexes.IndexStatus;
+import io.varve.testing.SnippetPage;
+import io.varve.testkit.EmbeddedVarve;
+import io.varve.testkit.Specification;
+import io.varve.testkit.VarveTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The Java of {@code docs/indexes.md}. */
+@VarveTest(freshLogPerTest = true)
+class IndexesDocTest {
+  @Test
+  void thePageShowsExactlyTheseSnippets() throws IOException {
+    SnippetPage.assertShows(
+        Path.of("../../docs/indexes.md"),
+        Path.of("src/test/java/io/varve/testkit/docs/IndexesDocTest.java"));
+  }
+
+  @EventType
+  record OrderPlaced(EventSourceId order, String coupon) {}
+
+  // snippet: command
+  static final Index COUPON = Index.data("coupon", "/coupon", "OrderPlaced").ignoringCase();
+
+  @Command
+  record PlaceOrder(EventSourceId order, String code) {
+    Object handle(Decision decision) {
+      boolean used = !decision.events(Filter.field("coupon", code)).isEmpty();
+      return used ? Rejection.because("the coupon is used") : new OrderPlaced(order, code);
+    }
+  }
+
+  // end
+
+  private final EventSourceId first = EventSourceId.of("order-1");
+  private final EventSourceId second = EventSourceId.of("order-2");
+
+  @Test
+  void olderUseIsRejected(Specification specification) {
+    // snippet: specification
+    specification
+        .given(new OrderPlaced(first, "SPRING"), COUPON)
+        .when(new PlaceOrder(second, "spring"))
+        .thenRejected();
+    // end
+  }
+
+  @Test
+  void concurrentUseConflicts(Specification specification) {
+    specification
+        .given(COUPON)
+        .meanwhile(new OrderPlaced(first, "SPRING"))
+        .when(new PlaceOrder(second, "spring"))
+        .thenViolation();
+  }
+
+  @Test
+  void ensuredIndexIsReady(VarveClient varve) {
+    // snippet: ensure
+    varve.indexes().ensure(Duration.ofMinutes(5), COUPON);
+    // end
+    assertThat(varve.indexes().list())
+        .extracting(IndexStatus::state)
+        .containsExactly(IndexStatus.State.READY);
+  }
+
+  @Test
+  void correlationIdFindsTheConsequences(EmbeddedVarve node) {
+    String target = node.target();
+    // snippet: causation
+    VarveClient varve = VarveClient.builder().target(target).causation(true).build();
+    varve
+        .indexes()
+        .ensure(
+            Duration.ofMinutes(5),
+            Index.eventId("id"),
+            Index.metadata("correlationId", "/correlationId"));
+    ReadOptions consequences = ReadOptions.matching(Filter.field("correlationId", "request-7"));
+    // end
+    try (varve) {
+      varve.append(NewEvent.builder("order-1", "OrderPlaced").id("request-7").build());
+      GroupConsumer.builder(varve, "mailer")
+          .createIfMissing(GroupSettings.defaults().withFilter(Filter.types("OrderPlaced")))
+          .otherwise(it -> it.append(NewEvent.builder("mails", "MailSent").build()))
+          .untilIdle()
+          .start()
+          .done()
+          .join();
+      try (EventStream events = varve.read(consequences)) {
+        assertThat(events.stream().map(Event::type)).containsExactly("MailSent");
+      }
+    }
+  }
+}
