@@ -4,28 +4,27 @@ import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_OPEN;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_SEALED;
+import static io.varve.statemachine.core.TestMoves.SEED;
+import static io.varve.statemachine.core.TestMoves.apply;
+import static io.varve.statemachine.core.TestMoves.copyChunk;
+import static io.varve.statemachine.core.TestMoves.image;
+import static io.varve.statemachine.core.TestMoves.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Founding;
-import io.varve.proto.replicated.v1.MoveLog;
 import io.varve.proto.replicated.v1.Stamped;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ImageProgress;
 import io.varve.proto.v1.ImageSummary;
-import io.varve.proto.v1.LogMove;
-import io.varve.proto.v1.MoveState;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.ApplyResult;
-import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogImage;
 import io.varve.statemachine.LogReader;
@@ -36,7 +35,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the state machine does with the steps of a move. */
 class MoveLogTest {
-  private static final ByteString SEED = ByteString.copyFrom(new byte[16]);
 
   @TempDir private Path directory;
 
@@ -87,21 +84,6 @@ class MoveLogTest {
     StoreAudit.run(
         directory.resolve("target"), "", 0, (done, total) -> remaining.add(total - done));
     assertThat(remaining).as("progress covers all logs").contains(audit.head() - 1).endsWith(0L);
-  }
-
-  private static ImageProgress copyChunk(StoreCore from, StoreCore to, ImageProgress at) {
-    LogImage.Rows rows = image(from, image -> image.read(at.getSection(), at.getKey(), 100));
-    int checked = image(to, image -> image.check(at.getSection(), rows.encoded()));
-    assertThat(checked).isEqualTo(rows.count());
-    ImageProgress next =
-        ImageProgress.newBuilder()
-            .setSection(at.getSection() + (rows.next().isEmpty() ? 1 : 0))
-            .setKey(rows.next())
-            .build();
-    Command.Builder chunk = step(to, "copy", MOVE_STATE_ARRIVING);
-    chunk.getMoveLogBuilder().setRows(rows.encoded()).getNextBuilder().setProgress(next);
-    apply(to, chunk);
-    return next;
   }
 
   @Test
@@ -177,30 +159,5 @@ class MoveLogTest {
           .addTags("t" + random.nextInt(4));
     }
     return command;
-  }
-
-  private static Command.Builder step(StoreCore core, String name, MoveState next) {
-    return Command.newBuilder()
-        .setMoveLog(
-            MoveLog.newBuilder()
-                .setName(name)
-                .setStamped(Stamped.newBuilder().setSaltSeed(SEED))
-                .setExpected(
-                    core.logs()
-                        .find(name)
-                        .map(CatalogEntry::move)
-                        .orElse(LogMove.getDefaultInstance()))
-                .setNext(LogMove.newBuilder().setState(next).setNumber(1)));
-  }
-
-  private static <T> T image(StoreCore core, Function<LogImage, T> read) {
-    return core.logs().readImage(core.logs().find("log").orElseThrow(), read);
-  }
-
-  private static ApplyResult apply(StoreCore core, Command.Builder command) {
-    return core.apply(
-        1,
-        core.appliedIndex() + 1,
-        command.setFormat(Capability.NEWEST_LEVEL).build().toByteString());
   }
 }

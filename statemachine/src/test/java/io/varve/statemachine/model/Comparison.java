@@ -62,7 +62,9 @@ final class Comparison {
         long headBefore = model.head();
         List<AppendOutcome> actual = deliver(replica, entry);
         List<AppendOutcome> expected =
-            model.apply(command.get(), believable(plan, command.get(), actual, headBefore));
+            model.apply(
+                command.get(),
+                believable(plan.scopeStepLimit(), command.get(), actual, headBefore));
         story.check("outcomes", normalized(expected), normalized(actual));
         tally.count(command.get().getAppendBatch(), expected, headBefore);
       }
@@ -90,9 +92,9 @@ final class Comparison {
     return commands;
   }
 
-  private static LogModel.Budget believable(
-      Plan plan, Command command, List<AppendOutcome> claimed, long headBefore) {
-    if (plan.scopeStepLimit() == Plans.NO_STEP_LIMIT) {
+  static LogModel.Budget believable(
+      long stepLimit, Command command, List<AppendOutcome> claimed, long headBefore) {
+    if (stepLimit == Plans.NO_STEP_LIMIT) {
       return LogModel.Budget.UNLIMITED;
     }
     AppendBatch batch = command.getAppendBatch();
@@ -103,8 +105,7 @@ final class Comparison {
             && claimed.get(append) instanceof Refused refused
             && refused.refusal() == Refusal.SCOPE_TOO_WIDE
             && refused.field().equals(LogModel.scopeField(condition))
-            && mostSteps(batch.getAppends(append).getConditionsList(), headAfter)
-                > plan.scopeStepLimit();
+            && mostSteps(batch.getAppends(append).getConditionsList(), headAfter) > stepLimit;
   }
 
   /**
@@ -117,8 +118,8 @@ final class Comparison {
     for (Condition condition : conditions) {
       ConcurrencyScope scope = condition.getConcurrencyScope();
       long rounds = Math.max(0, head - scope.getAfter()) + 3;
-      for (FilterItem item : scope.getFilter().getAnyOfList()) {
-        long labels = 5L + item.getTagsCount();
+      for (FilterItem item : ModelIndexes.unwrap(scope.getFilter()).getAnyOfList()) {
+        long labels = 5L + item.getTagsCount() + item.getFieldsCount();
         long dearest = Math.max(item.getTypesCount(), Long.SIZE - Long.numberOfLeadingZeros(head));
         steps += rounds * labels * Math.max(1, dearest);
       }
@@ -168,7 +169,8 @@ final class Comparison {
       long head = state.head();
       outcomes.add(deliver(first, entry));
       if (command.isPresent()) {
-        state.apply(command.get(), believable(plan, command.get(), outcomes.get(i), head));
+        state.apply(
+            command.get(), believable(plan.scopeStepLimit(), command.get(), outcomes.get(i), head));
         tally.count(command.get().getAppendBatch(), outcomes.get(i), head);
       }
       for (int r = 1; r < replicas.size(); r++) {
@@ -281,7 +283,8 @@ final class Comparison {
         List<AppendOutcome> expected = deliver(whole, entry);
         outcomes.addAll(expected);
         long head = state.head();
-        state.apply(command.get(), believable(plan, command.get(), expected, head));
+        state.apply(
+            command.get(), believable(plan.scopeStepLimit(), command.get(), expected, head));
         tally.count(command.get().getAppendBatch(), expected, head);
         if (command.get().hasFounding()) {
           joinedOutcomes.addAll(joiner.deliver(joined, pending));

@@ -2,6 +2,7 @@ package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.AppendBatch;
+import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.FireTimers;
@@ -110,6 +111,7 @@ class LogModel {
   private final List<StoredEvent> originals = new ArrayList<>();
 
   private final NavigableSet<Long> expired = new TreeSet<>();
+  private final ModelIndexes indexes = new ModelIndexes(this);
   private ModelChain chain = new ModelChain();
   private int formatLevel = 1;
   private ByteString saltSeed = ByteString.EMPTY;
@@ -124,6 +126,7 @@ class LogModel {
     events.addAll(other.events);
     originals.addAll(other.originals);
     expired.addAll(other.expired);
+    indexes.copyFrom(other.indexes);
     chain = new ModelChain(other.chain);
     formatLevel = other.formatLevel;
     landed.addAll(other.landed);
@@ -147,6 +150,8 @@ class LogModel {
       erase(command.getErase());
     } else if (command.hasFireTimers()) {
       outcomes.add(fire(command.getFireTimers()));
+    } else if (command.hasChangeIndexes()) {
+      changeIndexes(command.getChangeIndexes());
     } else if (command.hasExpire()) {
       command
           .getExpire()
@@ -202,6 +207,23 @@ class LogModel {
     return land(append, recordedTime(stampedMicros));
   }
 
+  // ---- Field indexes
+
+  private void changeIndexes(ChangeIndexes command) {
+    saltSeed = command.getStamped().getSaltSeed();
+    indexes
+        .apply(command)
+        .ifPresent(
+            record ->
+                land(
+                    Append.newBuilder().addEvents(record).build(),
+                    recordedTime(command.getStamped().getRecordedMicros())));
+  }
+
+  final ModelIndexes indexes() {
+    return indexes;
+  }
+
   // ---- Timers
 
   private Appended fire(FireTimers command) {
@@ -246,6 +268,7 @@ class LogModel {
     for (StoredEvent event : List.copyOf(events)) {
       if (erase.getPositionsList().contains(event.position())
           && !isGone(event.position())
+          && !event.source().equals(ModelIndexes.SOURCE)
           && !event.type().equals(SystemType.NOTICE.type())) {
         bySource.computeIfAbsent(event.source(), any -> new ArrayList<>()).add(event);
         NewEvent nothing =
@@ -383,7 +406,7 @@ class LogModel {
           }
         }
         case CONCURRENCY_SCOPE -> {
-          Filter filter = condition.getConcurrencyScope().getFilter();
+          Filter filter = ModelIndexes.unwrap(condition.getConcurrencyScope().getFilter());
           if (filter.getAnyOfCount() == 0) {
             return Optional.of(field + ".concurrency_scope.filter.any_of");
           }
@@ -592,6 +615,9 @@ class LogModel {
       }
     }
     for (int i = 0; i < conditions.size(); i++) {
+      if (!indexes.areReady(conditions.get(i).getConcurrencyScope().getFilter())) {
+        return Optional.of(refused(Refusal.INDEX_NOT_READY, scopeField(i) + ".filter"));
+      }
       if (conditions.get(i).hasConcurrencyScope() && budget.exceeded(index, i)) {
         return Optional.of(refused(Refusal.SCOPE_TOO_WIDE, scopeField(i)));
       }
@@ -640,7 +666,8 @@ class LogModel {
     ConcurrencyScope scope = condition.getConcurrencyScope();
     Optional<ConflictingEvent> newest = Optional.empty();
     for (StoredEvent event : events) {
-      if (isAfter(event.position(), scope.getAfter()) && matches(scope.getFilter(), event)) {
+      if (isAfter(event.position(), scope.getAfter())
+          && (matches(scope.getFilter(), event) || ModelIndexes.invalidates(event, scope))) {
         newest = Optional.of(naming(event));
       }
     }
@@ -653,7 +680,7 @@ class LogModel {
 
   /** Any of a filter's items may match. */
   protected boolean matches(Filter filter, StoredEvent event) {
-    for (FilterItem item : filter.getAnyOfList()) {
+    for (FilterItem item : ModelIndexes.unwrap(filter).getAnyOfList()) {
       if (matches(item, event) && !hasExpired(event.position())) {
         return true;
       }
@@ -668,7 +695,8 @@ class LogModel {
         && (item.getStreamType().isEmpty() || item.getStreamType().equals(event.streamType()))
         && (item.getStreamId().isEmpty() || item.getStreamId().equals(event.streamId()))
         && (item.getTypesCount() == 0 || item.getTypesList().contains(event.type()))
-        && event.tags().containsAll(item.getTagsList());
+        && event.tags().containsAll(item.getTagsList())
+        && item.getFieldsList().stream().allMatch(field -> indexes.matches(field, event));
   }
 
   // ---- Landing

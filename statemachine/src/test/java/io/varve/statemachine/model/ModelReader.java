@@ -13,6 +13,7 @@ import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Lookup;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage;
@@ -68,12 +69,12 @@ final class ModelReader implements LogReader {
 
   @Override
   public FieldIndexes indexes() {
-    return FieldIndexes.NONE;
+    throw new UnsupportedOperationException("the model has no store");
   }
 
   @Override
   public List<IndexStatus> indexStatuses(boolean withPositions) {
-    return List.of();
+    return model.indexes().statuses();
   }
 
   @Override

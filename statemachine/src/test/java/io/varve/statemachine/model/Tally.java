@@ -11,12 +11,12 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Conflict;
 import io.varve.statemachine.AppendOutcome.Refused;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Counts what a run met, so that a degenerate generator is noticed. */
 final class Tally {
@@ -148,11 +148,14 @@ final class Tally {
    * @param more what else must have been
    */
   void assertShares(List<String> more) {
+    assertOnlyShares(Stream.concat(KINDS.stream(), more.stream()).toList());
+  }
+
+  /** Like {@link #assertShares}, for these kinds alone. */
+  void assertOnlyShares(List<String> kinds) {
     if (tries < FEWEST_TRIES) {
       return;
     }
-    List<String> kinds = new ArrayList<>(KINDS);
-    kinds.addAll(more);
     double least = tries < SHORT_RUN ? MIN_PERCENT_OF_A_SHORT_RUN : MIN_PERCENT;
     for (String what : kinds) {
       assertThat(percent(what)).as("share of " + what).isGreaterThanOrEqualTo(least);

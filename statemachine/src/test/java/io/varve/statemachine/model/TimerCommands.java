@@ -9,13 +9,16 @@ import io.varve.proto.v1.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 
 /** Generates commands that set, cancel and fire timers. Few names and close times make races. */
 final class TimerCommands {
   private final Random random;
+  private final UnaryOperator<NewEvent.Builder> content;
   private final List<Append> sent = new ArrayList<>();
 
-  TimerCommands(Random random) {
+  TimerCommands(Random random, UnaryOperator<NewEvent.Builder> content) {
+    this.content = content;
     this.random = random;
   }
 
@@ -82,11 +85,12 @@ final class TimerCommands {
   }
 
   private NewEvent.Builder event() {
-    return NewEvent.newBuilder()
-        .setType(source())
-        .addTags(source())
-        .setKey(random.nextBoolean() ? "" : source())
-        .setData(Planner.id(random.nextLong()));
+    return content.apply(
+        NewEvent.newBuilder()
+            .setType(source())
+            .addTags(source())
+            .setKey(random.nextBoolean() ? "" : source())
+            .setData(Planner.id(random.nextLong())));
   }
 
   private String source() {

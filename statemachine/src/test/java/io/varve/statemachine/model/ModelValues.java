@@ -1,0 +1,68 @@
+package io.varve.statemachine.model;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Ascii;
+import io.varve.proto.v1.IndexDefinition;
+import io.varve.proto.v1.IndexField;
+import io.varve.statemachine.StoredEvent;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** An event's values in an index, extracted with Jackson. */
+record ModelValues(Set<String> values, boolean unindexable) {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  static ModelValues of(IndexDefinition index, StoredEvent event) {
+    Set<String> values = new HashSet<>();
+    boolean unindexable = false;
+    for (IndexField field : index.getFieldsList()) {
+      if (!applies(field, event.type()) || event.type().startsWith("_varve/")) {
+        continue;
+      }
+      JsonNode found = find(field, event);
+      for (JsonNode one : found.isArray() ? found : List.of(found)) {
+        if (one.isTextual() && one.asText().getBytes(StandardCharsets.UTF_8).length <= 512) {
+          values.add(fold(index, one.asText()));
+        } else if (one.canConvertToExactIntegral()) {
+          values.add(one.bigIntegerValue().toString());
+        } else {
+          unindexable |= !one.isNull() && !one.isMissingNode();
+        }
+      }
+    }
+    values.remove("");
+    return new ModelValues(values, unindexable);
+  }
+
+  static boolean has(IndexDefinition index, StoredEvent event, String value) {
+    return of(index, event).values.contains(fold(index, value));
+  }
+
+  static boolean applies(IndexField field, String type) {
+    return field.getTypesCount() == 0 || field.getTypesList().contains(type);
+  }
+
+  private static JsonNode find(IndexField field, StoredEvent event) {
+    try {
+      return switch (field.getPlaceCase()) {
+        case DATA -> JSON.readTree(event.data().toStringUtf8()).at(field.getData());
+        case METADATA -> JSON.readTree(event.metadata().toStringUtf8()).at(field.getMetadata());
+        default -> TextNode.valueOf(event.id());
+      };
+    } catch (JsonProcessingException notJson) {
+      // Objects are unindexable too.
+      return JSON.createObjectNode();
+    }
+  }
+
+  private static String fold(IndexDefinition index, String value) {
+    return index.getIgnoreCase() ? Ascii.toLowerCase(value) : value;
+  }
+}

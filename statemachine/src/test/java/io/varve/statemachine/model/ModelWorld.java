@@ -1,0 +1,265 @@
+package io.varve.statemachine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.CreateLogs;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Rule;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.Notice;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.statemachine.expiry.RelatedRecords;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.stream.LongStream;
+
+/**
+ * The model, a replica that is left in peace, and one that forgets, restarts and goes back to
+ * snapshots.
+ */
+final class ModelWorld implements AutoCloseable {
+  final Scratch scratch = new Scratch();
+  final LogModel model;
+  final LogReader expected;
+  final CoreReplica calm = new CoreReplica(scratch, CoreReplica.SMALL);
+  final CoreReplica shaken;
+  final List<ByteString> raftLog = new ArrayList<>();
+  final Random random;
+  final String log;
+  private long scopeStepLimit;
+
+  ModelWorld(long seed) {
+    this(seed, new LogModel(), "default");
+  }
+
+  ModelWorld(long seed, LogModel model, String log) {
+    this.log = log;
+    this.model = model;
+    expected = new ModelReader(model);
+    random = new Random(seed);
+    shaken =
+        new CoreReplica(
+            scratch,
+            CoreReplica.SMALL
+                .withNameCacheBytes(1)
+                .withWriteBufferBytes(random.nextBoolean() ? 64 << 10 : 1 << 20)
+                .withFlushOnClose(random.nextBoolean()));
+  }
+
+  LogReader reader(CoreReplica replica) {
+    return replica.logs().find(log).map(replica.logs()::reader).orElseGet(replica::reader);
+  }
+
+  void bootstrap(Plan plan, int level) {
+    scopeStepLimit = plan.scopeStepLimit();
+    apply(Planner.founding(plan).toBuilder().setFormat(level).build());
+    if (!LogNames.isDefault(log)) {
+      replicate(
+          Command.newBuilder()
+              .setFormat(level)
+              .setCreateLogs(CreateLogs.newBuilder().setIdentitySeed(Planner.id(77)).addNames(log))
+              .build());
+    }
+  }
+
+  List<AppendOutcome> apply(Command command) {
+    List<AppendOutcome> outcomes =
+        replicate(LogNames.isDefault(log) ? command : addressed(command));
+    LogModel.Budget budget = Comparison.believable(scopeStepLimit, command, outcomes, model.head());
+    assertThat(Comparison.normalized(outcomes))
+        .as("outcomes")
+        .isEqualTo(Comparison.normalized(model.apply(command, budget)));
+    return outcomes;
+  }
+
+  private Command addressed(Command command) {
+    Command.Builder copy = command.toBuilder();
+    switch (command.getKindCase()) {
+      case APPEND_BATCH ->
+          copy.getAppendBatchBuilder()
+              .addAllLogs(Collections.nCopies(command.getAppendBatch().getAppendsCount(), log));
+      case ERASE -> copy.getEraseBuilder().setLog(log);
+      case EXPIRE -> copy.getExpireBuilder().setLog(log);
+      case FIRE_TIMERS -> copy.getFireTimersBuilder().setLogs(0, log);
+      case CHANGE_INDEXES -> copy.getChangeIndexesBuilder().setLog(log);
+      default -> {}
+    }
+    return copy.build();
+  }
+
+  private List<AppendOutcome> replicate(Command command) {
+    raftLog.add(command.toByteString());
+    int index = raftLog.size() - 1;
+    List<AppendOutcome> outcomes = calm.apply(1, index, raftLog.get(index));
+    assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
+    switch (random.nextInt(40)) {
+      case 0 -> shaken.restart();
+      case 1 -> shaken.kill();
+      case 2, 3 -> shaken.takeSnapshot();
+      default -> {}
+    }
+    for (int next = (int) shaken.appliedIndex() + 1; next <= index; next++) {
+      shaken.apply(1, next, raftLog.get(next));
+    }
+    return outcomes;
+  }
+
+  /** May erase or expire some events. */
+  void removeEvents() {
+    List<Long> some =
+        random
+            .longs(random.nextInt(1, 6), 1, model.head() + 1)
+            .sorted()
+            .distinct()
+            .boxed()
+            .toList();
+    switch (random.nextInt(6)) {
+      case 0 ->
+          apply(
+              Planner.erase(
+                  reader(calm),
+                  RelatedRecords.of(reader(calm), some).positions(),
+                  model.recordedMicros() + 1));
+      case 1 -> {
+        // A notice never goes before what it names, nor an event before its key's older ones.
+        // System records expire only by a rule.
+        List<Long> events =
+            some.stream()
+                .filter(this::isOldestOfKey)
+                .filter(at -> Notice.positions(model.events().get((int) (at - 1))).isEmpty())
+                .filter(at -> !model.events().get((int) (at - 1)).source().startsWith("_varve/"))
+                .toList();
+        Command first =
+            Planner.expire(
+                reader(calm).stretches(events.subList(0, events.size() / 2), Long.MAX_VALUE));
+        Command overlapping = Planner.expire(reader(calm).stretches(events, Long.MAX_VALUE));
+        apply(first);
+        apply(overlapping);
+      }
+      case 2 -> follow(rule(""), rule("b"));
+      default -> {}
+    }
+  }
+
+  private Rule rule(String prefix) {
+    Rule.Builder rule =
+        Rule.newBuilder()
+            .setPrefix(prefix)
+            .setMaxCount(random.nextInt(8))
+            .setNewestPerKey(random.nextBoolean());
+    if (random.nextInt(4) == 0) {
+      rule.getMaxAgeBuilder().setSeconds(60).setNanos(random.nextInt(8) * 1_000);
+    }
+    return rule.build();
+  }
+
+  private void follow(Rule general, Rule ofB) {
+    long ripe = model.recordedMicros() - random.nextInt(3);
+    Instant now = Instant.EPOCH.plus(ripe, ChronoUnit.MICROS).plusSeconds(60);
+    List<Long> due =
+        model.events().stream()
+            .filter(event -> isDue(event, event.source().startsWith("b") ? ofB : general, ripe))
+            .map(StoredEvent::position)
+            .toList();
+    List<Rule> rules = List.of(general, ofB);
+    assertThat(new ExpiryPass(reader(calm), rules, now, () -> {}).count("")).isEqualTo(due.size());
+    List<Long> removed = new ArrayList<>();
+    ExpiryPass pass = new ExpiryPass(reader(calm), rules, now, () -> {});
+    for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
+      next.forEach(
+          one -> LongStream.rangeClosed(one.getFirst(), one.getLast()).forEach(removed::add));
+      apply(Planner.expire(next));
+    }
+    assertThat(removed).isEqualTo(due);
+  }
+
+  private boolean isOldestOfKey(long position) {
+    StoredEvent event = model.events().get((int) (position - 1));
+    return event.key().isEmpty()
+        || model.events().stream()
+            .limit(position - 1)
+            .filter(older -> !model.hasExpired(older.position()))
+            .noneMatch(
+                older -> older.source().equals(event.source()) && older.key().equals(event.key()));
+  }
+
+  /** The record that finished a timer; any other event itself. */
+  private StoredEvent endOf(StoredEvent event) {
+    return model.events().stream()
+        .filter(
+            later ->
+                event.type().equals(ModelTimers.SET)
+                    && later.position() > event.position()
+                    && later.source().equals(event.source())
+                    && later.key().equals(event.key()))
+        .findFirst()
+        .orElse(event);
+  }
+
+  private boolean isDue(StoredEvent event, Rule rule, long ripe) {
+    return !model.hasExpired(event.position())
+        && !event.source().equals(ModelIndexes.SOURCE)
+        && event.recordedMicros() <= ripe
+        && model.pendingTimers().stream()
+            .noneMatch(timer -> timer.slot().position() == event.position())
+        && ((rule.getMaxCount() > 0
+                && event.version() <= model.version(event.source()) - rule.getMaxCount())
+            || (rule.hasMaxAge()
+                && endOf(event).recordedMicros()
+                    <= ripe
+                        - (rule.getMaxAge().getSeconds() - 60) * 1_000_000
+                        - rule.getMaxAge().getNanos() / 1_000)
+            || (rule.getNewestPerKey()
+                && expected.newestOfKey(event.source(), event.key()) > event.position()));
+  }
+
+  /** A reader of a filter hears of expired matches before it has passed the first, in order. */
+  void requireToldOfMissing(Filter filter) {
+    for (Direction direction : Direction.values()) {
+      long sign = direction == Direction.FORWARD ? 1 : -1;
+      long from = random.nextLong(1, model.head() + 2);
+      OptionalLong firstLost =
+          model.events().stream()
+              .filter(
+                  event ->
+                      filter.getAnyOfList().stream().anyMatch(item -> model.matches(item, event))
+                          && model.hasExpired(event.position()))
+              .mapToLong(event -> sign * event.position())
+              .filter(at -> at >= sign * from)
+              .min();
+      List<Long> met = new ArrayList<>();
+      boolean told = false;
+      try (EventCursor cursor = reader(calm).filter(filter, from, direction)) {
+        for (Optional<StoredEvent> next = cursor.next(); next.isPresent(); next = cursor.next()) {
+          told |= next.get().isMissing();
+          met.add(sign * next.get().position());
+          assertThat(told || sign * next.get().position() < firstLost.orElse(Long.MAX_VALUE))
+              .isTrue();
+        }
+      }
+      assertThat(met).isSorted().doesNotHaveDuplicates();
+      assertThat(told || firstLost.isEmpty()).isTrue();
+    }
+  }
+
+  @Override
+  public void close() {
+    calm.close();
+    shaken.close();
+    scratch.close();
+  }
+}
