@@ -9,7 +9,7 @@ import io.varve.proto.v1.IndexDefinition;
 import io.varve.proto.v1.IndexField;
 
 /** Converts field indexes to and from protobuf messages. */
-final class IndexMessages {
+public final class IndexMessages {
   private IndexMessages() {}
 
   static IndexDefinition message(Index index) {
@@ -29,13 +29,16 @@ final class IndexMessages {
     };
   }
 
+  public static Index index(IndexDefinition from) {
+    return new Index(
+        from.getName(),
+        from.getFieldsList().stream().map(IndexMessages::field).toList(),
+        from.getIgnoreCase());
+  }
+
   static IndexStatus status(io.varve.proto.v1.IndexStatus from) {
-    IndexDefinition definition = from.getDefinition();
     return new IndexStatus(
-        new Index(
-            definition.getName(),
-            definition.getFieldsList().stream().map(IndexMessages::field).toList(),
-            definition.getIgnoreCase()),
+        index(from.getDefinition()),
         switch (from.getState()) {
           case INDEX_STATE_BUILDING -> IndexStatus.State.BUILDING;
           case INDEX_STATE_READY -> IndexStatus.State.READY;

@@ -46,6 +46,10 @@ import io.varve.cli.groups.GroupResumeCommand;
 import io.varve.cli.groups.GroupRewindCommand;
 import io.varve.cli.groups.GroupSkipCommand;
 import io.varve.cli.groups.GroupUpdateCommand;
+import io.varve.cli.indexes.IndexCommand;
+import io.varve.cli.indexes.IndexCreateCommand;
+import io.varve.cli.indexes.IndexDropCommand;
+import io.varve.cli.indexes.IndexListCommand;
 import io.varve.cli.logs.LogCommand;
 import io.varve.cli.logs.LogCreateCommand;
 import io.varve.cli.logs.LogDescribeCommand;
@@ -118,6 +122,7 @@ final class Subcommands {
           TimerCommand.class,
           ShareCommand.class,
           SchemaCommand.class,
+          IndexCommand.class,
           EraseCommand.class,
           RuleCommand.class,
           TrimCommand.class,
@@ -198,6 +203,11 @@ final class Subcommands {
               .addSubcommand(new SchemaListCommand(globals, console))
               .addSubcommand(new SchemaCheckCommand(globals, console))
               .addSubcommand(new SchemaModeCommand(globals, console));
+      case "index" ->
+          new CommandLine(new IndexCommand())
+              .addSubcommand(new IndexCreateCommand(globals, console))
+              .addSubcommand(new IndexListCommand(globals, console))
+              .addSubcommand(new IndexDropCommand(globals, console));
       case "erase" ->
           new CommandLine(new EraseCommand(globals, console))
               .addSubcommand(new EraseStatusCommand(globals, console));

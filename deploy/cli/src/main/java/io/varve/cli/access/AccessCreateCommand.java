@@ -46,7 +46,7 @@ public final class AccessCreateCommand extends ClientCommand {
       paramLabel = "RIGHT",
       description =
           "Rights to grant: read, append, gateway, backup, create-logs, drop-logs, erase,"
-              + " rules, consume, groups, schemas, share, administer.")
+              + " rules, consume, groups, schemas, share, indexes, administer.")
   private List<String> rights = new ArrayList<>();
 
   @Option(

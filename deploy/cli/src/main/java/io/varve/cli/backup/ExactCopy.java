@@ -80,6 +80,9 @@ final class ExactCopy {
     if (GroupImages.hasFormerFilters(store.reader(), store.logs(), from)) {
       cluster.requireLevel(Capability.GROUP_FILTERS);
     }
+    if (store.logs().reader(log).indexes().wereCreated()) {
+      cluster.requireLevel(Capability.INDEXES);
+    }
     if (!from.equals(as)) {
       store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));
     }

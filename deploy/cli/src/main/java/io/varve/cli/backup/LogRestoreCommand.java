@@ -13,13 +13,19 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.indexes.IndexText;
 import io.varve.cli.moves.MoveSide;
 import io.varve.cli.text.Counts;
 import io.varve.cli.transfer.LogCopy;
 import io.varve.client.EventStream;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
+import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
+import io.varve.client.indexes.Index;
+import io.varve.client.indexes.IndexStatus;
+import io.varve.client.internal.IndexMessages;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.node.groups.GroupImages;
@@ -338,6 +344,27 @@ public final class LogRestoreCommand extends ClientCommand {
             },
             RestoreReport.doubts(backup, from, position, maySplit)
                 + RestoreReport.toRepeat(toRepeat));
+    log.indexes().all().stream()
+        .filter(index -> !index.isDropped())
+        .forEach(index -> recreate(IndexMessages.index(index.definition()), client, output));
+  }
+
+  /** The copied events stay usable if the token or the cluster does not allow indexes. */
+  private void recreate(Index index, VarveClient client, Output output) {
+    try {
+      if (client.log(as).indexes().create(index).state() != IndexStatus.State.READY) {
+        output.remark(
+            "The index " + index.name() + " is building: see 'varve index list --log " + as + "'.");
+      }
+    } catch (PermissionDeniedException | FailedPreconditionException | UnimplementedException e) {
+      output.remark(
+          "Warning: could not create the index "
+              + index.name()
+              + " ("
+              + IndexText.fields(index)
+              + ") in the copy: "
+              + e.getMessage());
+    }
   }
 
   /**

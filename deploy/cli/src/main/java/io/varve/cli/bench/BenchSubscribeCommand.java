@@ -40,7 +40,7 @@ public final class BenchSubscribeCommand extends BenchLoadCommand {
   @Override
   protected void check() {
     super.check();
-    events.check();
+    events.checkForSubscription();
   }
 
   @Override

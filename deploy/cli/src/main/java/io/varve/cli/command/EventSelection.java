@@ -1,6 +1,7 @@
 package io.varve.cli.command;
 
 import io.varve.client.Erasures;
+import io.varve.client.FieldMatch;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.ReadOptions;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that select events by source, prefix or filter. */
+/** Options that select events by source, prefix, filter or indexed value. */
 public final class EventSelection {
 
   @Option(names = "--source", paramLabel = "S", description = "Only events of this source.")
@@ -31,6 +32,13 @@ public final class EventSelection {
           "Only events that match, e.g."
               + " '{\"anyOf\":[{\"types\":[\"OrderPlaced\"],\"tags\":[\"customer:7\"]}]}'.")
   private @Nullable String filter;
+
+  @Option(
+      names = "--where",
+      paramLabel = "NAME=VALUE",
+      description =
+          "Only events with this value in the index NAME. If repeated, all must match. Only for read, export and erase.")
+  private List<String> where = new ArrayList<>();
 
   @Option(
       names = "--except-type",
@@ -53,29 +61,74 @@ public final class EventSelection {
     if ("".equals(prefix)) {
       throw new UsageException("--prefix is empty: leave it out for all sources");
     }
+    if ("".equals(source) && !where.isEmpty()) {
+      // In a filter item, an empty source would mean any source.
+      throw new UsageException("--source is empty: leave it out for all sources");
+    }
     filter();
+  }
+
+  /** Like {@link #check}, for commands that follow the log. */
+  public void checkForSubscription() {
+    check();
+    if (filter().filter(Filter::hasFields).isPresent()) {
+      throw new UsageException(
+          (where.isEmpty() ? "--filter" : "--where")
+              + ": subscriptions and groups cannot select by an index. Follow a type or tag, or use 'varve read'");
+    }
   }
 
   /** Returns the source, unless {@link #filter} includes it. */
   public Optional<String> source() {
-    return exceptTypes.isEmpty() ? Optional.ofNullable(source) : Optional.empty();
+    return exceptTypes.isEmpty() && where.isEmpty()
+        ? Optional.ofNullable(source)
+        : Optional.empty();
   }
 
   /** Returns the filter; empty if at most a source is selected. */
   public Optional<Filter> filter() {
-    if (exceptTypes.isEmpty() && prefix == null) {
+    if (exceptTypes.isEmpty() && prefix == null && where.isEmpty()) {
       return given();
     }
     Filter all =
         source == null
             ? given().orElseGet(Filter::anyEvent)
             : Filter.anyOf(FilterItem.builder().source(source).build());
+    if (!where.isEmpty()) {
+      all = withFields(all);
+    }
     try {
       return Optional.of(
           (prefix == null ? all : all.under(prefix)).except(exceptTypes.toArray(String[]::new)));
     } catch (IllegalArgumentException e) {
       throw new UsageException("--filter: " + e.getMessage());
     }
+  }
+
+  private Filter withFields(Filter given) {
+    boolean anyEvent = given.anyOf().isEmpty() && given.exceptTypes().isPresent();
+    List<FilterItem> items = anyEvent ? List.of(FilterItem.builder().build()) : given.anyOf();
+    return new Filter(
+        items.stream().map(this::withFields).toList(), given.exceptTypes(), given.sourcePrefixes());
+  }
+
+  private FilterItem withFields(FilterItem item) {
+    List<FieldMatch> fields = new ArrayList<>(item.fields());
+    for (String match : where) {
+      int equals = match.indexOf('=');
+      if (equals < 1 || equals == match.length() - 1) {
+        throw new UsageException("--where must be NAME=VALUE, with neither empty: " + match);
+      }
+      fields.add(new FieldMatch(match.substring(0, equals), match.substring(equals + 1)));
+    }
+    return new FilterItem(
+        item.source(),
+        item.sourceType(),
+        item.streamType(),
+        item.streamId(),
+        item.types(),
+        item.tags(),
+        fields);
   }
 
   /** Returns the whole selection as a filter; empty if no flag is given. */
@@ -105,10 +158,10 @@ public final class EventSelection {
 
   /** Which events to erase; empty if no flag names any. */
   public Optional<Erasures.Selection> toErase() {
-    if (source == null && prefix == null && filter == null) {
+    if (source == null && prefix == null && filter == null && where.isEmpty()) {
       return Optional.empty();
     }
-    if (prefix != null && filter == null && exceptTypes.isEmpty()) {
+    if (prefix != null && filter == null && exceptTypes.isEmpty() && where.isEmpty()) {
       return Optional.of(new Erasures.Selection.Prefix(prefix));
     }
     return source()

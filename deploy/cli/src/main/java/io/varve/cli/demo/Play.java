@@ -182,6 +182,7 @@ public final class Play {
     syncOffline();
     Tenants.play(client, stage);
     TimerStory.play(client, stage);
+    IndexStory.play(client, stage);
     SeatStory.play(cluster, client, stage);
     stage.close(
         "All checks passed.",

@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  varve read --source account-7 --since 2h",
+      "  varve read --where invoice=123",
       "  varve read --backward --limit 10",
       "  varve read --json --filter '{\"anyOf\":[{\"types\":[\"MoneyDeposited\"]}]}' --from 1001"
     })

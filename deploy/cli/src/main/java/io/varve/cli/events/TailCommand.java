@@ -65,7 +65,7 @@ public final class TailCommand extends EventsCommand {
 
   @Override
   protected void check() {
-    selection.check();
+    selection.checkForSubscription();
     if (limit != null && limit < 1) {
       throw new UsageException("--limit must be 1 or more: " + limit);
     }

@@ -52,7 +52,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
 
   @Override
   protected void check() {
-    selection.check();
+    selection.checkForSubscription();
     start("--from", from);
     settings();
   }

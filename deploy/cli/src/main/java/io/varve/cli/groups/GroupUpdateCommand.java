@@ -42,7 +42,7 @@ public final class GroupUpdateCommand extends OneGroupCommand {
 
   @Override
   protected void check() {
-    selection.check();
+    selection.checkForSubscription();
     if (allEvents && selection.asFilter().isPresent()) {
       throw new UsageException("--all-events excludes the flags that select events");
     }

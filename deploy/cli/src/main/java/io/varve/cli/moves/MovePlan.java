@@ -47,6 +47,9 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
     if (from.getContext().getHasFormerFilters()) {
       target.requireLevel(Capability.GROUP_FILTERS);
     }
+    if (from.getContext().getHasIndexes()) {
+      target.requireLevel(Capability.INDEXES);
+    }
     List<String> risks = new ArrayList<>();
     if (to.getMove().getState() != MoveState.MOVE_STATE_ARRIVING) {
       target.lackOfSpace(log.getBytes()).ifPresent(risks::add);

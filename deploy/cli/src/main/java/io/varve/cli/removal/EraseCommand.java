@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  varve erase --source customer-7 --reason 'request 2026-114' --yes",
       "  varve erase --filter '{\"anyOf\":[{\"tags\":[\"user:7\"]}]}'",
+      "  varve erase --where email=ada@example.com",
       "  varve erase status --wait"
     })
 public final class EraseCommand extends EventsCommand {
@@ -68,7 +69,7 @@ public final class EraseCommand extends EventsCommand {
     events.check();
     if (events.toErase().isPresent() == !positions.isEmpty()) {
       throw new UsageException(
-          "name the events either with --position, or with --source, --prefix or --filter");
+          "name the events either with --position, or with --source, --prefix, --filter or --where");
     }
     if (positions.stream().anyMatch(position -> position < 1)) {
       throw new UsageException(
@@ -90,7 +91,9 @@ public final class EraseCommand extends EventsCommand {
   }
 
   private String text(Erasures.Report report) {
-    if (report.events() == 0 && report.expired() == Erasures.Expired.NONE) {
+    if (report.events() == 0
+        && report.expired() == Erasures.Expired.NONE
+        && report.unindexable() == 0) {
       return "there is no such event, or all are gone already";
     }
     StringBuilder text =
@@ -106,6 +109,12 @@ public final class EraseCommand extends EventsCommand {
       text.append("\nFrom before format level 4: ")
           .append(report.unprovable())
           .append(". The chain hash proves nothing across them afterwards.");
+    }
+    if (report.unindexable() > 0) {
+      text.append("\nNOT covered: events and timers that could not be indexed, up to ")
+          .append(report.unindexable())
+          .append(
+              ". They may hold the value too; 'varve index list --json' has the newest positions.");
     }
     if (!report.blockedGroups().isEmpty()) {
       text.append("\nThe notice waits behind a parked event in these groups: ")

@@ -115,6 +115,7 @@ public final class ResultText {
     for (String tag : item.tags()) {
       label(labels, "#", tag);
     }
+    item.fields().forEach(match -> label(labels, match.index() + "=", match.value()));
     return "[" + String.join(", ", labels) + "]";
   }
 

@@ -17,6 +17,7 @@ import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.Filter;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
@@ -41,6 +42,7 @@ import io.varve.client.Timer;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.indexes.Index;
 import io.varve.client.internal.NodeCalls;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
@@ -48,6 +50,7 @@ import io.varve.client.projections.ProjectionRunner;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.IndexServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.sources.ShareRecords;
 import io.varve.testing.Eventually;
@@ -94,7 +97,8 @@ class TenantsTest {
     cluster.administer("log create " + MINE + " " + THEIRS);
     administrator.log(THEIRS).append(event("secret"));
     administrator.log(MINE).append(event("own"));
-    tenant = holder("mine --rights gateway,erase,rules --log " + MINE);
+    tenant = holder("mine --rights gateway,erase,rules,indexes --log " + MINE);
+    administrator.log(MINE).indexes().ensure(Eventually.TIMEOUT, Index.eventId("id"));
   }
 
   @AfterAll
@@ -176,6 +180,24 @@ class TenantsTest {
   }
 
   @Test
+  void indexesNeedTheirRightToChangeAndAllSourcesToList() throws IOException {
+    try (VarveClient service = holder("searcher --rights read,append --log " + MINE);
+        VarveClient narrow = holder("narrow-searcher --rights read --prefix own --log " + MINE)) {
+      VarveClient log = service.log(MINE);
+      assertThat(log.indexes().list()).hasSize(1);
+      assertThatThrownBy(() -> log.indexes().create(Index.eventId("other")))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> log.indexes().drop("id"))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> narrow.log(MINE).indexes().list())
+          .isInstanceOf(PermissionDeniedException.class);
+      ReadOptions anySource = ReadOptions.builder().filter(Filter.field("id", 1)).limit(1).build();
+      assertThatThrownBy(() -> narrow.log(MINE).readAsync(anySource).join())
+          .hasCauseInstanceOf(PermissionDeniedException.class);
+    }
+  }
+
+  @Test
   void callsThatDestroyDataAreAuditedWithoutTheTenantsSourceNames() throws IOException {
     String log = "audited";
     cluster.administer("log create " + log);
@@ -214,6 +236,7 @@ class TenantsTest {
     return Stream.of(
             LogServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
+            IndexServiceGrpc.getServiceDescriptor(),
             BackupServiceGrpc.getServiceDescriptor())
         .flatMap(service -> service.getMethods().stream());
   }
@@ -249,7 +272,10 @@ class TenantsTest {
           case "CreateLogs" -> "names: 'LOG'";
           case "Erase" -> "log: 'LOG' reason: 'asked' dry_run: true";
           case "SetRule" -> "log: 'LOG' rule {} dry_run: true";
-          case "ListRules", "SetTimersPaused" -> "log: 'LOG'";
+          case "CreateIndex" -> "log: 'LOG' definition {name: 'id' fields {id: true}}";
+          case "DropIndex" -> "log: 'LOG' name: 'none'";
+          case "MatchFields" -> "log: 'LOG' fields {index: 'id' value: '1'} events {type: 'T'}";
+          case "ListRules", "ListIndexes", "SetTimersPaused" -> "log: 'LOG'";
           case "Trim" -> "log: 'LOG' source: 'own' up_to_version: 1 dry_run: true";
           case "DropLog" -> "name: 'LOG'";
           default -> {

@@ -41,6 +41,7 @@ class PlayTest {
         .contains("✓ tenant-birch has its own invoice-1")
         .contains("✓ the other request is rejected: AlreadyTaken {\"seat\":\"C5\"}")
         .contains("✓ the other gets PaymentTimedOut")
+        .containsPattern("✓ VRV\\d{9} belongs to shipment-\\d+")
         .contains("All checks passed.")
         .doesNotContain("✗");
     assertThat(shown.lines().filter(line -> line.matches(" *✓ node-\\d: .* events, digest .*")))
@@ -49,10 +50,10 @@ class PlayTest {
     Path notARepository = directory;
     List<JsonNode> steps = play(notARepository, true).lines().map(PlayTest::json).toList();
 
-    assertThat(steps).hasSize(13).allMatch(step -> step.get("held").asBoolean());
+    assertThat(steps).hasSize(14).allMatch(step -> step.get("held").asBoolean());
     assertThat(steps)
         .extracting(step -> step.get("step").asInt())
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14);
     assertThat(steps.get(0).get("facts").toString())
         .contains("events from an earlier run are still there");
     assertThat(steps.get(1).get("facts")).isEmpty();
