@@ -25,6 +25,7 @@ import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Query;
 import io.varve.gateway.web.Workers;
 import io.varve.sources.Intents;
@@ -97,6 +98,10 @@ final class AppendEndpoint implements Endpoint {
                     "events", "an append needs 'events', 'timers' or 'conditions'");
               }
               return append(exchange, source, body, conditions, key, known);
+            })
+        .exceptionally(
+            failure -> {
+              throw Problems.exposePrecondition(failure);
             });
   }
 

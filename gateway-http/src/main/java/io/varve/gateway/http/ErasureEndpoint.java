@@ -21,6 +21,7 @@ import io.varve.gateway.web.Bodies;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Query;
 import io.varve.gateway.web.Workers;
 import java.util.ArrayList;
@@ -63,11 +64,18 @@ final class ErasureEndpoint {
               return answer(
                   exchange,
                   erasures -> {
-                    Erasures.Report report =
-                        dryRun
-                            ? erasures.preview(selection)
-                            : erasures.erase(selection, reason, by);
-                    return out -> ErasureJson.writeFields(out, report, dryRun);
+                    try {
+                      Erasures.Report report =
+                          dryRun
+                              ? erasures.preview(selection)
+                              : erasures.erase(selection, reason, by);
+                      return out -> ErasureJson.writeFields(out, report, dryRun);
+                    } catch (FailedPreconditionException e) {
+                      throw selection instanceof Erasures.Selection.Matching matching
+                              && matching.filter().hasFields()
+                          ? Problems.exposePrecondition(e)
+                          : e;
+                    }
                   });
             });
   }

@@ -13,6 +13,7 @@ import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Since;
 import io.varve.gateway.web.Workers;
 import java.time.Duration;
@@ -53,6 +54,10 @@ final class PullEndpoint implements Endpoint {
                         .get()
                         .position(client)
                         .thenCompose(after -> page(exchange, client, query.startingAfter(after))))
+        .exceptionally(
+            failure -> {
+              throw Problems.exposePrecondition(failure);
+            })
         .thenCompose(
             page ->
                 responses.of(exchange, page.identity(), page.body().length(), page.body()::array));

@@ -94,6 +94,11 @@ record PullQuery(
               + " items, not "
               + filter.get().anyOf().size());
     }
+    Duration wait = Duration.ofSeconds(query.number("wait", 0, MAX_WAIT_SECONDS).orElse(0));
+    if (!wait.isZero() && filter.filter(Filter::hasFields).isPresent()) {
+      throw ProblemException.invalid(
+          "wait", "a long poll cannot select by 'fields': omit 'wait', or follow a type or tag");
+    }
     return new PullQuery(
         source,
         filter,
@@ -102,7 +107,7 @@ record PullQuery(
         query.number("before", 1, Long.MAX_VALUE),
         descending,
         (int) query.number("limit", 1, MAX_LIMIT).orElse(DEFAULT_LIMIT),
-        Duration.ofSeconds(query.number("wait", 0, MAX_WAIT_SECONDS).orElse(0)),
+        wait,
         query.consistency(true),
         query.flag("missing"),
         query.flag("erasures"),

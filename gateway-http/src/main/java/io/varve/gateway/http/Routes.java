@@ -272,6 +272,7 @@ public final class Routes implements AutoCloseable {
   /** Adds the operator routes. */
   private void operations(ServerBuilder server, Diagnosis diagnosis) {
     get(server, "/v1/doctor", Operation.of("doctor", new DoctorEndpoint(diagnosis, reading)));
+    read(server, "/v1/indexes", Operation.of("indexes", new IndexesEndpoint(reading)));
     read(server, "/v1/rules", Operation.of("rules", new RulesEndpoint(reading)));
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
     get(server, "/v1/logs", Operation.of("logs", new LogsEndpoint(logs, reading), "prefix"));

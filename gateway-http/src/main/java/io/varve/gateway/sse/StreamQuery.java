@@ -86,6 +86,10 @@ record StreamQuery(
       throw ProblemException.invalid("filter", "specify sources or a filter, not both");
     }
     Optional<Filter> filter = query.filterAndPrefix();
+    if (filter.filter(Filter::hasFields).isPresent()) {
+      throw ProblemException.invalid(
+          "filter", "a stream cannot select by 'fields': read /v1/events, or follow a type or tag");
+    }
     if (headers.getAll(LAST_EVENT_ID).size() > 1) {
       throw ProblemException.invalid("Last-Event-ID", "duplicate Last-Event-ID header");
     }

@@ -27,7 +27,7 @@ public final class FieldNames {
     if (!(Problems.unwrap(failure) instanceof VarveException) || problem.field().isEmpty()) {
       return problem;
     }
-    String field = problem.field();
+    String field = problem.field().replace(".with_fields", "");
     return problem.renamed(code(problem.code(), field), camel(inTheRequest(field)));
   }
 

@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.stream.ClosedStreamException;
 import io.varve.client.AmbiguousLogException;
 import io.varve.client.ConflictException;
 import io.varve.client.EventsGoneException;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.LogMovedException;
 import io.varve.client.OverloadedException;
@@ -81,6 +82,19 @@ public final class Problems {
           .retryAfter(ELECTION);
     }
     return internal("unexpected error while handling a request", cause);
+  }
+
+  /**
+   * Turns a failed precondition into a 409, for requests whose caller can cause one, as by naming
+   * an unknown index. Elsewhere it is an internal error. Other failures keep their meaning.
+   */
+  public static RuntimeException exposePrecondition(Throwable failure) {
+    Throwable cause = unwrap(failure);
+    return cause instanceof FailedPreconditionException
+            && !(cause instanceof LogMovedException || cause instanceof AmbiguousLogException)
+        ? new ProblemException(
+            Problem.of(ProblemCode.FAILED_PRECONDITION, String.valueOf(cause.getMessage())))
+        : new CompletionException(cause);
   }
 
   private static Problem internal(String what, Throwable cause) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
+import io.varve.client.indexes.Index;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -206,6 +207,9 @@ class OpenApiTest extends RouteTest {
     client.as(NOBODY).get("/v1/doctor");
     client.get("/v1/rules");
     client.as(NOBODY).get("/v1/rules");
+    log.indexes().create(Index.eventId("any").andData("/a", "T").andMetadata("/b"));
+    assertThat(client.get("/v1/indexes").json().path("indexes")).isNotEmpty();
+    client.as(NOBODY).get("/v1/indexes");
     client.get("/live");
     client.get("/ready");
     client.get("/metrics");
