@@ -19,6 +19,7 @@ import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
+import io.varve.client.indexes.Index;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
@@ -453,6 +454,91 @@ class ConsolePageTest {
                 "return [...document.querySelectorAll('.event-type')].every((type) => type.scrollWidth <= type.clientWidth)"))
         .isEqualTo(true);
     client.groups().delete("worded");
+  }
+
+  @Test
+  void searchesByAnIndexAndLinksToUnindexableEvents() {
+    append(NewEvent.builder("till", "Redeemed").data("{\"coupon\":\"A&B\"}").build());
+    append(NewEvent.builder("till", "Redeemed").data("{\"coupon\":7}").build());
+    long unindexable = append(NewEvent.builder("till", "Redeemed").data("{\"coupon\":{}}").build());
+    page.open("/indexes", "Indexes").awaitText(".indexes .command", "varve index create");
+    client.indexes().create(Index.data("coupon", "/coupon", "Redeemed", HOSTILE));
+    try {
+      page.awaitText(".indexes table", "1, newest at " + unindexable);
+      page.type("Value", "A&B");
+      page.click(".indexes button", "Search");
+      page.awaitText(".results", "1 event,");
+      page.awaitText(".events", "A&B");
+      page.assertNothingInjected();
+      browser.screenshot("console-indexes");
+      browser.look(Browser.Look.phone());
+      page.assertFits("the indexes");
+      browser.screenshot("console-indexes-phone");
+
+      String filter =
+          URLEncoder.encode(
+              "{\"anyOf\":[{\"fields\":[{\"index\":\"coupon\",\"value\":7}]}]}",
+              StandardCharsets.UTF_8);
+      page.open("/log?filter=" + filter, "Log").awaitText(".results", "1 event,");
+      page.awaitText(".filter-summary", "coupon 7");
+      page.open("/erase?filter=" + filter.replace("%3A7", "%3A9007199254740993"), "Erase")
+          .click("button", "Show what");
+      page.awaitText(".erasure", "in quotes");
+    } finally {
+      client.indexes().drop("coupon");
+    }
+  }
+
+  @Test
+  void buildingIndexShowsItsProgressAndCannotBeSearched() {
+    page.open("/rules", "Retention");
+    // A real build of this log ends before the page can ask.
+    browser
+        .driver()
+        .executeScript(
+"""
+const indexes = [{ name: 'n', fields: [{ id: true }], state: 'building', remainingPositions: 150,
+  totalPositions: 200, indexedEvents: 9, unindexableEvents: 0, unindexablePositions: [] }];
+import('/console/views/indexes.js').then(({ show }) => document.getElementById('view').append(
+  show({ api: { get: async () => ({ indexes }) }, query: new URLSearchParams() }).element));
+""");
+    page.awaitText(".indexes", "building, 25%");
+    assertThat(page.text(".indexes form")).isEmpty();
+    browser.screenshot("console-index-building");
+    browser.driver().navigate().refresh();
+  }
+
+  @Test
+  void followsAChainOfCausesOnceItsIndexesExist() {
+    long placed = append(NewEvent.builder("chain", "Placed").id("order-1").build());
+    long billed = append(causedBy("Billed", "order-1"));
+    long mailed = append(causedBy("Mailed", "default@" + billed));
+    page.open("/event/" + mailed, "Event " + mailed).click(".cause a", "event " + billed);
+    page.awaitText(".cause", "varve index create eventId --id --wait");
+    page.awaitText(".correlated", "--metadata /correlationId --wait");
+    browser.screenshot("console-causation-without-indexes");
+
+    client
+        .indexes()
+        .ensure(
+            Eventually.TIMEOUT, Index.eventId("ids"), Index.metadata("chains", "/correlationId"));
+    try {
+      browser.driver().navigate().refresh();
+      page.awaitCount(".correlated .event", 2);
+      browser.screenshot("console-causation");
+      page.click(".cause a", "Placed of chain");
+      page.awaitTitle("Event " + placed);
+      page.awaitText(".correlated", "Mailed");
+    } finally {
+      client.indexes().drop("ids");
+      client.indexes().drop("chains");
+    }
+  }
+
+  private static NewEvent causedBy(String type, String cause) {
+    return NewEvent.builder("chain", type)
+        .metadata("{\"causationId\":\"" + cause + "\",\"correlationId\":\"order-1\"}")
+        .build();
   }
 
   @Test

@@ -49,6 +49,7 @@ export class Api extends EventTarget {
   #identifying = null;
   #keys = null;
   #logIdentity = '';
+  #ownLog = '';
   /** What GET /v1/identity said, with the grants of the newest token: null until asked. */
   identity = null;
 
@@ -68,6 +69,11 @@ export class Api extends EventTarget {
   /** This browser's client id; empty in open mode and before it is known. */
   get clientId() {
     return this.identity?.mode === 'keys' ? (this.identity.clientId ?? '') : '';
+  }
+
+  /** The name of the chosen log, or else of the gateway's own. */
+  async logName() {
+    return this.log || (this.#ownLog ||= (await this.get('logs')).own);
   }
 
   /** GET with a query, whose `log` overrides the chosen log; returns the JSON. */

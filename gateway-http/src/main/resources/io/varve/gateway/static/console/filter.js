@@ -1,5 +1,6 @@
 // Choosing events: a form for the labels of one item, or the filter's JSON for everything else.
 import { field, h, replace } from './dom.js';
+import { parseFilter } from './json.js';
 import { filterWords } from './problems.js';
 
 const NAMES = ['source', 'sourceType', 'streamType', 'streamId'];
@@ -9,7 +10,7 @@ const LISTS = ['types', 'tags'];
 export function filterOf(text) {
   if (!text) return { filter: null, error: '' };
   try {
-    return { filter: checked(JSON.parse(text)), error: '' };
+    return { filter: checked(parseFilter(text)), error: '' };
   } catch (error) {
     return { filter: null, error: error.message };
   }
@@ -32,8 +33,11 @@ function checked(filter) {
         if (typeof value !== 'string') throw new Error(`"${name}" must be a string`);
       } else if (LISTS.includes(name)) {
         if (!Array.isArray(value) || !value.every((one) => typeof one === 'string')) throw new Error(`"${name}" must be an array of strings`);
+      } else if (name === 'fields') {
+        const valid = (one) => typeof one?.index === 'string' && ['string', 'number'].includes(typeof one.value);
+        if (!Array.isArray(value) || !value.every(valid)) throw new Error('"fields" must be an array of {"index":"…","value":"…"}');
       } else {
-        throw new Error(`an item has no field "${name}": it may have ${[...NAMES, ...LISTS].join(', ')}`);
+        throw new Error(`an item has no field "${name}": it may have ${[...NAMES, ...LISTS, 'fields'].join(', ')}`);
       }
     }
     if (Object.keys(item).length === 0) throw new Error('an item must name at least one label');
@@ -55,9 +59,9 @@ export function only(name, value) {
   return JSON.stringify({ anyOf: [{ [name]: LISTS.includes(name) ? [value] : value }] });
 }
 
-/** Whether the form can show a filter: one item, and no comma within a type or tag. */
+/** Whether the form can show a filter: one item without fields, and no comma within a type or tag. */
 function fitsForm(filter) {
-  return !filter || (!filter.exceptTypes && filter.anyOf.length === 1 && LISTS.every((name) => (filter.anyOf[0][name] ?? []).every((one) => !one.includes(','))));
+  return !filter || (!filter.exceptTypes && filter.anyOf.length === 1 && !filter.anyOf[0].fields && LISTS.every((name) => (filter.anyOf[0][name] ?? []).every((one) => !one.includes(','))));
 }
 
 /**

@@ -22,6 +22,14 @@ export function parse(text) {
   });
 }
 
+/** Parses a filter or scope. It refuses numbers that would be rounded, and so select another value. */
+export function parseFilter(text) {
+  return JSON.parse(text, (key, value) => {
+    if (key === 'value' && typeof value === 'number' && !Number.isSafeInteger(value)) throw new Error('Put long numbers and fractions in quotes.');
+    return value;
+  });
+}
+
 function same(value, source) {
   return String(value) === source || (Math.abs(value) < 1e15 && /^-?\d+(\.\d{1,15})?$/.test(source));
 }

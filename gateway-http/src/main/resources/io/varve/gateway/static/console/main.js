@@ -15,6 +15,7 @@ import * as rules from './views/rules.js';
 import * as schemas from './views/schemas.js';
 import * as event from './views/event.js';
 import * as health from './views/health.js';
+import * as indexes from './views/indexes.js';
 import * as log from './views/log.js';
 import * as logs from './views/logs.js';
 import * as overview from './views/overview.js';
@@ -24,7 +25,7 @@ import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
 import * as timers from './views/timers.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, groups, timers, schemas, rules, clients, shares, erase, access };
+const VIEWS = { overview, log, sources, source, event, indexes, tail, append, health, logs, groups, timers, schemas, rules, clients, shares, erase, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
@@ -161,7 +162,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', d: 'timers', m: 'schemas', u: 'rules', c: 'clients', p: 'shares', e: 'erase', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', x: 'indexes', t: 'tail', a: 'append', h: 'health', w: 'logs', r: 'groups', d: 'timers', m: 'schemas', u: 'rules', c: 'clients', p: 'shares', e: 'erase', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {

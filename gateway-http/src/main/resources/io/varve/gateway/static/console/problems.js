@@ -95,6 +95,7 @@ export function filterWords(filter) {
     if (item.streamId) words.push(['stream id ', code(item.streamId)]);
     if (item.types?.length) words.push(['type ', between(item.types.map(code), ' or ')]);
     if (item.tags?.length) words.push([item.tags.length > 1 ? 'tags ' : 'tag ', between(item.tags.map(code), ' and ')]);
+    for (const { index, value } of item.fields ?? []) words.push([label(index), ' ', code(value)]);
     return words.length ? between(words, ', ') : code(oneLine(item));
   });
   const except = filter?.exceptTypes ?? [];

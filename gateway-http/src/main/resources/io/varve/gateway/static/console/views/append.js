@@ -1,7 +1,7 @@
 // One append by hand: with conditions, and with the conflict that tells what stood in the way.
 import { ProblemError, UnreachableError, randomUuid } from '../api.js';
 import { digits, field, h, label, link, replace, setText, time } from '../dom.js';
-import { parse } from '../json.js';
+import { parse, parseFilter } from '../json.js';
 import { failedList } from '../problems.js';
 
 const LOOKING_MS = 300;
@@ -254,10 +254,10 @@ export function show({ api, live, query, signal, fail }) {
 }
 
 /** Why a text is not JSON, with the place; empty when it is, or is blank. */
-function jsonError(text) {
+function jsonError(text, read = parse) {
   if (!text.trim()) return '';
   try {
-    parse(text);
+    read(text);
     return '';
   } catch (error) {
     const at = /position (\d+)/.exec(error.message);
@@ -270,7 +270,7 @@ function jsonError(text) {
 }
 
 function scopesOf(text) {
-  const error = jsonError(text);
+  const error = jsonError(text, parseFilter);
   if (error) return { scopes: [], error };
   if (!text.trim()) return { scopes: [], error: '' };
   const value = JSON.parse(text);

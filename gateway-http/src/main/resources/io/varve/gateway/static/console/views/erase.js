@@ -1,11 +1,12 @@
 // @ts-check
 // Erases events after showing which, and says whether their bytes have left the disks. For administrators.
 import { field, grouped, h, label, replace, time } from '../dom.js';
+import { parseFilter } from '../json.js';
 
 const EVERY_MS = 3000;
 const ERASING_MS = 600_000;
 
-/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[], relatedLogs?: string[]}} Report */
+/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[], relatedLogs?: string[], unindexable?: number, expired?: string}} Report */
 /** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean, formerClusters?: {clusterId: string}[], copies?: string[]}} Status */
 
 /** @type {Record<string, [string, (text: string) => unknown]>} */
@@ -13,7 +14,7 @@ const SELECTIONS = {
   source: ['One source', (text) => text],
   prefix: ['Sources that begin with', (text) => text],
   positions: ['Positions, with commas between', (text) => text.split(',').map(Number)],
-  filter: ['A filter, as JSON', (text) => JSON.parse(text)],
+  filter: ['A filter, as JSON', parseFilter],
 };
 
 /**
@@ -23,10 +24,15 @@ const SELECTIONS = {
 const button = (text, onclick) => h('button', { type: 'button', class: 'button', onclick }, text);
 
 /** @param {Report} report */
-function inWords({ outcome, events, unprovable, sources, examples, blockedGroups, relatedLogs }) {
-  if (events === 0 && !blockedGroups) return h('p', {}, 'There is no such event, or all are gone already.');
+function inWords({ outcome, events, unprovable, sources, examples, blockedGroups, relatedLogs, unindexable, expired }) {
+  const notCovered = [
+    unindexable && h('p', {}, `Not covered: events and timers that could not be indexed, up to ${grouped(unindexable)}. See `, h('a', { href: '#/indexes' }, 'Indexes'), '.'),
+    expired && expired !== 'covered' && h('p', {}, 'Not covered: expired events may match too, and older backups and projections may still hold them.'),
+  ];
+  if (events === 0 && !blockedGroups) return [h('p', {}, 'There is no such event, or all are gone already.'), notCovered];
   return [
     h('p', {}, `${outcome === 'erased' ? 'Erased' : 'This would erase'} ${grouped(events)} ${events === 1 ? 'event' : 'events'} of `, label(examples.join(', ')), sources > examples.length && ` and ${grouped(sources - examples.length)} more sources`, '.'),
+    notCovered,
     unprovable > 0 && h('p', {}, `From before format level 4: ${grouped(unprovable)}. The chain hash proves nothing across them afterwards.`),
     blockedGroups && h('p', {}, 'The notice waits behind a parked event in these groups: ', label(blockedGroups.join(', ')), '. Their consumers keep their copies until it is resumed or skipped.'),
     relatedLogs && h('p', {}, 'These logs share history with this one, and keep their events until you erase there too: ', label(relatedLogs.join(', ')), '.'),

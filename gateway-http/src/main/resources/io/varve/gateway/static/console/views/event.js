@@ -1,4 +1,5 @@
 // One event, whole.
+import { causation } from '../causation.js';
 import { bytes, copyButton, digits, h, label, link, replace, time, toast, visible, when } from '../dom.js';
 import { base64Size } from '../events.js';
 import { only } from '../filter.js';
@@ -64,6 +65,7 @@ function whole(event, context) {
     event.metadata !== undefined || event.metadataBase64 !== undefined
       ? h('section', {}, h('h2', {}, 'Metadata'), event.metadata !== undefined ? jsonBlock(event.metadata, 'Metadata') : binary(event.metadataBase64))
       : null,
+    causation(event, context),
     erased ? null : origin(event),
     history(event, context),
     h('details', { class: 'card pad' }, h('summary', {}, 'The event as JSON'), jsonBlock(event, 'The event as JSON'), copyButton(pretty(event), 'the event as JSON')),

@@ -9,7 +9,7 @@ const MOST = 500; // asked for at once where much is hidden
 // A page may hold nothing to show though there is more: so many are asked for in a row.
 const MOST_PAGES = 20;
 
-const position = (text) => (/^\d{1,19}$/.test(text ?? '') ? Number(text) : null);
+export const position = (text) => (/^\d{1,19}$/.test(text ?? '') ? Number(text) : null);
 
 export function show({ api, live, query, signal, go, fail }) {
   const text = query.get('filter') ?? '';
