@@ -84,6 +84,7 @@ class BenchmarkScriptsIT {
           letting-go steady --seconds 1 --watch 3          | at 100 %:
           move --events 1000 --rounds 1 --nodes 1          | pause ÷ import:
           timers --pending 1000 --due 500 --logs 4 --rounds 1 | fired ÷ plain appends:
+          indexes --events 20000 --rounds 1                | append_beside_build payee ÷ append plain:
           groups --rounds 1 --seconds 1                    | with a failing source ÷ without:
           schemas --rounds 1 --seconds 2                   | enforce ÷ off:
           fleet compare --rounds 1                         | 200 teams ÷ Nchan:
