@@ -32,8 +32,8 @@ class _RealTimeLoop(asyncio.SelectorEventLoop):
         return monotonic()
 
 
-def submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
-    """Starts a coroutine on the process's background loop."""
+def submit(coroutine: Coroutine[Any, Any, T], future: Future[T] | None = None) -> Future[T]:
+    """Starts a coroutine on the process's background loop. Cancelling the future cancels it."""
     global _loop, _thread
     try:
         check_process()
@@ -46,7 +46,25 @@ def submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
             _thread = threading.Thread(target=loop.run_forever, name="varve-client", daemon=True)
             _thread.start()  # Python 3.12 refuses this at exit, and a loop without a thread would hang the next call.
             _loop = loop
-    return asyncio.run_coroutine_threadsafe(coroutine, _loop)
+    future = future or Future()
+    _loop.call_soon_threadsafe(_start, coroutine, future)
+    return future
+
+
+def _start(coroutine: Coroutine[Any, Any, T], future: Future[T]) -> None:
+    task = asyncio.create_task(coroutine)
+    task.add_done_callback(partial(_finish, future))
+    future.add_done_callback(lambda done: done.cancelled() and task.get_loop().call_soon_threadsafe(task.cancel))
+
+
+def _finish(future: Future[T], task: asyncio.Task[T]) -> None:
+    if task.cancelled():
+        future.cancel()
+    if future.set_running_or_notify_cancel():
+        if (error := task.exception()) is None:
+            future.set_result(task.result())
+        else:
+            future.set_exception(error)
 
 
 def is_running() -> bool:

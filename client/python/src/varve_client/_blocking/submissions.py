@@ -4,7 +4,7 @@ import contextlib
 import threading
 from collections.abc import Callable, Coroutine
 from concurrent.futures import CancelledError, Future
-from typing import Any, TypeVar, cast
+from typing import Any, TypeVar
 from weakref import WeakSet, WeakValueDictionary
 
 from .._errors import ClientClosedError, OverloadedError
@@ -40,10 +40,8 @@ class _Submission(Future[T]):
     _retrieved = False
 
     def result(self, timeout: float | None = None) -> T:
-        try:
-            return super().result(timeout)
-        finally:
-            self._retrieved = self.done()
+        self.exception(timeout)
+        return super().result()
 
     def exception(self, timeout: float | None = None) -> BaseException | None:
         error = super().exception(timeout)
@@ -92,13 +90,12 @@ class Submissions:
             raise ClientClosedError("the client is closed")
         if not self._window.acquire(timeout=self._cluster.timeout(timeout)):
             raise OverloadedError(f"too many pending appends (limit {_MAX_PENDING:,}), and none ended in time")
+        future: _Submission[T] = _Submission()
         try:
-            future = cast("_Submission[T]", submit(append()))
+            submit(append(), future)
         except BaseException:
             self._window.release()
             raise
-        # asyncio creates the future, and chaining a second one would slow every append.
-        future.__class__ = _Submission
         self._pending.add(future)
         future.add_done_callback(self._finish)
         at_child_exit(_wait_for_submissions)
