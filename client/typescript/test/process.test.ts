@@ -78,3 +78,21 @@ for (const [place, wrap] of Object.entries({ process: String, worker: inWorker }
       assert.match(await run(wrap(connect(node) + ending)), /exiting with 1 unacknowledged append/, ending);
   });
 }
+
+test("the main thread reports a stopped worker's pending appends once", async (context) => {
+  const [node] = await MockNode.start(context);
+  const stall = `require('node:worker_threads').parentPort.postMessage(0);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`;
+
+  for (const [inside, outside] of [
+    [stall, 'process.exit()'],
+    [stall, 'worker.terminate()'],
+    ['process.exit();', ''],
+  ] as const) {
+    const printed = await run(`require('../src/index.js');
+      const worker = ${inWorker(`${connect(node)} append().then(() => { append(); ${inside} });`)}
+      worker.on('message', () => { ${outside} });`);
+
+    assert.match(printed, /^varve-client: exiting with 1 unacknowledged append.*\n$/, outside);
+  }
+});

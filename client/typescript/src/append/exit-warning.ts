@@ -1,27 +1,44 @@
 import { writeSync } from 'node:fs';
+import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
+
+const WORKERS_KEY = 'varve-client.pending-appends';
 
 let pending = 0;
+/** The appends of all workers, for the main thread to report: a worker that is stopped runs no more code. */
+let shared = isMainThread ? undefined : (getEnvironmentData(WORKERS_KEY) as Int32Array | undefined);
+
+if (isMainThread && !getEnvironmentData(WORKERS_KEY) && typeof SharedArrayBuffer === 'function') {
+  const ofWorkers = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  setEnvironmentData(WORKERS_KEY, ofWorkers);
+  process.on('exit', () => warn(Atomics.load(ofWorkers, 0)));
+}
 
 /** Writes directly, because neither a process warning nor an asynchronous logger runs after `exit`. */
-function warn(): void {
+function warn(count: number): void {
+  if (count === 0) return;
   try {
-    writeSync(
-      2,
-      `varve-client: exiting with ${pending} unacknowledged append(s), which may be lost; await them first\n`,
-    );
+    writeSync(2, `varve-client: exiting with ${count} unacknowledged append(s), which may be lost; await them first\n`);
   } catch {
     // A closed standard error must not change the exit code.
   }
 }
 
+function onExit(): void {
+  warn(pending);
+  if (shared) Atomics.sub(shared, 0, pending);
+  shared = undefined;
+}
+
 /** Reports an append whose caller never learns its outcome, because the process or worker exits first. */
 export async function warnIfPendingAtExit<T>(append: Promise<T>): Promise<T> {
-  if (pending++ === 0) process.on('exit', warn);
+  if (pending++ === 0) process.on('exit', onExit);
+  if (shared) Atomics.add(shared, 0, 1);
   // A listener that is added during `exit` is not called.
-  if ('_exiting' in process && process._exiting) warn();
+  if ('_exiting' in process && process._exiting) onExit();
   try {
     return await append;
   } finally {
-    if (--pending === 0) process.off('exit', warn);
+    if (shared) Atomics.sub(shared, 0, 1);
+    if (--pending === 0) process.off('exit', onExit);
   }
 }
