@@ -41,7 +41,7 @@ REJECTED = [exhausted, flags(False), flags(0), lambda _: "ab", lambda _: b"\x01"
 
 @pytest.mark.parametrize("name", ["types", "any_of", "except_types"])
 def test_filter_accepts_an_ordered_set(name):
-    assert Filter(**{name: dict.fromkeys(FILTER_VALUES[name])}) == Filter(**{name: FILTER_VALUES[name]})
+    assert Filter(**{name: dict.fromkeys(FILTER_VALUES[name])}) == Filter(**{name: tuple(FILTER_VALUES[name])})
 
 
 @pytest.mark.parametrize("name", ["tags", "source_prefixes"])
@@ -53,7 +53,7 @@ def test_filter_rejects_a_name_whose_value_is_missing(name):
 @pytest.mark.parametrize("form", ACCEPTED_IN_FILTERS)
 @pytest.mark.parametrize("name", FILTER_VALUES)
 def test_filter_accepts_any_iterable(name, form):
-    assert Filter(**{name: form(FILTER_VALUES[name])}) == Filter(**{name: FILTER_VALUES[name]})
+    assert Filter(**{name: form(FILTER_VALUES[name])}) == Filter(**{name: tuple(FILTER_VALUES[name])})
 
 
 @pytest.mark.parametrize("form", [*REJECTED, lambda _: generator([])])
@@ -161,3 +161,13 @@ def test_lazy_arguments_may_call_the_client(client):
 def test_erasure_rejects_any_mapping_of_names(client, name, form):
     with pytest.raises(InvalidArgumentError, match="values would be ignored"):
         client.erase(filter=Filter(**{name: form(["customer"])}), reason="asked")
+
+
+def test_list_of_alternatives_stays_a_list_and_is_rejected_once_emptied(client):
+    selection = Filter(any_of=FILTER_VALUES["any_of"])
+    assert selection.any_of == FILTER_VALUES["any_of"]
+
+    selection.any_of.clear()
+
+    with pytest.raises(InvalidArgumentError, match="any_of"):
+        client.erase(filter=selection, reason="asked")

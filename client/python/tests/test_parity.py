@@ -28,3 +28,7 @@ def test_errors_keep_their_fields_between_processes(client):
 @pytest.mark.parametrize("name", ["AppendId", "ExpectedVersion", "FailedCondition", "Scope", "SourceExists"])
 def test_pickles_of_earlier_releases_find_their_classes(name):
     assert pickle.loads(f"cvarve_client._append.types\n{name}\n.".encode()) is getattr(varve_client, name)
+
+
+def test_conflict_pickled_by_an_earlier_release_finds_its_class():
+    assert pickle.loads(b"cvarve_client._errors\nConflictError\n.") is varve_client.ConflictError

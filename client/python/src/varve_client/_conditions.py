@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
+from . import _errors
 from ._errors import VarveError, invalid
 from ._filters import Filter, to_filter
 from ._protocol import pb
@@ -52,6 +53,10 @@ class ConflictError(VarveError):
 
     code = "CONFLICT"
     failed: Sequence[FailedCondition] = ()
+
+
+# Pickles of earlier releases name it in that module, which cannot import this one.
+vars(_errors)["ConflictError"] = ConflictError
 
 
 def write_condition(condition: Condition, message: pb.Condition) -> None:

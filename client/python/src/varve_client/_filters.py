@@ -50,7 +50,8 @@ class Filter:
     def __post_init__(self) -> None:
         for name, convert in _COLLECTIONS.items():
             if (values := getattr(self, name)) is not None:
-                object.__setattr__(self, name, tuple(convert(f"filter.{name}", values)))
+                copy = convert(f"filter.{name}", values)
+                object.__setattr__(self, name, copy if name == "any_of" and isinstance(values, list) else tuple(copy))
         given = {field.name: getattr(self, field.name) for field in fields(self)}
         for name, value in given.items():
             # On the wire, empty means "any", which is not what a caller's empty value says.
@@ -92,6 +93,8 @@ def require_unambiguous(filter: Filter) -> None:
 def to_filter(filter: object) -> pb.Filter:
     if not isinstance(filter, Filter):
         raise invalid("filter", f"must be a Filter, but is {type(filter).__name__}")
+    if filter.any_of == []:
+        raise invalid("filter.any_of", "has been emptied, and would match any event")
     items = [_to_item(one) for one in filter.any_of or [filter] if _labels(one)]
     if not filter.source_prefixes and not filter.except_types:
         return pb.Filter(any_of=items)
