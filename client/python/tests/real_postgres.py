@@ -193,6 +193,47 @@ def test_wait_times_out_on_a_lock_and_leaves_the_callers_transaction_unchanged(c
     assert connection.execute("SHOW lock_timeout").fetchone() == ("1h",)
 
 
+@pytest.fixture
+def hang(monkeypatch):
+    """A statement that gets no answer, which `lock_timeout` does not end."""
+    monkeypatch.setattr("varve_client._projection.drivers._GRACE_SECONDS", 0)
+    yield f"SELECT pg_sleep({TIMEOUT})"
+    sleeping = "datname = current_database() AND wait_event = 'PgSleep'"
+    execute(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {sleeping}")
+
+
+def test_wait_disconnects_psycopg_from_a_silent_server(client, connection, hang):
+    projection = client.projection("p", blocks_of(connection), insert, query=lambda one, _: one.execute(hang))
+
+    with pytest.raises(DeadlineExceededError) as raised:
+        projection.wait_for(1, timeout=0.05)
+
+    assert isinstance(raised.value.__cause__, psycopg.OperationalError)
+
+
+def test_wait_disconnects_sqlalchemy_from_a_silent_server(client, hang):
+    engine = sqlalchemy.create_engine(URL)
+    begin = sqlalchemy.orm.sessionmaker(engine).begin
+    projection = client.projection("p", begin, insert, query=lambda one, _: one.execute(sqlalchemy.text(hang)))
+
+    with pytest.raises(DeadlineExceededError) as raised:
+        projection.wait_for(1, timeout=0.05)
+
+    assert raised.value.__cause__.connection_invalidated
+
+
+def test_wait_disconnects_asyncpg_from_a_silent_server(settings, hang):
+    async def main():
+        async with asyncpg.create_pool(URL, min_size=1, max_size=1) as pool, AsyncClient(**settings) as client:
+            projection = client.projection("p", pool.acquire, insert, query=lambda one, _: one.fetch(hang))
+            with pytest.raises(DeadlineExceededError) as raised:
+                await projection.wait_for(1, timeout=0.05)
+            assert isinstance(raised.value.__cause__, asyncpg.ConnectionDoesNotExistError)
+            assert await pool.fetchval("SELECT 1") == 1
+
+    asyncio.run(main())
+
+
 def test_handler_may_wait_for_another_projection_in_a_savepoint(client, connection):
     other = client.projection("other", blocks_of(connection), insert)
 

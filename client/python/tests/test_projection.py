@@ -7,6 +7,7 @@ import sqlite3
 import sys
 import threading
 import uuid
+from concurrent import futures
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -301,17 +302,28 @@ def test_waits_poll_independently_on_their_callers_threads(client, database, thr
     list(threads.map(wait, range(together.parties)))
 
 
-def test_wait_keeps_its_timeout_and_says_that_it_cannot_reach_the_cluster(database):
+def test_wait_needs_only_the_database(database, caplog):
     database.execute(f"INSERT INTO varve_log_checkpoint VALUES ('p', 'default', '{'0' * 32}', 1)")
     with socket.socket() as deaf:
         deaf.bind(("127.0.0.1", 0))
-        with (
-            Client(f"127.0.0.1:{deaf.getsockname()[1]}", timeout=3600) as client,
-            pytest.raises(DeadlineExceededError, match="cannot ask the cluster") as raised,
-        ):
+        with Client(f"127.0.0.1:{deaf.getsockname()[1]}", timeout=3600) as client:
             client.projection("p", database.transaction, insert).wait_for(1, timeout=0.1)
 
-    assert raised.value.__cause__
+    assert "cannot check whether the log default was replaced" in caplog.text
+
+
+def test_wait_times_out_on_a_locked_file_and_restores_the_busy_timeout(client, database, threads):
+    with contextlib.closing(sqlite3.connect(database.path, 3600, check_same_thread=False)) as connection:
+        projection = client.projection("p", lambda: connection, insert)
+        with database.transaction() as migration:
+            migration.execute("BEGIN EXCLUSIVE")
+            waits = [threads.submit(projection.wait_for, 1, timeout=0.05)]
+            done = futures.wait(waits, TIMEOUT).done
+        error = waits[0].exception()
+
+        assert done and isinstance(error, DeadlineExceededError) and "locked" in str(error.__cause__)
+        projection.wait_for(0)
+        assert connection.execute("PRAGMA busy_timeout").fetchone() == (3_600_000,)
 
 
 def test_wait_may_begin_before_the_connections_thread_runs(client, database, threads):
@@ -326,8 +338,52 @@ def test_wait_may_begin_before_the_connections_thread_runs(client, database, thr
         wait.result()
 
 
+@pytest.fixture(params=["blocking", "asyncio"])
+def project_three(request, client, settings):
+    """Runs a projection on this thread, for three batches of one event."""
+
+    def project(owner, transaction):
+        def handle(event, *arguments):
+            insert(event, *arguments)
+            client.append(NewEvent("a", "T"))
+            if event.version == 3:
+                projection.stop()
+
+        client.append(NewEvent("a", "T"))
+        projection = owner.projection("p", transaction, handle)
+        return projection.run()
+
+    async def project_async(transaction):
+        @contextlib.asynccontextmanager
+        async def begin():
+            with transaction() as connection:
+                yield connection
+
+        async with AsyncClient(**settings) as owner:
+            await project(owner, begin)
+
+    return lambda begin: project(client, begin) if request.param == "blocking" else asyncio.run(project_async(begin))
+
+
+@pytest.mark.parametrize("defers_keys", [True, False])
+def test_connection_that_a_busy_pool_hands_on_is_accepted(database, project_three, defers_keys):
+    @contextlib.contextmanager
+    def transaction():
+        connection.commit()
+        with connection:
+            if defers_keys:
+                connection.executescript("BEGIN; PRAGMA defer_foreign_keys = 1")
+            yield connection
+        connection.execute("BEGIN")  # The pool's next user
+
+    with contextlib.closing(sqlite3.connect(database.path)) as connection:
+        project_three(transaction)
+
+    assert database.lines() == ["a1", "a2", "a3"]
+
+
 @pytest.mark.parametrize("from_the_start", [True, False])
-def test_savepoint_in_an_open_transaction_is_refused(client, database, from_the_start):
+def test_savepoint_in_an_open_transaction_is_refused(database, project_three, from_the_start):
     @contextlib.contextmanager
     def savepoint():
         if not connection.in_transaction and (from_the_start or database.lines()):
@@ -341,17 +397,10 @@ def test_savepoint_in_an_open_transaction_is_refused(client, database, from_the_
         finally:
             connection.execute("RELEASE s")
 
-    def handle(event, *arguments):
-        insert(event, *arguments)
-        client.append(NewEvent("a", "T"))
-        if event.version == 3:
-            projection.stop()
-
-    client.append(NewEvent("a", "T"))
     with contextlib.closing(sqlite3.connect(database.path, isolation_level=None)) as connection:
-        projection = client.projection("p", savepoint, handle)
         with pytest.raises(InvalidArgumentError, match="only a savepoint"):
-            projection.run()
+            project_three(savepoint)
+        assert connection.execute("PRAGMA defer_foreign_keys").fetchone() == (0,)
 
     assert database.lines() == ([] if from_the_start else ["a1"])
 

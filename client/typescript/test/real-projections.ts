@@ -1,4 +1,4 @@
-// Projections from a fresh cluster into PostgreSQL: node real-projections.js TARGETS
+// Projections from a fresh cluster into PostgreSQL and SQLite: node real-projections.js TARGETS
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
@@ -7,6 +7,7 @@ import type pg from 'pg';
 import { hasCode, type Projection, type ProjectionOptions, Timer, VarveClient, type VarveError } from '../src/index.js';
 import { until } from './mock-node.js';
 import { createTables, intoLines, lines, pool } from './postgres.js';
+import { type Sqlite, withSqlite } from './sqlite.js';
 
 const warnings: string[] = [];
 const onWarning = ({ message }: VarveError) => warnings.push(message);
@@ -134,20 +135,27 @@ async function connect(t: TestContext): Promise<pg.PoolClient> {
   return connection;
 }
 
-function on(connection: pg.PoolClient, [begin, commit, rollback] = ['BEGIN', 'COMMIT', 'ROLLBACK']): typeof intoLines {
-  return {
-    ...intoLines,
-    async transaction(work) {
-      await connection.query(begin);
-      try {
-        await work(connection);
-        await connection.query(commit);
-      } catch (error) {
-        await connection.query(rollback);
-        throw error;
-      }
-    },
+function transactionOn<T extends { query(sql: string): Promise<unknown> }>(
+  connection: T,
+  [begin, commit, rollback] = ['BEGIN', 'COMMIT', 'ROLLBACK'],
+): ProjectionOptions<T>['transaction'] {
+  const run = async (statements: string) => {
+    for (const sql of statements.split(';')) await connection.query(sql);
   };
+  return async (work) => {
+    await run(begin);
+    try {
+      await work(connection);
+      await run(commit);
+    } catch (error) {
+      await run(rollback);
+      throw error;
+    }
+  };
+}
+
+function on(connection: pg.PoolClient, statements?: [string, string, string]): typeof intoLines {
+  return { ...intoLines, transaction: transactionOn(connection, statements) };
 }
 
 test('a savepoint is refused, unless its transaction commits', async (t) => {
@@ -262,7 +270,7 @@ test('a hung database is reported, and waits keep their timeout', async (t) => {
   assert.deepEqual([projection.failures.size, projection.lag.get(log)], [0, 0n]);
 });
 
-test('an unreachable cluster is a failure', async (t) => {
+test('an unreachable cluster is a failure, but a wait needs only the database', async (t) => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const targets = `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -275,7 +283,8 @@ test('an unreachable cluster is a failure', async (t) => {
 
   await until(() => hasCode(projection.failures.get(''), 'UNAVAILABLE'));
   await pool.query("INSERT INTO varve_log_checkpoint VALUES ('cut-off', 'default', gen_random_uuid(), 1)");
-  await assert.rejects(cutOff.projection('cut-off', intoLines).waitFor(1n), /cannot ask the cluster/);
+  await cutOff.projection('cut-off', intoLines).waitFor(1n);
+  assert.match(warnings.join(), /cut-off cannot check whether the log default was replaced/);
 });
 
 test('a client that has not used a log does not trust the checkpoint of another', async () => {
@@ -317,27 +326,49 @@ test("a wait times out on a lock, and leaves the caller's transaction unchanged"
   assert.deepEqual((await connection.query('SHOW lock_timeout')).rows, [{ lock_timeout: '1h' }]);
 });
 
-test('projections on one SQLite connection take turns', async (t) => {
-  const { name: log } = await logWith('turns', 'a', 'b');
-  const { transaction } = on(await connect(t));
-  let [open, mostOpen] = [0, 0];
-  const projections = ['first', 'second'].map((name) =>
-    client.projection<pg.PoolClient>(name, {
-      ...intoLines,
-      log,
-      transaction(work) {
-        mostOpen = Math.max(mostOpen, ++open);
-        return transaction(work).finally(() => open--);
-      },
-      // Node.js 20 has no SQLite, so PostgreSQL answers the dialect check as SQLite would.
-      query: async (connection, sql) => (await connection.query<object>(sql.replace('1 = 1', '1'))).rows,
-    }),
-  );
+for (const [index, begin] of ['BEGIN', 'SAVEPOINT s', 'BEGIN; PRAGMA defer_foreign_keys = 1'].entries())
+  test(`projections on one SQLite connection take turns with ${begin}`, () =>
+    withSqlite(async (connection) => {
+      const { name: log } = await logWith(`turns-${index}`, 'a', 'b');
+      const transaction = transactionOn(connection, [begin, 'COMMIT', 'ROLLBACK']);
+      let [open, maxOpen, handled] = [0, 0, 0];
+      await Promise.all(
+        ['first', 'second'].map((name) => {
+          const projection = client.projection<Sqlite>(name, {
+            log,
+            handler: () => handled++,
+            transaction(work) {
+              maxOpen = Math.max(maxOpen, ++open);
+              return transaction(work).finally(() => open--);
+            },
+          });
+          const stop = new AbortController();
+          return Promise.all([projection.run(stop), projection.waitFor(2n).finally(() => stop.abort())]);
+        }),
+      );
 
-  await Promise.all(projections.map((projection) => runDuring(t, projection).waitFor(2n)));
+      assert.deepEqual([maxOpen, handled], [1, 4]);
+    }));
 
-  assert.deepEqual([mostOpen, await lines(log)], [1, ['a1', 'a1', 'b1', 'b1']]);
-});
+test('a savepoint in an open SQLite transaction is refused, in a batch and at the start', () =>
+  withSqlite(async (connection) => {
+    const { name: log } = await logWith('sqlite-savepoint', 'a');
+    const transaction = transactionOn(connection, ['SAVEPOINT s', 'RELEASE s', 'ROLLBACK TO s; RELEASE s']);
+    const project = () => client.projection('p', { log, transaction, handler: () => undefined });
+    const refused = (projection: Projection<Sqlite>) =>
+      assert.rejects(projection.run({ signal: AbortSignal.timeout(60_000) }), /only a savepoint/);
+    const projection = project();
+    const ended = refused(projection);
+    await projection.waitFor(1n);
+
+    await connection.query('BEGIN');
+    await logWith(log, 'b');
+
+    await ended;
+    await assert.rejects(projection.waitFor(2n), /only a savepoint/);
+    await Promise.all([refused(project()), refused(project())]);
+    assert.deepEqual((await connection.query('PRAGMA defer_foreign_keys')).rows, [{ defer_foreign_keys: 0 }]);
+  }));
 
 test('a generator handler, whose code would never run, is a failure', async (t) => {
   const { name: log } = await logWith('generator', 'a');

@@ -25,6 +25,7 @@ const MAX_BATCH = 500;
 /** How soon a database that has lost transactions is noticed. */
 const RELOAD_MS = 5_000;
 const POLL_MS = 50;
+const IDENTITY_TIMEOUT_MS = 2_000;
 const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
 /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
 const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled', '_varve/TimerFired'] };
@@ -122,7 +123,7 @@ export class Projection<T> {
     if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
     const deadline = clock.now() + this.client.cluster.timeout(options);
     position('position', upTo);
-    while ((this.running ? this.applied(log) : await this.poll(log, deadline, options)) < upTo) {
+    while ((this.running ? this.applied(log) : await this.poll(log, upTo, deadline, options)) < upTo) {
       if (clock.now() >= deadline) {
         const cause = this.failures.get(log) ?? this.failures.get(ALL_LOGS);
         const message = `${this.description} has not reached position ${upTo} of the log ${log}`;
@@ -138,22 +139,23 @@ export class Projection<T> {
     }
   }
 
-  private async poll(log: string, deadline: number, { signal }: CallOptions): Promise<bigint> {
-    const timedOut = (what: string, cause: unknown) =>
-      new VarveError('DEADLINE_EXCEEDED', `${this.description} cannot ${what}`, { cause });
-    const stored = await this.checkpoints.poll(log, deadline).catch((error: unknown) => {
-      throw error instanceof VarveError || clock.now() < deadline
-        ? error
-        : timedOut('read its checkpoint in time', error);
+  private async poll(log: string, wanted: bigint, deadline: number, { signal }: CallOptions): Promise<bigint> {
+    const stored = await this.checkpoints.poll(log, deadline).catch((cause: unknown) => {
+      if (cause instanceof VarveError || clock.now() < deadline) throw cause;
+      throw new VarveError('DEADLINE_EXCEEDED', `${this.description} cannot read its checkpoint in time`, { cause });
     });
+    if (!stored) return 0n;
     const handle = this.client.log(log);
-    if (stored && !handle.identity)
-      await handle
-        .head({ signal, timeoutMs: Math.max(1, Math.floor(deadline - clock.now())) })
-        .catch((error: unknown) => {
-          throw isRetriable(error) ? timedOut(`ask the cluster whether the log ${log} was replaced`, error) : error;
-        });
-    return handle.identity ? positionIn(log, handle.identity, stored) : 0n;
+    if (stored.position >= wanted && !handle.identity) {
+      const timeoutMs = Math.min(IDENTITY_TIMEOUT_MS, Math.max(1, Math.floor(deadline - clock.now())));
+      await handle.head({ signal, timeoutMs }).catch((cause: unknown) => {
+        if (!(cause instanceof VarveError) || signal?.aborted) throw cause;
+        // Reading the tables needs neither the cluster nor a right to the log.
+        const message = `${this.description} cannot check whether the log ${log} was replaced: ${cause.message}`;
+        this.client.cluster.warn(new VarveError(cause.code, message, { cause }));
+      });
+    }
+    return positionIn(log, handle.identity ?? stored.identity, stored);
   }
 
   private get logName(): string {

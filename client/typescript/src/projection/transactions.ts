@@ -65,12 +65,35 @@ export class Transactions<T> {
     return (await transaction.rows(`${sql} RETURNING ${ids}`))[0];
   }
 
-  /** A write in a savepoint has an id of its own, and its enclosing transaction may still be open. */
-  async confirm([top = '', own = '']: string[]): Promise<void> {
-    if (!this.database.isPostgres || BigInt.asUintN(32, BigInt(top)) === BigInt(own)) return;
-    const status = await this.run((transaction) => select(transaction, `txid_status(${top})`));
-    if (status === 'in progress')
+  /** Refuses a write that was only a savepoint in a transaction that is still open. */
+  async confirm(receipt: string[]): Promise<void> {
+    if (await (this.database.isPostgres ? this.isOpenInPostgres(receipt) : this.isOpenInSqlite()))
       throw this.refuse('does not commit: it is only a savepoint, because its connection was already in a transaction');
+  }
+
+  /** A write in a savepoint has an id of its own. */
+  private async isOpenInPostgres([top = '', own = '']: string[]): Promise<boolean> {
+    if (BigInt.asUintN(32, BigInt(top)) === BigInt(own)) return false;
+    return (await this.run((transaction) => select(transaction, `txid_status(${top})`))) === 'in progress';
+  }
+
+  /** SQLite has no transaction ids, but resets `defer_foreign_keys` whenever a transaction really ends. */
+  private isOpenInSqlite(): Promise<boolean> {
+    const swap = (value: string) =>
+      this.transact(async (transaction) => {
+        // Some libraries throw after a statement that has no result, and a hosted SQLite may forbid pragmas.
+        const attempt = (sql: string) => transaction.rows(sql).catch(() => undefined);
+        const before = await attempt('SELECT * FROM pragma_defer_foreign_keys');
+        await attempt(`PRAGMA defer_foreign_keys = ${value}`);
+        return before?.[0]?.[0] ?? value;
+      });
+    // One turn, so that no other projection changes the setting in between.
+    return inTurn(this.database, undefined, async () => {
+      await swap('1');
+      // Both values must survive, because the application may set one itself.
+      for (const value of ['0', '1', '0']) if ((await swap(value)) === value) return false;
+      return true;
+    });
   }
 
   /** Trusts only what `work` did, whatever the application's function returns, wraps, repeats or swallows. */

@@ -33,6 +33,7 @@ from .transactions import Transactions
 _MAX_BATCH = 500
 # How soon a database that has lost transactions is noticed.
 _RELOAD_INTERVAL = 5
+_IDENTITY_TIMEOUT = 2
 _SYSTEM_PREFIXES = ("_varve/", "$projection/")
 # Unlike a plain read of the whole log, this has no gaps where system records have expired.
 _ALL_BUT_TIMERS = Filter(except_types=["_varve/TimerSet", "_varve/TimerCancelled", "_varve/TimerFired"])
@@ -90,8 +91,9 @@ class AsyncProjection(Worker):
     async def wait_for(self, position: int, *, log: str | None = None, timeout: float | None = None) -> None:
         """Waits until the events up to a position are applied. A projection of a prefix needs the `log`.
 
-        If this object is not running, it polls the checkpoint in the caller's thread or task, and always finishes a
-        poll, so set the driver's timeouts. Raises `DeadlineExceededError` after the timeout, with the cause if known.
+        Raises `DeadlineExceededError` after the timeout, with the cause if known. If this object is not running, it
+        polls the checkpoint in the caller's thread or task. It cannot interrupt the `transaction` function itself, so
+        give that a timeout for connecting.
         """
         name = self._log.name if log is None else text("log", log)
         if not self._covers(name):
@@ -101,7 +103,9 @@ class AsyncProjection(Worker):
         polls = Backoff(0.01, 0.2)
         self._waiters.add(changed := Wakeup())
         try:
-            while (self._applied(name) if self._is_running() else await self._poll(name, deadline)) < position:
+            while (
+                self._applied(name) if self._is_running() else await self._poll(name, position, deadline)
+            ) < position:
                 if (left := deadline - monotonic()) <= 0:
                     message = f"{self._description} has not reached position {position} of the log {name}"
                     failures = self.failures
@@ -113,7 +117,7 @@ class AsyncProjection(Worker):
             # The position may be one of the log that this one has replaced.
             self._logs_by_name(name)._state.learn(info.identity.bytes, info.head)
 
-    async def _poll(self, log: str, deadline: float) -> int:
+    async def _poll(self, log: str, wanted: int, deadline: float) -> int:
         try:
             stored = await self._checkpoints.poll(log, deadline)
         except VarveError:
@@ -126,13 +130,13 @@ class AsyncProjection(Worker):
                 return 0
             raise
         handle = self._logs_by_name(log)
-        if stored and not handle.identity:
+        if stored and stored.position >= wanted and not handle.identity:
             try:
-                await handle.head(timeout=max(0.001, deadline - monotonic()))
-            except RETRIABLE as error:
-                message = f"{self._description} cannot ask the cluster whether the log {log} was replaced"
-                raise DeadlineExceededError(message) from error
-        return stored.require(log, handle.identity) if stored and handle.identity else 0
+                await handle.head(timeout=min(_IDENTITY_TIMEOUT, max(0.001, deadline - monotonic())))
+            except VarveError as error:
+                # Reading the tables needs neither the cluster nor a right to the log.
+                logger.warning("%s cannot check whether the log %s was replaced: %s", self._description, log, error)
+        return stored.require(log, handle.identity or stored.identity) if stored else 0
 
     def _applied(self, log: str) -> int:
         stored, info = self._stored.get(log), self._logs.get(log)

@@ -2,20 +2,20 @@
 
 import asyncio
 import contextlib
-from collections.abc import Awaitable, Callable, Coroutine, Mapping
+from collections.abc import Awaitable, Callable, Coroutine
 from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, NoReturn, TypeVar
 
 from .._clock import monotonic
 from .._errors import FailedPreconditionError, invalid
 from .._waiting import Wakeup, resolve
-from . import sqlite
+from . import drivers
 
 T = TypeVar("T")
 
-_SQLITE_COMMIT_CHECKS = 10
 _ONLY_A_SAVEPOINT = "does not commit: it is only a savepoint, because its connection was already in a transaction"
 
 
@@ -56,10 +56,9 @@ class Transactions:
     def __init__(self, begin: Callable[[], Any], query: Callable[[Any, str], Any] | None, executor: Executor) -> None:
         if not callable(begin):
             raise invalid("transaction", "must be a function that returns a context manager, such as pool.connection")
-        self._begin, self._query, self._executor = begin, query or _query_cursor, executor
+        self._begin, self._query, self._executor = begin, query or drivers.query_cursor, executor
         self._polls = 0
         self._poll_ended = Wakeup()
-        self._sqlite_left_open = False
         self._is_postgres: bool | None = None
         self._refusal: str | None = None
 
@@ -84,7 +83,7 @@ class Transactions:
         async def work(connection: Any) -> list[Any]:
             if not self._is_postgres:
                 return await self.rows(connection, sql)
-            millis = int(max(0, deadline - monotonic()) * 1000) + 1
+            millis = drivers.millis_until(deadline)
             [(before, _)] = await self.rows(
                 connection, f"SELECT current_setting('lock_timeout'), set_config('lock_timeout', '{millis}', true)"
             )
@@ -101,8 +100,7 @@ class Transactions:
             self._poll_ended.set()
 
     async def rows(self, connection: Any, sql: str) -> list[Any]:
-        rows = await resolve(self._query(connection, sql))
-        return [list(row.values() if isinstance(row, Mapping) else row) for row in rows]
+        return drivers.to_lists(await resolve(self._query(connection, sql)))
 
     async def write(self, connection: Any, sql: str) -> list[Any]:
         """Runs an UPDATE or DELETE, and returns a receipt for `confirm`, which is empty if no row matched."""
@@ -121,31 +119,38 @@ class Transactions:
             self.refuse(_ONLY_A_SAVEPOINT)
 
     async def _confirm_sqlite(self) -> None:
-        """Checks repeatedly, because a pool may have handed the connection to another thread."""
-        for _ in range(_SQLITE_COMMIT_CHECKS):
-            if not self._sqlite_left_open:
+        """SQLite has no transaction ids, but resets `defer_foreign_keys` whenever a transaction really ends."""
+
+        async def swap(value: int, connection: Any) -> int:
+            [(before,)] = await self.rows(connection, "SELECT * FROM pragma_defer_foreign_keys")
+            # Some libraries run a statement that has no result, and then raise.
+            with contextlib.suppress(Exception):
+                await self.rows(connection, f"PRAGMA defer_foreign_keys = {value}")
+            # Resets it if the driver begins transactions only for writes.
+            await self.rows(connection, "SELECT 1 FROM sqlite_master LIMIT 1")
+            return int(before)
+
+        await self.run(partial(swap, 1))
+        # Both values must survive, because the application may set one itself.
+        for value in (0, 1, 0):
+            if await self.run(partial(swap, value)) == value:
                 return
-            await self.run(lambda connection: self.rows(connection, "SELECT 1"))
         self.refuse(_ONLY_A_SAVEPOINT)
 
     async def _transact(self, work: Callable[[Any], Awaitable[T]], use: _Use) -> T:
-        def check_ended(driver: object) -> None:
-            self._sqlite_left_open = sqlite.in_transaction(driver)
-
         self.raise_if_refused()
         # Awaiting something that is also a context manager, such as asyncpg's `acquire()`, would skip its release.
         if not hasattr(context := self._begin(), "__aenter__"):
             context = await resolve(context)
         with contextlib.ExitStack() as after_end:
             async with contextlib.AsyncExitStack() as stack:
-                if is_async := hasattr(context, "__aenter__"):
+                if hasattr(context, "__aenter__"):
                     connection = await stack.enter_async_context(context)
                 else:
                     connection = stack.enter_context(context)
+                if use.deadline is not None:
+                    await stack.enter_async_context(drivers.statement_deadline(connection, use.deadline))
                 await self._claim(connection, use, after_end)
-                # A busy async pool hands the connection on before this task resumes.
-                if not self._is_postgres and not is_async:
-                    after_end.callback(check_ended, await sqlite.driver_connection(connection))
                 after_end.callback(_enclosing.set, _enclosing.get())
                 _enclosing.set(use)
                 try:
@@ -184,16 +189,5 @@ class Transactions:
             self._is_postgres = await self.rows(connection, "SELECT CAST(1 = 1 AS TEXT)") == [["true"]]
         if self._is_postgres:
             return (await self.rows(connection, "SELECT concat(pg_backend_pid(), ' ', now())"))[0][0]
-        driver = await sqlite.driver_connection(connection)
+        driver = await drivers.unwrap(connection)
         return None if driver is None else id(driver)
-
-
-async def _query_cursor(connection: Any, sql: str) -> Any:
-    if not hasattr(connection, "cursor"):
-        raise invalid("query", f"is required, because a {type(connection).__name__} has no cursor()")
-    cursor = await resolve(connection.cursor())
-    try:
-        await resolve(cursor.execute(sql))
-        return await resolve(cursor.fetchall())
-    finally:
-        await resolve(cursor.close())
