@@ -35,6 +35,7 @@ class PublicApiTest {
           "io.varve.client",
           "io.varve.client.aggregates",
           "io.varve.client.commands",
+          "io.varve.client.indexes",
           "io.varve.client.json",
           "io.varve.client.localfirst",
           "io.varve.client.projections",
