@@ -514,7 +514,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
     long billed = append(causedBy("Billed", "order-1"));
     long mailed = append(causedBy("Mailed", "default@" + billed));
     page.open("/event/" + mailed, "Event " + mailed).click(".cause a", "event " + billed);
-    page.awaitText(".cause", "varve index create eventId --id --wait");
+    page.awaitText(".cause", "varve index create id --id --wait");
     page.awaitText(".correlated", "--metadata /correlationId --wait");
     browser.screenshot("console-causation-without-indexes");
 

@@ -57,7 +57,7 @@ async function eventNamed(lookup, id) {
   const [, log, position] = LOG_AND_POSITION.exec(id) ?? [];
   if (log) return h('a', { href: `${log === lookup.log ? '' : `?log=${log}`}#/event/${position}` }, `event ${position} of the log ${log}`);
   const index = await indexOf(lookup, (field) => field.id);
-  if (!index) return [label(id), note('To find events by their id, create an index:'), createCommand('eventId --id', lookup.log)];
+  if (!index) return [label(id), note('To find events by their id, create an index:'), createCommand('id --id', lookup.log)];
   // Ids need not be unique, and a cause precedes its effect.
   const { events } = await search(lookup, index, id, { order: 'desc', before: lookup.event.position });
   const found = events.find(isStored);
