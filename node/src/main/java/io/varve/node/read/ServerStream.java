@@ -213,7 +213,7 @@ abstract class ServerStream<T> extends SerialTask {
             ErrorCode.ERROR_CODE_EVENTS_MISSING,
             "OUT_OF_RANGE: requested events have expired, "
                 + event.data().toStringUtf8()
-                + ". Start after them, or ask for gaps to be reported");
+                + ". Start after them, read only source prefixes that have lost no events, or ask for gaps to be reported");
       }
       events.add(event);
       bytes += event.size();

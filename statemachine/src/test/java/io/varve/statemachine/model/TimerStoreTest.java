@@ -12,7 +12,10 @@ import io.varve.proto.v1.Timer;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Refusal;
 import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
 import io.varve.statemachine.audit.StoreAudit;
@@ -139,5 +142,35 @@ class TimerStoreTest extends ReopenedStoreTest {
     erase(1);
 
     assertThat(inspect(LogReader::timerState)).contains(new TimerState(1, TimerSlot.FIRST));
+  }
+
+  @Test
+  void timersNoticeAtLevel6DoesNotHideAnEarlierOneOfTheApplication() {
+    bootstrap(6);
+    append(NewEvent.newBuilder().setSource("presence/a").setType("Seen"));
+    erase(1);
+    append(set("t"));
+    erase(3);
+    expire(1L, 2L, 3L, 4L);
+
+    // A reader that has a copy of position 1 learns of its erasure only through the notices' bound.
+    assertThat(newestExpired(FilterItem.newBuilder().addTypes("Seen"))).isZero();
+    assertThat(newestExpired(FilterItem.newBuilder().addTypes("_varve/ErasureNotice")))
+        .isEqualTo(2);
+    assertThat(hasNoticeGapUnder("presence/")).isTrue();
+    assertThat(hasNoticeGapUnder("account/")).isFalse();
+  }
+
+  private boolean hasNoticeGapUnder(String prefix) {
+    Filter notices =
+        Filter.newBuilder()
+            .addAnyOf(FilterItem.newBuilder().addTypes("_varve/ErasureNotice"))
+            .build();
+    return inspect(
+        log -> {
+          try (EventCursor events = log.under(List.of(prefix), notices, 1, Direction.FORWARD)) {
+            return events.next().filter(StoredEvent::isMissing).isPresent();
+          }
+        });
   }
 }

@@ -98,7 +98,10 @@ final class ExpiryBounds {
         : ofApplication();
   }
 
-  /** Notices in system sources raise their type's mark only below level 7. */
+  /**
+   * Notices in system sources raise their type's mark only below level 7. Such a mark may have
+   * replaced that of an application's notice, whose only other trace is its source's mark.
+   */
   private long ofNotices(FilterItem item, boolean namesBookkeeping) {
     if (namesBookkeeping) {
       return ofLog;
