@@ -50,23 +50,16 @@ final class HealthCheck {
       // This needs a majority too, and is open to every valid token.
       var unused = await(client.logs().describeAsync(client.logName()));
     }
-    Map<String, String> ended = new TreeMap<>();
-    ProjectionRunner.failures(client).forEach((name, cause) -> ended.put(name, cause.toString()));
-    if (!ended.isEmpty()) {
-      details.put("endedProjections", ended);
-    }
-    Map<String, String> rebuilds = new TreeMap<>();
-    ProjectionRunner.failedRebuilds(client)
-        .forEach((name, cause) -> rebuilds.put(name, cause.toString()));
-    if (!rebuilds.isEmpty()) {
-      details.put("failedRebuilds", rebuilds);
-    }
+    Map<String, Throwable> ended = ProjectionRunner.failures(client);
+    report(details, "endedProjections", ended);
+    report(details, "failedRebuilds", ProjectionRunner.failedRebuilds(client));
     Map<String, String> endedConsumers =
         consumers.stream().findFirst().map(GroupConsumers::ended).orElse(Map.of());
     if (!endedConsumers.isEmpty()) {
       details.put("endedConsumers", endedConsumers);
     }
     // Deferring is normal during a deployment, and a restart would not end it.
+    report(details, "deferredProjections", ProjectionRunner.deferrals(client));
     consumers.stream()
         .findFirst()
         .map(GroupConsumers::deferredTypes)
@@ -74,6 +67,15 @@ final class HealthCheck {
         .ifPresent(types -> details.put("deferredTypes", types));
     return new Result(
         endedConsumers.isEmpty() && (ended.isEmpty() || !options.projections()), details);
+  }
+
+  private static void report(
+      Map<String, Object> details, String key, Map<String, Throwable> causes) {
+    if (!causes.isEmpty()) {
+      Map<String, String> texts = new TreeMap<>();
+      causes.forEach((name, cause) -> texts.put(name, cause.toString()));
+      details.put(key, texts);
+    }
   }
 
   private <T> T await(CompletableFuture<T> answer) throws Exception {

@@ -10,6 +10,9 @@ import io.varve.client.VarveException;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.projections.TypedHandlers;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Ports;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
@@ -129,6 +132,27 @@ class VarveStarterTest {
                     .contains("endedProjections={broken=io.varve.client.InvalidArgumentException");
               });
     }
+  }
+
+  @Test
+  void deferringProjectionIsReportedButHealthStaysUp() {
+    application.run(
+        context -> {
+          VarveClient client = context.getBean(VarveClient.class);
+          client.append(NewEvent.builder("deferring/a", "Invented").build()).orThrow();
+          var handlers =
+              TypedHandlers.builder(EventCodec.json(EventTypes.none())).deferUnknownTypes().build();
+          var older =
+              Projection.builder("view", new MemoryCheckpointStore())
+                  .filter(handlers.filter().under("deferring/"))
+                  .handler(handlers);
+          try (ProjectionRunner<?> runner = ProjectionRunner.start(client, older.build())) {
+            assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
+          }
+          assertThat(health(context))
+              .startsWith("UP")
+              .contains("deferredProjections={view=", "'Invented'");
+        });
   }
 
   @Test

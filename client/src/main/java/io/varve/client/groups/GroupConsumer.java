@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -397,7 +398,7 @@ public final class GroupConsumer implements AutoCloseable {
      * Leaves events of unregistered types and newer generations to another consumer of the group,
      * instead of acknowledging them or passing them to {@link #otherwise}. The same applies if a
      * handler throws {@link NewerEventException}. No attempt is counted, and the source's later
-     * events wait.
+     * events wait. A registered type that reaches no handler is acknowledged, with one warning.
      *
      * <p>System events and {@linkplain EventTypes#ignoring ignored types} are skipped, so use
      * {@link #onErased} and {@link #onMissing} for notices and gaps. An unknown event from a device
@@ -503,12 +504,16 @@ public final class GroupConsumer implements AutoCloseable {
       TypedHandlers.Builder<Delivered> handlers = TypedHandlers.builder(codec);
       typed.forEach(one -> one.accept(handlers));
       TypedHandlers<Delivered> forIntents = handlers.build();
+      Set<String> unreported = ConcurrentHashMap.newKeySet();
       if (defers) {
         handlers.deferUnknownTypes();
+        unreported.addAll(forIntents.skippedTypes());
       }
       GroupConsumer consumer =
           new GroupConsumer(
-              this, new HandlerDispatch(handlers.build(), forIntents, onMissing, onErased));
+              this,
+              new HandlerDispatch(
+                  group, unreported, handlers.build(), forIntents, onMissing, onErased));
       consumer.startHandlers(concurrency);
       consumer.reader.start();
       return consumer;

@@ -5,16 +5,20 @@ import io.varve.client.Event;
 import io.varve.client.projections.TypedHandlers;
 import io.varve.sources.Intents;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dispatches an event to its handler. Immutable.
+ * Dispatches an event to its handler. Thread-safe.
  *
  * @param forIntents like {@code typed}, but never deferring, which would skip intents as system
  *     events
+ * @param unreported the types without a handler whose first event is still to be warned of
  */
 record HandlerDispatch(
+    String group,
+    Set<String> unreported,
     TypedHandlers<Delivered> typed,
     TypedHandlers<Delivered> forIntents,
     Optional<GroupConsumer.RawHandler> onMissing,
@@ -39,6 +43,14 @@ record HandlerDispatch(
             event.data().toUtf8());
       }
       (Intents.areIn(event.source()) ? forIntents : typed).handle(event, delivered);
+      if (unreported.remove(event.type())) {
+        LOG.warn(
+            "group {} acknowledges '{}' without a handler, from position {} of log {}: no newer instance will get these events. If that is intended, give the type an empty handler",
+            group,
+            event.type(),
+            event.position(),
+            delivered.delivery().log());
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
  * Stores the checkpoints and parked sources of projections. Thread-safe.
@@ -37,6 +38,18 @@ public interface CheckpointStore<T> {
    *     another log, or if a newer generation is live
    */
   void open(String projection, int generation, int partitions, boolean shared, UUID logIdentity);
+
+  /**
+   * Atomically updates a text that is kept with an opened generation, and is empty at first.
+   * Runners that {@linkplain TypedHandlers.Builder#deferUnknownTypes defer} record in it which
+   * events they apply.
+   *
+   * @param update returns the new text; if it throws, nothing changes and the exception propagates
+   * @return false if this store keeps no such text, which is the default; the runner then warns
+   */
+  default boolean updateSelection(String projection, int generation, UnaryOperator<String> update) {
+    return false;
+  }
 
   /**
    * Claims a partition with a token greater than any before, fencing the previous owner.

@@ -24,11 +24,25 @@ final class FailedProjections {
   private static final Logger LOG = LoggerFactory.getLogger(FailedProjections.class);
   private static final long READ_TIMEOUT_SECONDS = 2;
 
+  enum Kind {
+    /** A live generation has failed. */
+    FAILED,
+    /** A live generation has left an event to a newer instance. */
+    DEFERRED,
+    /** A generation that is not live yet has ended, for either reason. */
+    REBUILD
+  }
+
   /** The log is empty unless the failure is a {@link LogsRunner}'s. */
   private record Key(String log, String name, int generation) {}
 
   private record Failure(
-      Key key, Throwable cause, AtomicInteger live, IntSupplier readLive, AtomicBoolean reading) {}
+      Key key,
+      Throwable cause,
+      boolean deferral,
+      AtomicInteger live,
+      IntSupplier readLive,
+      AtomicBoolean reading) {}
 
   // Guarded by the class.
   private static final Map<VarveClient, Map<Key, Failure>> FAILURES = new WeakHashMap<>();
@@ -40,12 +54,18 @@ final class FailedProjections {
     // Not the projection itself, whose handler may keep the client from being collected.
     CheckpointStore<?> store = projection.store();
     Key key = new Key(log, projection.name(), projection.generation());
-    add(client, key, why, live, () -> store.liveGeneration(key.name).orElse(key.generation));
+    add(
+        client,
+        key,
+        why,
+        projection.isDeferral(why),
+        live,
+        () -> store.liveGeneration(key.name).orElse(key.generation));
   }
 
   /** Records a failure that belongs to no generation. */
   static void failed(VarveClient client, String name, Throwable why) {
-    add(client, new Key(name, name, 0), why, 0, () -> 0);
+    add(client, new Key(name, name, 0), why, false, 0, () -> 0);
   }
 
   /** Records that a generation of a projection or prefix has no runners, if it is live again. */
@@ -57,16 +77,25 @@ final class FailedProjections {
           client,
           new Key("", name, generation),
           new ProjectionException(why),
+          false,
           generation + 1,
           live);
     }
   }
 
   private static synchronized void add(
-      VarveClient client, Key key, Throwable why, int live, IntSupplier readLive) {
+      VarveClient client,
+      Key key,
+      Throwable why,
+      boolean deferral,
+      int live,
+      IntSupplier readLive) {
     FAILURES
         .computeIfAbsent(client, any -> new HashMap<>())
-        .put(key, new Failure(key, why, new AtomicInteger(live), readLive, new AtomicBoolean()));
+        .put(
+            key,
+            new Failure(
+                key, why, deferral, new AtomicInteger(live), readLive, new AtomicBoolean()));
   }
 
   static synchronized void started(VarveClient client, String log, String name, int generation) {
@@ -79,10 +108,14 @@ final class FailedProjections {
     FAILURES.getOrDefault(client, new HashMap<>()).keySet().removeIf(key -> key.log.equals(log));
   }
 
-  /** Selects the failures of live generations, or of newer ones. */
-  static Map<String, Throwable> of(VarveClient client, boolean rebuilds) {
+  static Map<String, Throwable> of(VarveClient client, Kind kind) {
+    boolean rebuilds = kind == Kind.REBUILD;
     List<Failure> all = all(client);
-    all.removeIf(failure -> rebuilds && failure.key.generation <= failure.live.get());
+    all.removeIf(
+        failure ->
+            rebuilds
+                ? failure.key.generation <= failure.live.get()
+                : failure.deferral != (kind == Kind.DEFERRED));
     // One read at a time, or health checks would pile up threads while a store hangs.
     List<Failure> idle = all.stream().filter(one -> !one.reading.getAndSet(true)).toList();
     if (!idle.isEmpty()) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,6 +23,9 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
 
   private static final int MAX_BYTES = 64 << 20;
   private static final String SUFFIX = ".checkpoint";
+
+  /** A file of its own, so that earlier releases can still read the checkpoint. */
+  private static final String SELECTION_SUFFIX = ".selection";
 
   private final Path directory;
   private final FileChannel lockFile;
@@ -97,6 +101,27 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
     Path file = file(projection);
     try {
       DurableFiles.replace(file, CheckpointFormat.encode(changed));
+    } catch (IOException e) {
+      throw new CheckpointStoreException("cannot write " + file + ": " + e, e);
+    }
+  }
+
+  @Override
+  String loadSelection(String key) {
+    Path file = directory.resolve(key + SELECTION_SUFFIX);
+    try {
+      return Files.exists(file) ? Files.readString(file) : "";
+    } catch (IOException e) {
+      throw new CheckpointStoreException("cannot read " + file + ": " + e, e);
+    }
+  }
+
+  @Override
+  void storeSelection(String key, String selection) {
+    requireOpen();
+    Path file = directory.resolve(key + SELECTION_SUFFIX);
+    try {
+      DurableFiles.replace(file, selection.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new CheckpointStoreException("cannot write " + file + ": " + e, e);
     }

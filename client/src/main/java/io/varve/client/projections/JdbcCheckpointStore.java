@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /**
@@ -86,6 +87,16 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
               .store(connection, generation);
           return true;
         });
+  }
+
+  @Override
+  public boolean updateSelection(String projection, int generation, UnaryOperator<String> update) {
+    return tables.ensureSelections()
+        && transactions.run(
+            connection -> {
+              JdbcGenerations.updateSelection(connection, projection, generation, update);
+              return true;
+            });
   }
 
   @Override

@@ -8,8 +8,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 
-/** Accesses {@code varve_projection}, which holds each projection's live generation. */
+/** Accesses the generations of a projection: which is live, and what each selects. */
 final class JdbcGenerations {
   private JdbcGenerations() {}
 
@@ -40,6 +41,31 @@ final class JdbcGenerations {
         "INSERT INTO varve_projection (projection, live_generation) VALUES (?, ?)",
         projection,
         live);
+  }
+
+  static void updateSelection(
+      Connection connection, String projection, int generation, UnaryOperator<String> change)
+      throws SQLException {
+    // Locks the row.
+    update(
+        connection,
+        "UPDATE varve_generation SET selection = COALESCE(selection, '')" + OF_GENERATION,
+        projection,
+        generation);
+    for (String stored :
+        query(
+            connection,
+            row -> row.getString(1),
+            "SELECT selection FROM varve_generation" + OF_GENERATION,
+            projection,
+            generation)) {
+      update(
+          connection,
+          "UPDATE varve_generation SET selection = ?" + OF_GENERATION,
+          change.apply(stored),
+          projection,
+          generation);
+    }
   }
 
   /** Deletes all rows of a generation; throws if it is live. A prefix's pattern covers its logs. */

@@ -9,12 +9,15 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The tables of {@link JdbcCheckpointStore}, and WHERE clauses for their keys. */
 final class JdbcTables {
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcTables.class);
 
   static final List<String> DDL =
       List.of(
@@ -30,6 +33,7 @@ final class JdbcTables {
             partitions   INTEGER      NOT NULL,
             shared       BOOLEAN      NOT NULL,
             log_identity VARCHAR(36)  NOT NULL,
+            selection    TEXT,
             PRIMARY KEY (projection, generation)
           )""",
           """
@@ -73,6 +77,7 @@ final class JdbcTables {
 
   private static final int MAX_IN_LIST = 1_000;
   private static final String LEASES = "varve_lease";
+  private static final String ADD_SELECTION = "ALTER TABLE varve_generation ADD selection TEXT";
 
   /** In the order of migration. The probed one is last, so that an interrupted migration reruns. */
   private static final List<String> NAMES =
@@ -80,6 +85,7 @@ final class JdbcTables {
 
   private final JdbcTransactions transactions;
   private volatile boolean exact;
+  private volatile boolean mayAlter;
   private volatile @Nullable Boolean hasLeases;
 
   JdbcTables(JdbcTransactions transactions) {
@@ -91,6 +97,7 @@ final class JdbcTables {
     DDL.forEach(
         table -> transactions.runCreating(connection -> execute(connection, List.of(table))));
     hasLeases = true;
+    mayAlter = true;
     if (!comparesExactly()) {
       transactions.runCreating(connection -> execute(connection, migration(connection, NAMES)));
     }
@@ -181,18 +188,43 @@ final class JdbcTables {
     return known;
   }
 
+  /**
+   * Whether the column {@code selection} exists, which the tables of version 0.5 lack. After {@link
+   * #create}, adds it. Not earlier, since a program that does not need it may lack the privilege.
+   */
+  boolean ensureSelections() {
+    JdbcTransactions.Transaction<?> probe =
+        connection -> number(connection, "SELECT selection FROM varve_generation WHERE 1 = 0");
+    Optional<String> refusal = refusalOf(probe);
+    if (refusal.isPresent() && mayAlter) {
+      // Another process may have been first.
+      refusal =
+          refusalOf(connection -> update(connection, ADD_SELECTION))
+              .filter(any -> refusalOf(probe).isPresent());
+    }
+    refusal.ifPresent(why -> LOG.warn("a column is missing; run '{}': {}", ADD_SELECTION, why));
+    return refusal.isEmpty();
+  }
+
   private boolean exists(String table) {
+    Optional<String> refusal =
+        refusalOf(
+            connection -> number(connection, "SELECT COUNT(*) FROM " + table + " WHERE 1 = 0"));
+    refusal.ifPresent(
+        why -> LOG.warn("cannot use the table {}; see JdbcCheckpointStore.ddl(): {}", table, why));
+    return refusal.isEmpty();
+  }
+
+  /** Runs a statement, and returns the error if the database refuses it. */
+  private Optional<String> refusalOf(JdbcTransactions.Transaction<?> statement) {
     try {
-      return transactions.run(
-          connection -> number(connection, "SELECT COUNT(*) FROM " + table + " WHERE 1 = 0") == 0);
+      Object unused = transactions.run(statement);
+      return Optional.empty();
     } catch (CheckpointStoreException e) {
       if (!Causes.isRefusal(e) || Causes.isTimeout(e)) {
         throw e;
       }
-      LoggerFactory.getLogger(JdbcTables.class)
-          .warn(
-              "cannot use the table {}; see JdbcCheckpointStore.ddl(): {}", table, e.getMessage());
-      return false;
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Base class of the in-process, non-transactional stores. Subclasses provide persistence.
@@ -31,6 +32,11 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
 
   /** Persists a change before it becomes visible; called by one thread at a time. */
   abstract void store(String projection, LocalProjection changed);
+
+  /** Loads a generation's selection, or the empty string; called by one thread at a time. */
+  abstract String loadSelection(String key);
+
+  abstract void storeSelection(String key, String selection);
 
   @Override
   public final boolean transactional() {
@@ -50,6 +56,8 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
           .require(new Layout(partitions, shared, logIdentity), projection, generation);
       return;
     }
+    // A forgotten generation of this number may have left one.
+    boolean unused = updateSelection(projection, generation, stale -> "");
     change(
         projection,
         copy -> {
@@ -58,6 +66,18 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
             copy.live = generation;
           }
         });
+  }
+
+  @Override
+  public final synchronized boolean updateSelection(
+      String projection, int generation, UnaryOperator<String> update) {
+    String key = ProjectionPartition.requireName(projection) + "." + generation;
+    String stored = loadSelection(key);
+    String updated = update.apply(stored);
+    if (!updated.equals(stored)) {
+      storeSelection(key, updated);
+    }
+    return true;
   }
 
   @Override

@@ -225,6 +225,7 @@ final class LogWorkers<T> {
                   projection
                       .store()
                       .open(projection.name(), projection.generation(), 1, false, identity));
+      EventSelection.register(projection);
     } catch (ProjectionException e) {
       if (!(e instanceof CheckpointStoreException)) {
         endIfSwitchedOver(opened);

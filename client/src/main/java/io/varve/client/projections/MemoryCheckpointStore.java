@@ -1,5 +1,7 @@
 package io.varve.client.projections;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -8,6 +10,8 @@ import java.util.Optional;
  * parked sources. Thread-safe.
  */
 public final class MemoryCheckpointStore extends LocalStore {
+
+  private final Map<String, String> selections = new HashMap<>();
 
   /** Creates an empty store. */
   public MemoryCheckpointStore() {}
@@ -20,5 +24,15 @@ public final class MemoryCheckpointStore extends LocalStore {
   @Override
   void store(String projection, LocalProjection changed) {
     // Nothing to persist.
+  }
+
+  @Override
+  String loadSelection(String key) {
+    return selections.getOrDefault(key, "");
+  }
+
+  @Override
+  void storeSelection(String key, String selection) {
+    selections.put(key, selection);
   }
 }

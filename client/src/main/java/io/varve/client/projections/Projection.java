@@ -6,6 +6,7 @@ import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
+import io.varve.client.serialization.NewerEventException;
 import io.varve.sources.TimerRecords;
 import java.time.Duration;
 import java.util.List;
@@ -99,6 +100,19 @@ public final class Projection<T> {
     return settings.shared;
   }
 
+  Optional<TypedHandlers<?>> deferringHandlers() {
+    return handler instanceof TypedHandlers<?> typed && typed.defers()
+        ? Optional.of(typed)
+        : Optional.empty();
+  }
+
+  /** Whether a failure only means that the handler has opted to leave an event to a newer one. */
+  boolean isDeferral(Throwable failure) {
+    // A handler that decodes events itself opts in by throwing for an unknown type.
+    return failure instanceof NewerEventException newer
+        && (newer.newestKnown() == 0 || deferringHandlers().isPresent());
+  }
+
   /** The filter with which the log is followed. */
   Optional<Filter> subscriptionFilter() {
     return !settings.includesBookkeeping && filter.map(Filter.anyEvent()::equals).orElse(true)
@@ -133,7 +147,7 @@ public final class Projection<T> {
                     missing,
                     "projection "
                         + this
-                        + " would be incomplete without them; set onMissing to handle gaps"))
+                        + " would be incomplete without them; set onMissing to handle gaps, or restrict its filter with under(…) to sources that have lost no events"))
         .accept(missing);
   }
 

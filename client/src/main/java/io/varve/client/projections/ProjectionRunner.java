@@ -4,6 +4,7 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
+import io.varve.client.serialization.NewerEventException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * checkpoint within 15 seconds. It ends on a permanent failure: the log was replaced, a newer
  * generation is live, a newer application version wrote an unreadable event, the store keeps
  * returning errors, or the client was closed. The cause is logged and reported by {@link #done()}.
+ * The live generation of a shared projection that {@linkplain #deferrals defers} an event does not
+ * end.
  *
  * @param <T> the store's transaction type
  */
@@ -51,12 +54,17 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final Counters counters = new Counters(Optional.empty());
   private final Waiters waiters = new Waiters(progress::awaited);
   private final CompletableFuture<Void> done = new CompletableFuture<>();
-  private final Optional<Leases> leases;
   private final Thread thread;
   private final Gauges gauges;
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
   private final UUID logIdentity;
+
+  /** The runner's thread only. */
+  private Optional<Leases> leases;
+
+  /** Set by a worker of a shared projection that has left an event to a newer instance. */
+  private volatile Optional<NewerEventException> deferral = Optional.empty();
 
   // Guarded by this.
   private boolean signalled;
@@ -73,11 +81,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         new PartitionWorkers<>(
             new WorkerContext<>(client, projection, progress, counters, this::reopen), this::ended);
     this.overall = new OverallProgress(projection, progress, WAITED_FOR);
-    String id = UUID.randomUUID().toString();
-    this.leases =
-        projection.shared()
-            ? Optional.of(new Leases(new LeaseLog(client, projection, id), projection, id, workers))
-            : Optional.empty();
+    this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
     this.thread = new Thread(this::run, "varve-projection-" + projection);
     this.thread.setDaemon(true);
   }
@@ -87,7 +91,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    *
    * @param client owned by the caller; must not be closed before the runner
    * @throws ProjectionException if the generation is registered with different partitioning or for
-   *     another log, or was replaced
+   *     another log, was replaced, or {@linkplain TypedHandlers.Builder#deferUnknownTypes defers}
+   *     and now selects other events
    * @throws CheckpointStoreException if the store is unreachable
    * @throws io.varve.client.VarveException if the log is unreachable
    */
@@ -102,6 +107,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     return runner;
   }
 
+  private Leases newLeases() {
+    String id = UUID.randomUUID().toString();
+    return new Leases(new LeaseLog(client, projection, id), projection, id, workers);
+  }
+
   private void open() {
     store.open(
         projection.name(),
@@ -109,6 +119,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         projection.partitions(),
         projection.shared(),
         logIdentity);
+    EventSelection.register(projection);
   }
 
   private void reopen() {
@@ -131,12 +142,22 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * seconds.
    */
   public static Map<String, Throwable> failures(VarveClient client) {
-    return FailedProjections.of(client, false);
+    return FailedProjections.of(client, FailedProjections.Kind.FAILED);
+  }
+
+  /**
+   * Like {@link #failures}, for live generations that have {@linkplain
+   * TypedHandlers.Builder#deferUnknownTypes left an event} to a newer instance. That is normal
+   * during a deployment, so they are not failures. The runner of a shared projection, or a {@link
+   * LogsRunner}, resumes once another has passed the event; any other has ended.
+   */
+  public static Map<String, Throwable> deferrals(VarveClient client) {
+    return FailedProjections.of(client, FailedProjections.Kind.DEFERRED);
   }
 
   /** Like {@link #failures}, for generations that are not live yet, which no reader depends on. */
   public static Map<String, Throwable> failedRebuilds(VarveClient client) {
-    return FailedProjections.of(client, true);
+    return FailedProjections.of(client, FailedProjections.Kind.REBUILD);
   }
 
   /** Returns the projection that this runner runs. */
@@ -323,10 +344,15 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   /** Called on a worker's thread when the worker ends. */
   private void ended(Optional<Throwable> why) {
-    signal();
-    if (why.isPresent() && !(why.get() instanceof FencedException && projection.shared())) {
+    if (why.orElse(null) instanceof NewerEventException newer
+        && projection.isDeferral(newer)
+        && projection.shared()
+        && projection.liveGeneration() == projection.generation()) {
+      deferral = Optional.of(newer);
+    } else if (why.isPresent() && !(why.get() instanceof FencedException && projection.shared())) {
       fail(why.get());
     }
+    signal();
   }
 
   private void fail(Throwable why) {
@@ -339,7 +365,12 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       LOG.info("projection {} ends: a newer generation is live", projection);
       FailedProjections.replaced(client, store, projection.name(), projection.generation());
     } else {
-      LOG.error("projection {} failed permanently", projection, why);
+      if (projection.isDeferral(why)) {
+        LOG.warn(
+            "projection {} ends, and needs a newer instance: {}", projection, why.getMessage());
+      } else {
+        LOG.error("projection {} failed permanently", projection, why);
+      }
       FailedProjections.failed(client, "", projection, live, told);
     }
     synchronized (this) {
@@ -383,6 +414,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         workers.watch();
         complete();
         sleep();
+        if (deferral.isPresent()) {
+          standBy(deferral.get());
+        }
       }
     } catch (Throwable e) {
       if (!isClosing()) {
@@ -390,6 +424,36 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       }
     } finally {
       end();
+    }
+  }
+
+  /** Leaves all partitions to other runners until they have passed an event, and serves waiters. */
+  private void standBy(NewerEventException newer) throws InterruptedException {
+    workers.stopAll();
+    if (isClosing()) {
+      return;
+    }
+    LOG.warn("projection {} waits for a newer instance: {}", projection, newer.getMessage());
+    FailedProjections.failed(client, "", projection, projection.generation(), newer);
+    leases.orElseThrow().close();
+    long checkedNanos = System.nanoTime();
+    while (!isClosing()) {
+      // Once per lease period, since each return moves partitions.
+      if (System.nanoTime() - checkedNanos >= projection.lease().toNanos()) {
+        checkedNanos = System.nanoTime();
+        if (projection.liveGeneration() > projection.generation()) {
+          throw StoreChecks.retired(projection.name(), projection.generation());
+        }
+        if (overall.now().filter(all -> all.position() >= newer.position()).isPresent()) {
+          deferral = Optional.empty();
+          leases = Optional.of(newLeases());
+          FailedProjections.started(client, "", projection.name(), projection.generation());
+          return;
+        }
+      }
+      askForHead();
+      complete();
+      sleep();
     }
   }
 

@@ -113,6 +113,30 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     return new Filter(items);
   }
 
+  /**
+   * Returns a new set of the registered types that reach no handler, including their former names.
+   * It is empty if {@link Builder#otherwise} is set.
+   */
+  public Set<String> skippedTypes() {
+    Set<String> skipped = registeredTypes();
+    skipped.removeIf(type -> unhandled.hasFallback() || types.contains(type));
+    return skipped;
+  }
+
+  Set<String> registeredTypes() {
+    Set<String> names = new TreeSet<>();
+    codec.types().names().forEach(name -> names.addAll(codec.types().storedNames(name)));
+    return names;
+  }
+
+  Set<String> ignoredTypes() {
+    return codec.types().ignored();
+  }
+
+  boolean defers() {
+    return unhandled.defers();
+  }
+
   /** Checks a projection's filter against these handlers, and adds its types' former names. */
   Filter adapt(Filter filter) {
     if (unhandled.defers() && filter.anyOf().stream().anyMatch(item -> !item.types().isEmpty())) {
@@ -221,6 +245,9 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
      * the handler throws {@link NewerEventException} for them, even if {@link #otherwise} is set.
      * System events and {@linkplain io.varve.client.serialization.EventTypes#ignoring ignored
      * types} are skipped.
+     *
+     * <p>A projection with this handler cannot change its filter within a generation, nor whether a
+     * known type has a handler: its runner would refuse to start.
      */
     public Builder<T> deferUnknownTypes() {
       this.defers = true;

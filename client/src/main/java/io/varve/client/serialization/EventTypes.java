@@ -150,6 +150,11 @@ public final class EventTypes {
     return ignored.contains(name);
   }
 
+  /** Returns the names of the {@linkplain #ignoring ignored} types. */
+  public Set<String> ignored() {
+    return ignored;
+  }
+
   /** Returns the current name for a former name, and any other name unchanged. */
   public String currentName(String name) {
     return renamed.getOrDefault(name, name);

@@ -226,4 +226,25 @@ abstract class CheckpointStoreContract<T> {
 
     assertThat(store.liveGeneration("p")).hasValue(2);
   }
+
+  static String selection(CheckpointStore<?> store, int generation) {
+    StringBuilder found = new StringBuilder();
+    assertThat(store.updateSelection("p", generation, text -> found.append(text).toString()))
+        .isTrue();
+    return found.toString();
+  }
+
+  @Test
+  void selectionLastsAsLongAsItsGeneration() {
+    CheckpointStore<T> store = opened();
+    store.open("p", 2, 1, false, LOG);
+    store.updateSelection("p", 2, text -> text + "ä\nb");
+    store.open("p", 2, 1, false, LOG);
+    assertThat(selection(store, 1)).isEmpty();
+    assertThat(selection(store, 2)).isEqualTo("ä\nb");
+
+    store.forget("p", 2);
+    store.open("p", 2, 1, false, LOG);
+    assertThat(selection(store, 2)).isEmpty();
+  }
 }

@@ -55,8 +55,10 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   void whatWasCommittedIsThereAfterARestart() throws Exception {
     fill();
     List<Checkpoint> before = store.checkpoints("p", 1);
+    store.updateSelection("p", 1, text -> "a");
     store.close();
     store = FileCheckpointStore.open(directory);
+    assertThat(selection(store, 1)).isEqualTo("a");
     assertThat(store.checkpoints("p", 1)).isEqualTo(before);
     assertThat(store.liveGeneration("p")).hasValue(1);
     assertThat(store.claim(PARTITION, 5).parked())

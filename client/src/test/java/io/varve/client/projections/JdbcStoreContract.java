@@ -288,4 +288,16 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
       statement.execute("INSERT INTO noted VALUES (" + position + ")");
     }
   }
+
+  @Test
+  void releasedTablesGainTheSelectionOnlyThroughCreateTables() throws Exception {
+    Database released = Database.withoutApplied(empty());
+    released.execute("ALTER TABLE varve_generation DROP COLUMN selection");
+    JdbcCheckpointStore upgraded = released.store();
+    upgraded.open("p", 1, 1, false, LOG);
+
+    assertThat(upgraded.updateSelection("p", 1, text -> "a")).isFalse();
+    assertThat(upgraded.createTables().updateSelection("p", 1, text -> text + "b")).isTrue();
+    assertThat(selection(released.store(), 1)).isEqualTo("b");
+  }
 }

@@ -75,34 +75,76 @@ class RollingDeploymentTest extends ProjectionTestBase {
     return event.build().recordedAt(1, 1, Instant.EPOCH);
   }
 
+  private Projection.Builder<NoTransaction> shared(Class<?>... classes) {
+    return projection(handling(classes).deferUnknownTypes())
+        .partitions(2)
+        .lease(Duration.ofSeconds(2));
+  }
+
   @Test
-  void oldRunnerLeavesANewTypeAndItsPartitionsToTheNewOne() {
-    var older =
-        start(
-            projection(handling(Renewed.class).deferUnknownTypes())
-                .partitions(2)
-                .lease(Duration.ofSeconds(3))
-                .build());
+  void oldRunnerStandsByUntilANewOneHasPassedANewType() {
+    var older = start(shared(Renewed.class).build());
     write("a", "Viewed");
     long first = write("a", "Renewed");
     older.await(first, TIMEOUT);
     long unknown = write("a", "Retried");
-    long last = write("a", "Renewed");
+    long next = write("a", "Renewed");
+
+    Eventually.holds(() -> ProjectionRunner.deferrals(client).containsKey(name));
+    assertThat(ProjectionRunner.deferrals(client).get(name))
+        .hasMessageContaining("'Retried' at position " + unknown);
+    assertThat(older.metrics().retried()).isZero();
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
+
+    try (var unused = start(shared(Renewed.class, Retried.class).build())) {
+      older.await(next, TIMEOUT);
+    }
+    long afterRollback = write("a", "Renewed");
+    older.await(afterRollback, TIMEOUT);
+    assertThat(applied).containsExactly(first, unknown, next, afterRollback);
+  }
+
+  @Test
+  void runnerOnStandbyEndsWithItsGeneration() throws Exception {
+    write("a", "Retried");
+    var older = start(shared(Renewed.class).build());
+    Eventually.holds(() -> ProjectionRunner.deferrals(client).containsKey(name));
+
+    start(shared(Retried.class).generation(2).build()).switchOver(TIMEOUT, none -> {});
 
     assertThat(older.done())
         .failsWithin(TIMEOUT)
         .withThrowableThat()
-        .withMessageContaining("'Retried' at position " + unknown);
-    assertThat(older.metrics().retried()).isZero();
-    assertThat(ProjectionRunner.failures(client)).containsKey(name);
+        .withCauseInstanceOf(FencedException.class);
+    assertThat(ProjectionRunner.deferrals(client)).doesNotContainKey(name);
+  }
 
-    start(
-            projection(handling(Renewed.class, Retried.class).deferUnknownTypes())
-                .partitions(2)
-                .lease(Duration.ofSeconds(3))
-                .build())
-        .await(last, TIMEOUT);
-    assertThat(applied).containsExactly(first, unknown, last);
+  @Test
+  void widerFilterNeedsANewGeneration() {
+    Filter narrow = Filter.anyEvent().under(name + "/a");
+    long passed = write("b", "Renewed");
+    start(shared(Renewed.class).filter(narrow).build()).await(passed, TIMEOUT);
+
+    assertThatThrownBy(() -> start(shared(Renewed.class).build()))
+        .hasMessageContainingAll("has run with the filter", name + "/a", "Raise the generation");
+
+    start(shared(Renewed.class).generation(2).build()).await(passed, TIMEOUT);
+    assertThat(applied).containsExactly(passed);
+  }
+
+  @Test
+  void logsRunnerRefusesAHandlerForASkippedType() throws Exception {
+    Database database = closeLater(Database.h2());
+    String log = name + "-a";
+    client.logs().create(log);
+    client.log(log).append(typed("a", "Renewed").build()).orThrow();
+    var skipping = TypedHandlers.builder(codec).deferUnknownTypes().build();
+    ProjectionRunner.start(
+            client.log(log), Projection.builder(log, database.store()).handler(skipping).build())
+        .close();
+
+    assertThatThrownBy(() -> startLogs(database, Renewed.class).await(log, 1, TIMEOUT))
+        .hasStackTraceContaining("without a handler for 'Renewed'");
   }
 
   private LogsRunner<Connection> startLogs(Database database, Class<?>... classes) {
@@ -128,6 +170,7 @@ class RollingDeploymentTest extends ProjectionTestBase {
     var older = startLogs(database, Renewed.class);
     assertThatThrownBy(() -> older.await(log, 1, TIMEOUT))
         .hasCauseInstanceOf(NewerEventException.class);
+    assertThat(ProjectionRunner.deferrals(client)).containsKey(log);
 
     try (var newer = startLogs(database, Renewed.class, Retried.class)) {
       newer.await(log, 1, TIMEOUT);
@@ -135,7 +178,7 @@ class RollingDeploymentTest extends ProjectionTestBase {
     client.log(log).append(typed("a", "Renewed").build()).orThrow();
 
     Eventually.holds(() -> applied.equals(List.of(1L, 2L)));
-    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(log);
+    assertThat(ProjectionRunner.deferrals(client)).doesNotContainKey(log);
   }
 
   @Test

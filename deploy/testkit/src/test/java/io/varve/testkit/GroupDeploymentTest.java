@@ -130,6 +130,16 @@ class GroupDeploymentTest {
     assertThat(handled).containsExactly(1L, 2L, 3L);
   }
 
+  @Test
+  void registeredTypeWithoutAHandlerIsWarnedOfOnce(VarveClient varve) {
+    append(varve, "Due", "Viewed", "Paid", "Paid");
+    EventTypes types = EventTypes.of(Due.class, Paid.class).ignoring("Viewed");
+
+    assertThat(logOf(release(varve, Due.class).eventTypes(types)))
+        .containsOnlyOnce("without a handler")
+        .contains("[WARN] group g acknowledges 'Paid' without a handler, from position 3");
+  }
+
   private static GroupSettings only(String... types) {
     return ONE_ATTEMPT.withFilter(Filter.types(types));
   }

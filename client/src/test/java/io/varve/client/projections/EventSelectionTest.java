@@ -1,0 +1,82 @@
+package io.varve.client.projections;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.Filter;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
+import org.junit.jupiter.api.Test;
+
+class EventSelectionTest {
+  @EventType
+  record Due() {}
+
+  @EventType
+  record Paid() {}
+
+  @EventType(formerly = "Paid")
+  record Settled() {}
+
+  private static final EventTypes DUE = EventTypes.of(Due.class);
+  private static final EventTypes BOTH = EventTypes.of(Due.class, Paid.class);
+  private static final Filter FILTER = Filter.anyEvent().under("a/", "b/");
+
+  private CheckpointStore<NoTransaction> store = new MemoryCheckpointStore();
+
+  private void deploy(Filter filter, EventTypes types, Class<?>... handled) {
+    var handlers = TypedHandlers.builder(EventCodec.json(types)).deferUnknownTypes();
+    for (Class<?> type : handled) {
+      handlers.on(type, (value, event) -> {});
+    }
+    store.open("p", 1, 1, true, CheckpointStoreContract.LOG);
+    EventSelection.register(
+        Projection.builder("p", store).filter(filter).handler(handlers.build()).build());
+  }
+
+  @Test
+  void typeCanBeAddedRenamedIgnoredAndRolledBack() {
+    deploy(FILTER, DUE, Due.class);
+    deploy(FILTER, BOTH, Due.class, Paid.class);
+    deploy(FILTER, EventTypes.of(Due.class, Settled.class), Due.class, Settled.class);
+    deploy(FILTER, DUE.ignoring("Paid"), Due.class);
+    deploy(FILTER, BOTH, Due.class, Paid.class);
+    deploy(FILTER, DUE, Due.class);
+
+    assertThatThrownBy(() -> deploy(FILTER, BOTH, Due.class))
+        .hasMessageContaining("with a handler for 'Paid'");
+  }
+
+  @Test
+  void skippedTypeGetsNoHandlerUnderAnyName() {
+    deploy(FILTER, BOTH, Due.class);
+
+    assertThatThrownBy(() -> deploy(FILTER, EventTypes.of(Settled.class), Settled.class))
+        .hasMessageContaining("without a handler for 'Paid'");
+    deploy(FILTER, BOTH, Due.class);
+  }
+
+  @Test
+  void ignoredAndExceptedTypesCountAsSkipped() {
+    deploy(FILTER.except("Due"), EventTypes.none().ignoring("Paid"));
+
+    assertThatThrownBy(() -> deploy(FILTER, BOTH, Due.class)).hasMessageContaining("'Due'");
+    assertThatThrownBy(() -> deploy(FILTER, BOTH, Paid.class)).hasMessageContaining("'Paid'");
+  }
+
+  @Test
+  void filterCanBeReorderedButNotNarrowed() {
+    deploy(FILTER, DUE);
+    deploy(Filter.anyEvent().under("b/", "a/"), DUE);
+
+    assertThatThrownBy(() -> deploy(Filter.anyEvent().under("a/"), DUE))
+        .hasMessageContaining("has run with the filter");
+  }
+
+  @Test
+  void storeWithoutSelectionsStillWorks() {
+    store = new ForwardingStore<>(store) {};
+    deploy(FILTER, DUE);
+    deploy(FILTER, DUE, Due.class);
+  }
+}
