@@ -171,6 +171,11 @@
           <artifactId>varve-test-support</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

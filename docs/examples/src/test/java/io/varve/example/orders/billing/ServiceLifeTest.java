@@ -23,6 +23,7 @@ import io.varve.example.orders.StockEvent;
 import io.varve.example.orders.billing.BillingEvent.Invoiced;
 import io.varve.spring.GroupHandler;
 import io.varve.testing.Eventually;
+import io.varve.testing.databases.PostgresServer;
 import io.varve.testkit.AwaitGroup;
 import io.varve.testkit.EmbeddedVarve;
 import java.nio.file.Path;
@@ -38,11 +39,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -50,7 +54,6 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.HttpStatus;
 
 /** Runs the example for two years on the test kit's clock, with the manual's housekeeping rules. */
-@Tag("integration")
 class ServiceLifeTest {
   private static final long CENTS = 900;
   private static final List<Rule> HOUSEKEEPING =
@@ -87,6 +90,7 @@ class ServiceLifeTest {
 
   private final Set<String> active = new HashSet<>();
   private final Map<String, Integer> monthsOwed = new HashMap<>();
+  private String databaseUrl = "jdbc:h2:mem:life;DB_CLOSE_DELAY=-1";
   private VarveClient log = node.client().log("shop");
 
   @AfterEach
@@ -95,7 +99,20 @@ class ServiceLifeTest {
     node.close();
   }
 
+  @Nested
+  @Tag("system")
+  class OnPostgres {
+    @RegisterExtension static final PostgresServer SERVER = new PostgresServer();
+
+    @Test
+    void billsTheSame(@TempDir Path backups) {
+      databaseUrl = "jdbc:" + SERVER.createDatabase("life");
+      billsEachCustomerOnceAMonth(backups);
+    }
+  }
+
   @Test
+  @Tag("integration")
   void billsEachCustomerOnceAMonth(@TempDir Path backups) {
     node.client().logs().create(log.logName());
     HOUSEKEEPING.forEach(log.rules()::set);
@@ -146,6 +163,9 @@ class ServiceLifeTest {
     // Only the old release is consuming, so it is certain to receive the first dispute.
     dispute("di");
     Eventually.holds(() -> !log.groups().describe("billing").failing().isEmpty());
+    var old = instances.getFirst().getBean("varveHealthIndicator", HealthIndicator.class);
+    Eventually.holds(() -> String.valueOf(old.health()).contains("deferredProjections={invoices="));
+    assertThat(old.health()).asString().startsWith("UP");
     startInstance(1, SecondRelease.class);
     dispute("ed");
     passMonths(1);
@@ -264,7 +284,7 @@ class ServiceLifeTest {
                 "--varve.target=" + node.target(),
                 "--varve.log=" + log.logName(),
                 "--invoices.generation=" + tableGeneration,
-                "--spring.datasource.url=jdbc:h2:mem:life;DB_CLOSE_DELAY=-1",
+                "--spring.datasource.url=" + databaseUrl,
                 "--spring.main.banner-mode=off"));
   }
 
