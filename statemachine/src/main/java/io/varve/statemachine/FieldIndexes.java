@@ -16,6 +16,9 @@ public final class FieldIndexes {
   /** The maximum per log, including those being dropped. */
   public static final int MAX = 16;
 
+  /** A command erases or expires about this many values at most: apply holds them all in memory. */
+  public static final int MAX_REMOVED_VALUES = 32_768;
+
   /** The type of the events in {@link SystemSource#INDEXES}. */
   public static final String DROPPED = SystemSource.PREFIX + "IndexDropped";
 
@@ -46,6 +49,15 @@ public final class FieldIndexes {
   /** How many indexes were ever dropped. */
   public long drops() {
     return stored.getCreated() - all.stream().filter(index -> !index.isDropped()).count();
+  }
+
+  /** How many values an event has in all indexes, once their builds have reached it. */
+  public int countValues(StoredEvent event) {
+    int count = 0;
+    for (FieldIndex index : all) {
+      count += index.valuesOf(event).values().size();
+    }
+    return count;
   }
 
   /** Finds an index that is not dropped. */

@@ -108,7 +108,7 @@ public final class Erasure {
             .setMayMatchExpired(request.getMayMatchExpired() || all.mayMatchExpired())
             .build();
     Set<String> relatives = new TreeSet<>();
-    for (Iterator<List<Long>> steps = all.steps().iterator(); steps.hasNext(); ) {
+    for (Iterator<List<Long>> steps = all.steps(log).iterator(); steps.hasNext(); ) {
       ErasurePlanner.Plan plan = ErasurePlanner.plan(log, steps.next());
       // A whole source's notice says that all of it is erased, so it comes last.
       EraseRequest step = steps.hasNext() ? request.toBuilder().clearWholeSources().build() : last;

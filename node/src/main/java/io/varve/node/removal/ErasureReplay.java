@@ -350,7 +350,7 @@ public final class ErasureReplay {
   }
 
   private void erase(String name, LogReader log, List<Long> positions) {
-    for (List<Long> step : RelatedRecords.of(log, positions).steps()) {
+    for (List<Long> step : RelatedRecords.of(log, positions).steps(log)) {
       Erase.Builder erase = ErasurePlanner.plan(log, step).command();
       if (erase.getPositionsCount() > 0) {
         erasedLogs.putIfAbsent(name, log.head());

@@ -3,6 +3,7 @@ package io.varve.statemachine.expiry;
 import io.varve.sources.SystemSource;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Lookup;
 import io.varve.statemachine.StoredEvent;
@@ -74,12 +75,22 @@ public record RelatedRecords(List<Long> positions, boolean mayMatchExpired) {
   }
 
   /** The positions in steps of one command each; one empty step if there are none. */
-  public List<List<Long>> steps() {
+  public List<List<Long>> steps(LogReader log) {
+    FieldIndexes indexes = log.indexes();
     List<List<Long>> steps = new ArrayList<>();
-    for (int from = 0; from == 0 || from < positions.size(); from += EraseOperation.MAX_POSITIONS) {
-      steps.add(
-          positions.subList(from, Math.min(positions.size(), from + EraseOperation.MAX_POSITIONS)));
+    int from = 0;
+    int values = 0;
+    for (int i = 0; i < positions.size(); i++) {
+      if (i - from == EraseOperation.MAX_POSITIONS || values >= FieldIndexes.MAX_REMOVED_VALUES) {
+        steps.add(positions.subList(from, i));
+        from = i;
+        values = 0;
+      }
+      if (!indexes.all().isEmpty() && log.event(positions.get(i)) instanceof StoredEvent event) {
+        values += indexes.countValues(event);
+      }
     }
+    steps.add(positions.subList(from, positions.size()));
     return steps;
   }
 }

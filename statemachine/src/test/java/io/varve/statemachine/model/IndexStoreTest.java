@@ -2,6 +2,7 @@ package io.varve.statemachine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.replicated.v1.Command;
@@ -16,10 +17,13 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.TestLog;
+import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.statemachine.expiry.RelatedRecords;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +120,24 @@ class IndexStoreTest {
       assertThat(TestLog.positions(log.reader().filter(field("1"), 1, Direction.FORWARD)))
           .hasSize(304)
           .isSorted();
+    }
+  }
+
+  /** 4,096 events with 128 long values each would exhaust the heap of every node. */
+  @Test
+  void erasureAndExpiryRemove32768ValuesPerCommand() {
+    try (TestLog log = TestLog.founded(store)) {
+      for (int i = 0; i < 300; i++) {
+        log.appended(append("s", IntStream.range(0, 128).boxed().toList().toString()));
+      }
+      log.apply(create("ready", 1_000));
+      log.apply(IndexCommands.command(ChangeIndexes.newBuilder(), 1_000));
+      log.apply(create("building", 1));
+      List<Long> all = LongStream.rangeClosed(1, 300).boxed().toList();
+      assertThat(RelatedRecords.of(log.reader(), all).steps(log.reader()))
+          .isEqualTo(Lists.partition(all, 128));
+      assertThat(ExpiryPass.size(log.reader().stretches(all, ExpiryPass.MAX_BYTES))).isEqualTo(128);
+      assertThat(ExpiryPass.size(log.reader().stretches(all, Long.MAX_VALUE))).isEqualTo(300);
     }
   }
 

@@ -2,6 +2,7 @@ package io.varve.statemachine.store.read;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
@@ -72,8 +73,10 @@ final class ChainWalk implements AutoCloseable {
   List<Stretch> stretches(List<Long> positions, long maxBytes) {
     List<Stretch.Builder> stretches = new ArrayList<>();
     Stretch.Builder open = null;
+    FieldIndexes indexes = maxBytes == Long.MAX_VALUE ? FieldIndexes.NONE : log.fieldIndexes();
+    int values = 0;
     for (long position : positions) {
-      if (open != null && bytesRead >= maxBytes) {
+      if (open != null && (bytesRead >= maxBytes || values >= FieldIndexes.MAX_REMOVED_VALUES)) {
         break;
       }
       Optional<ByteString> before = hashAt(position - 1);
@@ -85,6 +88,9 @@ final class ChainWalk implements AutoCloseable {
         stretches.add(open);
       }
       open.setLast(position).setHashAfter(hashAt(position).orElseThrow());
+      if (!indexes.all().isEmpty()) {
+        values += indexes.countValues(StoredEvent.at(position, events.value()));
+      }
     }
     return stretches.stream().map(Stretch.Builder::build).toList();
   }
