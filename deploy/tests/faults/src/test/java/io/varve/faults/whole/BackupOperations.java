@@ -315,6 +315,8 @@ final class BackupOperations {
         ExpectedLog same = log.copy(copy);
         new ShareOperations(world).replay(same, known);
         Checks.reads(world.client(same), same);
+        new IndexOperations(world).finish(same);
+        IndexOperations.check(world.client(same), same);
         new WriteOperations(world).retryAll(same);
         new WriteOperations(world).react(same);
       } else {

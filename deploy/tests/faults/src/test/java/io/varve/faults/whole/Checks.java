@@ -104,6 +104,7 @@ final class Checks {
               .filter(event -> !event.isMissing() && event.source().equals(source))
               .toList());
     }
+    IndexOperations.check(client, log);
   }
 
   private static void source(VarveClient client, String source, List<Event> inLog) {

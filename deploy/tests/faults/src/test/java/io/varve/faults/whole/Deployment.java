@@ -1,5 +1,6 @@
 package io.varve.faults.whole;
 
+import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.v1.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,5 +35,13 @@ interface Deployment {
   /** Applies a rule once, as if it were this time. Returns false if the nodes cannot. */
   default boolean expireAt(Instant time, String log, Rule rule) {
     return false;
+  }
+
+  /** Applies a change with its small step, if the nodes can. */
+  default void stepIndexes(ChangeIndexes.Builder change) {}
+
+  /** Lets the nodes build and drop indexes by themselves during an action. */
+  default void withIndexJob(Runnable action) {
+    action.run();
   }
 }

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The model of one log: its acknowledged events, and what has become of each. */
@@ -45,6 +47,7 @@ final class ExpectedLog {
 
   final ExpectedTimers timers = new ExpectedTimers();
   final ExpectedShares shares = new ExpectedShares();
+  final Map<String, ExpectedIndex> indexes = new TreeMap<>();
 
   /** Appends of which a restore has cut retained events. */
   final List<AppendRequest> cut = new ArrayList<>();
@@ -71,6 +74,7 @@ final class ExpectedLog {
     copy.skipped.addAll(skipped);
     copy.timers.copyFrom(timers);
     copy.shares.copyFrom(shares);
+    copy.indexes.putAll(indexes);
     copy.rewoundTo = rewoundTo;
     return copy;
   }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.read.ReadLimits;
+import io.varve.node.records.CommandFactory;
+import io.varve.proto.features.Capability;
+import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
@@ -18,6 +21,7 @@ import java.util.SplittableRandom;
 
 /** Nodes in the test's process. Their faults are snapshots and restarts. */
 final class InProcessNodes implements Deployment, AutoCloseable {
+  private final IndexJobClock clock = new IndexJobClock();
   private final TestCluster cluster;
 
   InProcessNodes(Path directory, int nodes) {
@@ -29,7 +33,7 @@ final class InProcessNodes implements Deployment, AutoCloseable {
                     config
                         .withRaft(any -> TestCluster.QUICK)
                         .withReads(InProcessNodes::tinyCacheAndPages))
-            .withFastClock();
+            .withClock(clock);
   }
 
   private static ReadLimits tinyCacheAndPages(ReadLimits reads) {
@@ -82,15 +86,35 @@ final class InProcessNodes implements Deployment, AutoCloseable {
 
   @Override
   public boolean expireAt(Instant time, String log, Rule rule) {
-    ClusterNode node = cluster.node(cluster.awaitLeader());
-    LeaderContext leader = new LeaderContext(node, node.reader(), node.logs(), node.clock());
-    leader.catchUp();
+    LeaderContext leader = leader();
     ExpiryPass pass = new ExpiryPass(leader.log(log), List.of(rule), time, () -> {});
     for (List<Stretch> due = pass.next(); !due.isEmpty(); due = pass.next()) {
       leader.replicate(
           Command.newBuilder().setExpire(Expire.newBuilder().setLog(log).addAllStretches(due)));
     }
     return true;
+  }
+
+  @Override
+  public void stepIndexes(ChangeIndexes.Builder change) {
+    LeaderContext leader = leader();
+    leader.replicate(
+        Command.newBuilder().setChangeIndexes(change.setStamped(CommandFactory.at(leader.now()))),
+        Capability.INDEXES);
+  }
+
+  @Override
+  public void withIndexJob(Runnable action) {
+    clock.hold(false);
+    action.run();
+    clock.hold(true);
+  }
+
+  private LeaderContext leader() {
+    ClusterNode node = cluster.node(cluster.awaitLeader());
+    LeaderContext leader = new LeaderContext(node, node.reader(), node.logs(), node.clock());
+    leader.catchUp();
+    return leader;
   }
 
   @Override

@@ -92,8 +92,11 @@ final class MoveOperations {
             new TimerOperations(world)::fire,
             new ShareOperations(world)::change,
             new ShareOperations(world)::erase,
+            new IndexOperations(world)::create,
+            new IndexOperations(world)::step,
             removals::eraseSource,
             removals::eraseTag,
+            removals::eraseField,
             removals::erasePosition,
             removals::trim);
     for (int i = 0; i < 6; i++) {

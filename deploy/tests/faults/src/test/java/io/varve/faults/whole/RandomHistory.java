@@ -44,6 +44,11 @@ final class RandomHistory {
     ShareOperations shares = new ShareOperations(world);
     add(12, "change shares", true, shares::change);
     add(2, "erase shares", true, shares::erase);
+    IndexOperations indexes = new IndexOperations(world);
+    add(9, "create an index", false, indexes::create);
+    add(2, "drop an index", false, indexes::drop);
+    add(6, "index step", false, indexes::step);
+    add(2, "finish indexes", true, indexes::finish);
     add(3, "create a log", true, log -> writes.createLog());
     add(3, "schema", true, writes::schema);
     add(3, "react", true, writes::react);
@@ -52,6 +57,7 @@ final class RandomHistory {
     add(2, "erase a source", true, removals::eraseSource);
     add(1, "erase a prefix", true, removals::erasePrefix);
     add(3, "erase a tag", true, removals::eraseTag);
+    add(4, "erase by field", true, removals::eraseField);
     add(5, "erase a position", true, removals::erasePosition);
     add(10, "trim", true, removals::trim);
     add(2, "rule", true, removals::rule);

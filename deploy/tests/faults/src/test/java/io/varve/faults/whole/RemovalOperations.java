@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
@@ -15,7 +16,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The operations that erase, expire, drop and purge. */
 final class RemovalOperations {
@@ -56,6 +59,27 @@ final class RemovalOperations {
         new Erasures.Selection.Matching(Filter.tags(tag)),
         one -> one.event().tags().contains(tag),
         timer -> timer.event().filter(event -> event.tags().contains(tag)).isPresent());
+  }
+
+  void eraseField(ExpectedLog log) {
+    List<NewEvent> events =
+        Stream.concat(
+                log.written.stream().map(Written::event),
+                log.timers.changes.stream().flatMap(timer -> timer.event().stream()))
+            .filter(event -> event.type().equals("Noted"))
+            .toList();
+    if (log.indexes.isEmpty() || events.isEmpty()) {
+      return;
+    }
+    new IndexOperations(world).finish(log);
+    ExpectedIndex index = world.pick(log.indexes.values());
+    Optional<String> value = index.valueIn(world.pick(events));
+    world.note(" ", index, value);
+    erase(
+        log,
+        new Erasures.Selection.Matching(Filter.field(index.definition.name(), value.orElseThrow())),
+        one -> index.valueIn(one.event()).equals(value),
+        timer -> timer.event().flatMap(index::valueIn).equals(value));
   }
 
   void erasePosition(ExpectedLog log) {

@@ -99,9 +99,7 @@ final class TimerOperations {
 
   private NewEvent event() {
     String marker = ByteSearch.marker(world.random);
-    return NewEvent.builder(world.pick(World.SOURCES), "Noted")
-        .id(marker)
-        .data('"' + marker + '"')
+    return ExpectedIndex.noted(world.pick(World.SOURCES), marker)
         .tag("user:" + world.random.nextInt(5))
         .build();
   }

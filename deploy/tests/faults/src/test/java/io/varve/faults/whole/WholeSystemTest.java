@@ -1,8 +1,14 @@
 package io.varve.faults.whole;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.indexes.IndexStatus;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +27,43 @@ class WholeSystemTest {
   void clusterAgreesWithTheModel(long seed, @TempDir Path directory) {
     try (InProcessNodes nodes = new InProcessNodes(directory, seed % 4 == 0 ? 3 : 1)) {
       RandomHistory.run(nodes, directory, seed, 120);
+    }
+  }
+
+  @Test
+  void buildAndDropSpanAMoveAndARestore(@TempDir Path directory) throws IOException {
+    try (InProcessNodes first = new InProcessNodes(directory.resolve("home"), 1);
+        InProcessNodes second = new InProcessNodes(directory.resolve("away"), 1);
+        World home = new World(first, 1);
+        World away = home.another(second)) {
+      WriteOperations writes = new WriteOperations(home);
+      writes.createLog();
+      ExpectedLog log = home.logs.get("tenant-1");
+      IndexOperations indexes = new IndexOperations(home);
+      indexes.create(log, ExpectedIndex.ID);
+      for (int i = 0; i < 12; i++) {
+        writes.push(log);
+      }
+      indexes.create(log, ExpectedIndex.PAYLOAD);
+      new TimerOperations(home).fire(log);
+      new RemovalOperations(home).trim(log);
+      new RemovalOperations(home).eraseTag(log);
+      new RemovalOperations(home).purge();
+
+      InterceptedCalls.mover(home, away, log.name, InterceptedCalls.NONE).move(events -> {});
+      new IndexOperations(away).step(log);
+      String backups = directory.resolve("backups").toString();
+      away.run("backup", backups).done();
+      InterceptedCalls.mover(home, away, log.name, InterceptedCalls.NONE).finish();
+      away.run("backup", backups).done();
+      away.restore(List.of(backups));
+      assertThat(away.client(log).indexes().list())
+          .map(IndexStatus::state)
+          .containsExactly(IndexStatus.State.DROPPING, IndexStatus.State.BUILDING);
+
+      new RemovalOperations(away).eraseField(log);
+      Checks.reads(away.client(log), log);
+      new RemovalOperations(away).purge();
     }
   }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@link RandomHistory} on three processes under kills, partitions and power cuts. */
@@ -40,6 +41,24 @@ class WholeSystemUnderFaultsTest {
     assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 2, 100))
         .cause()
         .hasMessageFindingMatch("\\[events of ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BUILD_MISSES_THE_HEAD, events of index ID", "KEEPS_ERASED_VALUES, with erased data"})
+  void modelDetectsIndexBugs(NodeBug bug, String finding) {
+    try (World world = new World(new ProcessNodes(clusters, Options.plain().with(bug)), 1)) {
+      new WriteOperations(world).createLog();
+      ExpectedLog tenant = world.logs.get("tenant-1");
+      new IndexOperations(world).create(tenant, ExpectedIndex.ID);
+      RemovalOperations removals = new RemovalOperations(world);
+      assertThatThrownBy(
+              () -> {
+                Checks.reads(world.client(tenant), tenant);
+                removals.eraseField(tenant);
+                removals.purge();
+              })
+          .hasMessageContaining(finding);
+    }
   }
 
   @Test

@@ -309,9 +309,7 @@ final class WriteOperations {
     for (int count = world.random.nextInt(1, 5); count > 0; count--) {
       String marker = ByteSearch.marker(world.random);
       request.event(
-          NewEvent.builder(world.pick(World.SOURCES), "Noted")
-              .id(marker)
-              .data('"' + marker + '"')
+          ExpectedIndex.noted(world.pick(World.SOURCES), marker)
               .key(world.pick(List.of("", "a", "b")))
               .sourceType(world.pick(List.of("", "Person")))
               .streamType(world.pick(List.of("", "Notes")))

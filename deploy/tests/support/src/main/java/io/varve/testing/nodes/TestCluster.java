@@ -289,7 +289,12 @@ public final class TestCluster implements AutoCloseable {
 
   /** Runs the background jobs of the nodes that start from now on by a {@link FastClock}. */
   public TestCluster withFastClock() {
-    scheduler = new Scheduler(new FastClock());
+    return withClock(new FastClock());
+  }
+
+  /** Like {@link #withFastClock}, with any clock. */
+  public TestCluster withClock(Scheduler.Clock clock) {
+    scheduler = new Scheduler(clock);
     return this;
   }
 

@@ -4,10 +4,15 @@ import static net.bytebuddy.matcher.ElementMatchers.any;
 import static net.bytebuddy.matcher.ElementMatchers.isStatic;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.none;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
+import io.varve.statemachine.condition.LabelKind;
+import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.MetaColumn;
+import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
+import io.varve.statemachine.store.write.StagedLog;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
@@ -118,6 +123,41 @@ public enum NodeBug {
     }
   },
 
+  /** An index's build starts below the head, and its listing of new events above. */
+  BUILD_MISSES_THE_HEAD {
+    @Override
+    void install() throws ReflectiveOperationException {
+      Method below = NodeBug.class.getMethod("belowHead", StagedLog.class);
+      alter(
+          "io.varve.statemachine.store.write.IndexOperation",
+          "io.varve.statemachine.store.write.SourceEntry",
+          type ->
+              type.visit(
+                  MemberSubstitution.relaxed()
+                      .method(named("head"))
+                      .replaceWith(below)
+                      .on(named("create"))));
+    }
+  },
+
+  /** An indexed value keeps its name row after its last event is gone. */
+  KEEPS_ERASED_VALUES {
+    @Override
+    void install() throws ReflectiveOperationException {
+      Method delete =
+          NodeBug.class.getMethod("deleteUnlessValue", NamesColumn.class, Batch.class, Label.class);
+      alter(
+          "io.varve.statemachine.store.write.LabelTable",
+          "io.varve.statemachine.store.write.SourceEntry",
+          type ->
+              type.visit(
+                  MemberSubstitution.relaxed()
+                      .method(named("delete").and(takesArguments(2)))
+                      .replaceWith(delete)
+                      .on(named("remove"))));
+    }
+  },
+
   /** Not a bug: the machine's clock is an hour ahead. */
   CLOCK_AN_HOUR_AHEAD {
     @Override
@@ -223,6 +263,16 @@ public enum NodeBug {
 
   public static InstantSource clockAnHourAhead() {
     return InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
+  }
+
+  public static long belowHead(StagedLog log) {
+    return log.head() - 1;
+  }
+
+  public static void deleteUnlessValue(NamesColumn names, Batch batch, Label label) {
+    if (label.kind() != LabelKind.FIELD) {
+      names.delete(batch, label);
+    }
   }
 
   public static void putUnlessTimer(Column column, Batch batch, byte[] key, byte[] value) {

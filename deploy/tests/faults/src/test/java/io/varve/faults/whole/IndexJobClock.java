@@ -1,0 +1,32 @@
+package io.varve.faults.whole;
+
+import io.varve.node.scheduling.Scheduler;
+import io.varve.testing.nodes.FastClock;
+
+/** A fast clock that holds up the index job, which would finish any build here in one step. */
+final class IndexJobClock implements Scheduler.Clock {
+  private final FastClock clock = new FastClock();
+  private boolean held = true;
+
+  synchronized void hold(boolean hold) {
+    held = hold;
+    notifyAll();
+  }
+
+  @Override
+  public synchronized long nanoTime() {
+    try {
+      while (held && Thread.currentThread().getName().equals("varve-indexes")) {
+        wait();
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+    return clock.nanoTime();
+  }
+
+  @Override
+  public void parkUntil(long deadlineNanos) {
+    clock.parkUntil(deadlineNanos);
+  }
+}
