@@ -11,7 +11,16 @@ import pytest
 from print_api import members
 
 import varve_client
-from varve_client import AsyncClient, ConflictError, Filter, InvalidArgumentError, NewEvent, SourceExists
+from varve_client import (
+    AsyncClient,
+    ConflictError,
+    Filter,
+    Index,
+    IndexField,
+    InvalidArgumentError,
+    NewEvent,
+    SourceExists,
+)
 
 NAMES = ["a", "bc", "customer:7", "é"]
 EVENT = NewEvent("a", "T")
@@ -53,6 +62,8 @@ def filter_field(name):
 PARAMETERS = {
     **{f"Filter.{name}": (NAMES, filter_field(name)) for name in ("types", "tags", "except_types", "source_prefixes")},
     "Filter.any_of": ([Filter(source=name) for name in NAMES], filter_field("any_of")),
+    "Index.fields": ([IndexField(data=name) for name in NAMES], lambda _, values: Index("i", values).fields),
+    "IndexField.types": (NAMES, lambda _, values: IndexField(data="", types=values).types),
     "NewEvent.tags": (NAMES, stored_tags),
     "Client.targets": (["127.0.0.1:1", "127.0.0.1:2"], lambda _, values: AsyncClient(values)._cluster.nodes.addresses),
     "append.conditions": ([SourceExists(f"no-{name}") for name in NAMES], failed_conditions),
@@ -95,7 +106,7 @@ def test_container_acts_like_a_list(client, name):
 
 
 def test_every_collection_parameter_is_covered():
-    results = {"ErasureNotice", "ErasureReport", "Event", "GroupStatus", "LogChanges", "ShareCheck"}
+    results = {"ErasureNotice", "ErasureReport", "Event", "GroupStatus", "IndexStatus", "LogChanges", "ShareCheck"}
     found = set()
     for name in set(varve_client.__all__) - results:
         kind = getattr(varve_client, name)
@@ -107,6 +118,23 @@ def test_every_collection_parameter_is_covered():
                     found.add(f"{owner}.{one.name}")
 
     assert found - {"NewEvent.data", "NewEvent.metadata"} == set(PARAMETERS)
+
+
+def test_fields_are_rejected_unless_each_is_a_string_or_an_integer():
+    values = [True, False, 0.5, 7.0, None, "", "\ud800", b"a", ["a"], {}]
+    for fields in [{}, {1: 1}, "", "a", 0, [], [("a", 1)], *({"a": 1, "b": value} for value in values)]:
+        with pytest.raises(InvalidArgumentError, match="filter.fields"):
+            Filter(source="a", fields=fields)
+
+    assert {Filter(fields={"a": 0, "b": -(2**70)})} == {Filter(fields={"b": "-1180591620717411303424", "a": "0"})}
+
+
+def test_erasure_rejects_fields_that_restrict_nothing(client):
+    emptied = Filter(source="a", fields={"a": 1})
+    emptied.fields.clear()
+    for filter in (emptied, Filter(source="a", fields=None)):
+        with pytest.raises(InvalidArgumentError, match="filter.fields"):
+            client.erase(filter=filter, reason="asked")
 
 
 def test_used_iterator_is_remembered_only_while_the_caller_holds_it():

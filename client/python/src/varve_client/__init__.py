@@ -2,7 +2,7 @@
 
 from ._append.types import Appended, ShareCheck
 from ._append_id import AppendId
-from ._blocking.api import Client, Consumer, Context, Decision, Group, Log, Logs, Projection
+from ._blocking.api import Client, Consumer, Context, Decision, Group, Indexes, Log, Logs, Projection
 from ._blocking.wrappers import ReadStream, Stream
 from ._client import AsyncClient
 from ._conditions import Condition, ConflictError, ExpectedVersion, FailedCondition, Scope, SourceExists
@@ -37,6 +37,7 @@ from ._filters import Filter
 from ._groups.consumer import AsyncConsumer
 from ._groups.context import AsyncContext, Refusal
 from ._groups.groups import AsyncGroup, FailedSource, GroupStatus
+from ._indexes import AsyncIndexes, Index, IndexField, IndexStatus
 from ._log import AsyncLog
 from ._logs import AsyncLogs, LogChanges, LogInfo
 from ._projection.checkpoints import CHECKPOINT_DDL
@@ -56,6 +57,7 @@ __all__ = [
     "AsyncContext",
     "AsyncDecision",
     "AsyncGroup",
+    "AsyncIndexes",
     "AsyncLog",
     "AsyncLogs",
     "AsyncProjection",
@@ -83,6 +85,10 @@ __all__ = [
     "Group",
     "GroupNotFoundError",
     "GroupStatus",
+    "Index",
+    "IndexField",
+    "IndexStatus",
+    "Indexes",
     "InvalidArgumentError",
     "Log",
     "LogChanges",

@@ -32,6 +32,7 @@ class AsyncClient(AsyncLog):
     `learn_addresses` is False, as behind a load balancer. `timeout` is the default for calls, in seconds.
     `log_identity` is the identity that the log must have; by default, the first that a node names.
     `tracing` adds spans, and stores the `traceparent` in the metadata of events that are appended within a trace.
+    `causation` stores `causationId` and `correlationId` in the metadata of reactions, unless the caller has set them.
     """
 
     def __init__(
@@ -45,10 +46,11 @@ class AsyncClient(AsyncLog):
         log_identity: UUID | None = None,
         learn_addresses: bool = True,
         tracing: Tracing | None = None,
+        causation: bool = False,
     ) -> None:
         if log_identity is not None and not isinstance(log_identity, UUID):
             raise invalid("log_identity", f"must be a UUID, but is {type(log_identity).__name__}")
-        cluster = Cluster(targets, tls, token, timeout, learn_addresses, tracing)
+        cluster = Cluster(targets, tls, token, timeout, learn_addresses, tracing, causation)
         super().__init__(cluster, ReadBatches(cluster), LogState(non_empty("log", log), log_identity))
         self.logs = AsyncLogs(cluster)
         self._handles: dict[str, AsyncLog] = {self.name: self}
@@ -110,8 +112,9 @@ class AsyncClient(AsyncLog):
         executor: Executor,
     ) -> AsyncProjection:
         at_most_one(log=log, log_prefix=log_prefix)
-        if filter is not None:
-            to_filter(filter)
+        if filter is not None and to_filter(filter).HasField("with_fields"):
+            advice = "select the event types, and test the value in the handler"
+            raise invalid("filter", f"a projection cannot filter by a field index: {advice}")
         if not callable(handlers.event):
             raise invalid("handler", "must be callable")
         transactions = Transactions(transaction, query, executor)

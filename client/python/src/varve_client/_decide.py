@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, Literal, TypeAlias, TypeVar
 
+from ._append.causation import Reaction
 from ._append.types import Appended, to_entries
 from ._append_id import AppendId
 from ._conditions import Condition, ConflictError, ExpectedVersion, Scope
@@ -83,6 +84,7 @@ class AsyncDecision:
             if filter and gone[0].is_missing:
                 advice += (
                     ". A filter by tag alone may have matched any expired event: add its types, source type or source"
+                    ". So may a filter by field, unless its index names event types"
                 )
             raise EventsGoneError(f"the decision reads position {gone[0].position}, which {how}; {advice}")
         return events
@@ -113,7 +115,7 @@ async def decide(
     decider: AsyncDecider,
     attempts: int,
     append_id: AppendId | None,
-    reaction: pb.Reaction | None,
+    reaction: Reaction | None,
     timeout: float | None,
 ) -> Appended | None:
     async def committed() -> Appended | None:

@@ -8,10 +8,11 @@ from typing import Any, Literal
 from ._collections import collection
 from ._errors import FailedPreconditionError, invalid
 from ._events import ERASED, NOTICE, Event, from_new_event
-from ._filters import Filter, require_unambiguous, to_filter
+from ._filters import Filter, index_names, matches_labels, require_unambiguous, to_fields, to_filter
 from ._log_base import LogBase
 from ._protocol import pb, rpc
 from ._values import at_most_one, integer, non_empty
+from ._waiting import resolve
 
 _TIMERS = "_varve/timers/"
 _APPLICATION_DATA = ("_varve/intents/", "_varve/verdicts/", "_varve/shares/", _TIMERS)
@@ -21,6 +22,8 @@ _MAX_PASSES = 10
 _MAX_POSITIONS, _MAX_BYTES, _MAX_WHOLE_SOURCES = 4096, 128 << 20, 1000
 # A page costs one read of each source in which it has a key, so pages are large.
 _PAGE_EVENTS = 32_768
+# With the timer that exceeds the bytes, a request stays within the message size limit.
+_BATCH_TIMERS, _BATCH_BYTES = 4096, 1 << 20
 
 
 @dataclass(frozen=True)
@@ -36,6 +39,9 @@ class ErasureReport:
     blocked_groups: Sequence[str]
     #: The log's original and exact copies that may still have these events. Repeat the erasure there.
     related_logs: Sequence[str]
+    #: For a selection by field: at most this many events and timers are not covered, because an index of the filter
+    #: cannot read their value.
+    unindexable: int = 0
 
 
 async def erase(
@@ -91,6 +97,7 @@ class _Erasure:
         self._log, self._template, self._timeout = log, template, timeout
         self._positions: list[int] = []
         self._bytes = 0
+        self._unindexable = 0
         self._whole_sources: list[str] = []
         self._may_match_expired = False
         self._expired: Literal["none", "covered", "unidentified"] = "none"
@@ -132,20 +139,61 @@ class _Erasure:
                 await self.flush()
 
     async def scan_filter(self, filter: Filter) -> None:
-        # The labels of timers' events have no index.
-        async for record in self._read(filter=Filter(types=["_varve/TimerSet"])):
-            if record.is_missing:
-                self._note_expired()
-            elif record.source.startswith(_TIMERS) and filter.matches(
-                from_new_event(pb.NewEvent.FromString(record.data))
-            ):
-                await self._add(record.position, len(record.data))
+        self._unindexable = 0
+        await self._scan_timers(filter)
         matches = (
             event
             async for event in self._read(filter=filter)
             if event.is_missing or not event.source.startswith(_TIMERS)
         )
-        await self._select(matches, filter.matches)
+        names = index_names(filter)
+        await self._select(matches, partial(self._is_indexed, filter) if names else filter.matches)
+        if names:
+            indexes = await self._log.indexes.list(timeout=self._timeout)
+            used = [one for one in indexes if one.state == "ready" and one.definition.name in names]
+            if len(used) < len(names):
+                raise FailedPreconditionError("an index of the filter was dropped during the erasure")
+            self._unindexable += sum(one.unindexable_events for one in used)
+
+    async def _is_indexed(self, filter: Filter, event: Event) -> bool:
+        # A gap marker may come first.
+        first = self._read(filter=filter, from_position=event.position, limit=2)
+        return event.position in [one.position async for one in first if not one.is_missing]
+
+    async def _scan_timers(self, filter: Filter) -> None:
+        """No index lists the labels or fields of timers' events."""
+        batch, size = [], 0
+        async for record in self._read(filter=Filter(types=["_varve/TimerSet"])):
+            if record.is_missing:
+                self._note_expired()
+            elif record.source.startswith(_TIMERS):
+                batch.append(record)
+                size += len(record.data)
+                if len(batch) == _BATCH_TIMERS or size >= _BATCH_BYTES:
+                    await self._add_timers(filter, batch)
+                    batch, size = [], 0
+        await self._add_timers(filter, batch)
+
+    async def _add_timers(self, filter: Filter, records: list[Event]) -> None:
+        """Matches labels here, and fields on the server."""
+        messages = [pb.NewEvent.FromString(record.data) for record in records]
+        events = {n: event for n, event in enumerate(map(from_new_event, messages)) if matches_labels(filter, event)}
+        matching: set[int] = set()
+        unindexable: set[int] = set()
+        for item in filter.any_of or [filter]:
+            candidates = [n for n, event in events.items() if n not in matching and matches_labels(item, event)]
+            if item.fields is None:
+                matching.update(candidates)
+            elif candidates:
+                request = pb.MatchFieldsRequest(
+                    log=self._log.name, fields=to_fields(item), events=[messages[n] for n in candidates]
+                )
+                response = await self._log._cluster.call(rpc.MatchFields, request, self._timeout)
+                matching.update(candidates[n] for n in response.matching)
+                unindexable.update(candidates[n] for n in response.unindexable)
+        for n in sorted(matching):
+            await self._add(records[n].position, len(records[n].data))
+        self._unindexable += len(unindexable - matching)
 
     async def scan_positions(self, positions: list[int]) -> None:
         async def events() -> AsyncIterator[Event]:
@@ -161,15 +209,19 @@ class _Erasure:
         selected = set(positions)
         await self._select(events(), lambda event: event.position in selected)
 
-    async def _select(self, events: AsyncIterator[Event], selected: Callable[[Event], bool]) -> None:
-        page: list[tuple[int, int]] = []
+    async def _select(self, events: AsyncIterator[Event], selected: Callable[[Event], Awaitable[bool] | bool]) -> None:
+        page: dict[int, int] = {}
+        earlier_pages_end = 0
         newest: dict[str, dict[str, int]] = {}
+
+        async def was_selected(event: Event) -> bool:
+            return event.position in page if event.position > earlier_pages_end else await resolve(selected(event))
 
         # A key's newest event comes last, so that a rerun can still find the older ones through it.
         async def finish_page() -> None:
             while newest:
-                await self._add_older(*newest.popitem(), selected)
-            for position, size in page:
+                await self._add_older(*newest.popitem(), was_selected)
+            for position, size in page.items():
                 await self._add(position, size)
             page.clear()
 
@@ -177,14 +229,17 @@ class _Erasure:
             if event.is_missing:
                 self._note_expired()
                 continue
-            page.append((event.position, len(event.data)))
+            page[event.position] = len(event.data)
             if event.key:
                 newest.setdefault(event.source, {})[event.key] = event.position
             if len(page) == _PAGE_EVENTS:
                 await finish_page()
+                earlier_pages_end = event.position
         await finish_page()
 
-    async def _add_older(self, source: str, newest: dict[str, int], selected: Callable[[Event], bool]) -> None:
+    async def _add_older(
+        self, source: str, newest: dict[str, int], selected: Callable[[Event], Awaitable[bool]]
+    ) -> None:
         """Adds the older events of keys whose newest event is erased, or a replay would bring back an old value."""
         passed_newest = False
         async for event in self._read(source=source, backward=True):
@@ -193,7 +248,7 @@ class _Erasure:
                     self._note_expired()
             elif event.position > newest.get(event.key, 0):
                 newest.pop(event.key, None)
-            elif selected(event):
+            elif await selected(event):
                 passed_newest = True
             else:
                 await self._add(event.position, len(event.data))
@@ -244,4 +299,5 @@ class _Erasure:
             self._expired if total.covers_expired or self._expired == "none" else "not-covered",
             sorted(set(total.blocked_groups)),
             sorted(set(total.related_logs)),
+            self._unindexable,
         )

@@ -1,7 +1,7 @@
-"""Filters, which select events by their labels."""
+"""Filters, which select events by their labels and indexed values."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
 from functools import partial
 from typing import Any
 
@@ -9,7 +9,7 @@ from ._collections import collection, filter_tags_or_prefixes, texts
 from ._errors import invalid
 from ._events import Event, NewEvent, tags_of
 from ._protocol import pb
-from ._values import at_most_one, text
+from ._values import at_most_one, non_empty, text
 
 _LABELS = ("source", "source_type", "stream_type", "stream_id")
 _COLLECTIONS: dict[str, Callable[[str, object], list[Any]]] = {
@@ -33,6 +33,9 @@ class Filter:
     source_type: str | None = None
     stream_type: str | None = None
     stream_id: str | None = None
+    #: The event has all of these values, 1 to 16, by the names of field indexes; 7 equals "7". Not for subscriptions,
+    #: groups, projections and `matches`.
+    fields: Mapping[str, str | int] | None = field(default=None, hash=False)
     #: Instead of the fields above: 1 to 16 alternatives, which set only those fields.
     any_of: Sequence["Filter"] | None = None
     #: The event's type is none of these, 1 to 64. Not for conditions and decisions.
@@ -52,7 +55,9 @@ class Filter:
             if (values := getattr(self, name)) is not None:
                 copy = convert(f"filter.{name}", values)
                 object.__setattr__(self, name, copy if name == "any_of" and isinstance(values, list) else tuple(copy))
-        given = {field.name: getattr(self, field.name) for field in fields(self)}
+        if self.fields is not None:
+            object.__setattr__(self, "fields", _field_values(self.fields))
+        given = {one.name: getattr(self, one.name) for one in fields(self)}
         for name, value in given.items():
             # On the wire, empty means "any", which is not what a caller's empty value says.
             if value is not None and not (text(f"filter.{name}", value) if name in _LABELS else value):
@@ -66,19 +71,49 @@ class Filter:
             raise invalid("filter.any_of", "must have only Filters without any_of, except_types and source_prefixes")
 
     def matches(self, event: Event | NewEvent) -> bool:
-        tags = tags_of("event", event) if isinstance(event, NewEvent) else event.tags
-        return (
-            (self.types is None or event.type in self.types)
-            and all(tag in tags for tag in self.tags or ())
-            and all(getattr(self, name) in (None, getattr(event, name)) for name in _LABELS)
-            and (self.any_of is None or any(one.matches(event) for one in self.any_of))
-            and event.type not in (self.except_types or ())
-            and event.source.startswith(tuple(self.source_prefixes or [""]))
-        )
+        if index_names(self):
+            raise invalid("filter.fields", "can be evaluated only by the server: read with this filter instead")
+        return matches_labels(self, event)
+
+
+def matches_labels(filter: Filter, event: Event | NewEvent) -> bool:
+    tags = tags_of("event", event) if isinstance(event, NewEvent) else event.tags
+    return (
+        (filter.types is None or event.type in filter.types)
+        and all(tag in tags for tag in filter.tags or ())
+        and all(getattr(filter, name) in (None, getattr(event, name)) for name in _LABELS)
+        and (filter.any_of is None or any(matches_labels(one, event) for one in filter.any_of))
+        and event.type not in (filter.except_types or ())
+        and event.source.startswith(tuple(filter.source_prefixes or [""]))
+    )
+
+
+def index_names(filter: Filter) -> set[str]:
+    return {name for one in filter.any_of or [filter] for name in one.fields or ()}
+
+
+def _field_values(given: object) -> dict[str, str]:
+    if not isinstance(given, Mapping) or not given:
+        raise invalid("filter.fields", "must be a non-empty mapping of index names to values")
+    values = {}
+    for name, value in given.items():
+        path = "filter.fields." + text("filter.fields", name)
+        if isinstance(value, bool) or not isinstance(value, str | int):
+            raise invalid(path, f"must be a str or an int, but is {type(value).__name__}")
+        values[name] = non_empty(path, value) if isinstance(value, str) else str(int(value))
+    return values
+
+
+def to_fields(filter: Filter) -> list[pb.FieldMatch]:
+    """Checks again, because the dict may have changed. Sorts, because a retried append must be identical."""
+    values = {} if filter.fields is None else _field_values(filter.fields)
+    return [pb.FieldMatch(index=name, value=value) for name, value in sorted(values.items())]
 
 
 def _labels(filter: Filter) -> dict[str, Any]:
-    return {name: value for name in ("types", "tags", *_LABELS) if (value := getattr(filter, name)) is not None}
+    return {
+        name: value for name in ("types", "tags", "fields", *_LABELS) if (value := getattr(filter, name)) is not None
+    }
 
 
 def require_unambiguous(filter: Filter) -> None:
@@ -95,6 +130,12 @@ def to_filter(filter: object) -> pb.Filter:
         raise invalid("filter", f"must be a Filter, but is {type(filter).__name__}")
     if filter.any_of == []:
         raise invalid("filter.any_of", "has been emptied, and would match any event")
+    message = _to_unwrapped(filter)
+    # An older node would ignore the fields and select too much, but it rejects the wrapper.
+    return pb.Filter(with_fields=message) if index_names(filter) else message
+
+
+def _to_unwrapped(filter: Filter) -> pb.Filter:
     items = [_to_item(one) for one in filter.any_of or [filter] if _labels(one)]
     if not filter.source_prefixes and not filter.except_types:
         return pb.Filter(any_of=items)
@@ -108,6 +149,7 @@ def _to_item(filter: Filter) -> pb.FilterItem:
     return pb.FilterItem(
         types=filter.types,
         tags=filter.tags,
+        fields=to_fields(filter),
         source=filter.source or "",
         source_type=filter.source_type or "",
         stream_type=filter.stream_type or "",

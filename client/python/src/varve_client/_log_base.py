@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 from uuid import UUID, uuid4
 
 from ._append.appender import Appender
+from ._append.causation import Reaction, with_causation
 from ._append.types import Appended, ShareCheck, from_appended, to_append, to_append_id, to_entries
 from ._append_id import AppendId
 from ._clock import monotonic
@@ -25,7 +26,8 @@ from ._errors import (
     invalid,
 )
 from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_recorded
-from ._filters import Filter, write_selection
+from ._filters import Filter, index_names, write_selection
+from ._indexes import AsyncIndexes
 from ._protocol import pb, rpc
 from ._protocol.rpc import Method
 from ._read.batches import ReadBatches
@@ -82,6 +84,10 @@ class LogBase:
     def identity(self) -> UUID | None:
         """The log's identity, once a node has named it. A log with another one raises `LogIdentityMismatchError`."""
         return UUID(bytes=self._state.identity) if self._state.identity else None
+
+    @property
+    def indexes(self) -> AsyncIndexes:
+        return AsyncIndexes(self._cluster, self.name)
 
     def forget_identity(self) -> None:
         """Accepts whichever log responds next, as after a restore. Earlier positions may then mean other events."""
@@ -307,13 +313,15 @@ class LogBase:
         events: Sequence[Entry],
         conditions: Sequence[Condition],
         append_id: AppendId | None,
-        reaction: pb.Reaction | None,
+        reaction: Reaction | None,
         timeout: float | None,
     ) -> Coroutine[Any, Any, Appended]:
         """Encodes at once, so that the caller may reuse its objects."""
         append = to_append(events, conditions, append_id)
         if reaction:
-            append.reaction.CopyFrom(reaction)
+            append.reaction.CopyFrom(reaction.message)
+            if self._cluster.causation:
+                append = with_causation(append, reaction)
         send = partial(self._send, append, conditions, append_id, timeout)
         return self._cluster.tracing._append(self.name, len(events), send)
 
@@ -355,6 +363,9 @@ class LogBase:
         head = await self.head(timeout=timeout)
         for index, scope in enumerate(conditions):
             if not isinstance(scope, Scope) or scope.after >= head:
+                continue
+            # Advancing past the drop of an index would hide that the caller has read another index of that name.
+            if scope.after > 0 and index_names(scope.filter):
                 continue
             matches = self.read(filter=scope.filter, from_position=scope.after + 1, tell_missing=True, timeout=timeout)
             async with matches:

@@ -14,6 +14,12 @@ def integer(field: str, value: object, low: int = 0, high: int = 2**63 - 1) -> i
     return value
 
 
+def flag(field: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise invalid(field, f"must be True or False, but is {value!r}")
+    return value
+
+
 def seconds(field: str, value: object) -> float:
     if not isinstance(value, int | float) or not 0 < value <= 86_400:
         raise invalid(field, f"must be a number of seconds, above 0 and up to a day, but is {value!r}")

@@ -19,6 +19,7 @@ from .._filters import Filter
 from .._groups.consumer import AsyncConsumer
 from .._groups.context import AsyncContext
 from .._groups.groups import AsyncGroup
+from .._indexes import AsyncIndexes
 from .._log import AsyncLog
 from .._logs import AsyncLogs
 from .._projection.projection import AsyncProjection, Handlers
@@ -56,6 +57,18 @@ def _on_caller(decider: Decider) -> AsyncDecider:
     return lambda decision: on_caller(decision._log._cluster.tracing._bind(partial(decide, decision)))
 
 
+class Indexes:
+    """A log's field indexes; see `AsyncIndexes`."""
+
+    def __init__(self, core: AsyncIndexes) -> None:
+        self._core = core
+
+    create = blocking(AsyncIndexes.create)
+    ensure = blocking(AsyncIndexes.ensure)
+    list = blocking(AsyncIndexes.list)
+    drop = blocking(AsyncIndexes.drop)
+
+
 class Log:
     """One log. Thread-safe. Calls raise `VarveError`.
 
@@ -72,6 +85,10 @@ class Log:
     @property
     def identity(self) -> UUID | None:
         return self._core.identity
+
+    @property
+    def indexes(self) -> Indexes:
+        return Indexes(self._core.indexes)
 
     def forget_identity(self) -> None:
         self._core.forget_identity()
@@ -259,6 +276,7 @@ class Client(Log):
         log_identity: UUID | None = None,
         learn_addresses: bool = True,
         tracing: Tracing | None = None,
+        causation: bool = False,
     ) -> None:
         core = AsyncClient(
             targets,
@@ -269,6 +287,7 @@ class Client(Log):
             log_identity=log_identity,
             learn_addresses=learn_addresses,
             tracing=tracing,
+            causation=causation,
         )
         super().__init__(core, Submissions(core._cluster))
         self.logs = Logs(core.logs)

@@ -4,6 +4,7 @@ import threading
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from typing import Any, TypeVar
 
+from .._append.causation import Reaction
 from .._append.types import Appended
 from .._clock import monotonic
 from .._conditions import Condition
@@ -39,9 +40,10 @@ class AsyncContext:
         #: blocked in this process until it returns. An asyncio handler's task is cancelled too.
         self.cancelled: threading.Event = delivery.cancelled
         self._logs, self._delivery = logs, delivery
-        self._reaction = pb.Reaction(
+        message = pb.Reaction(
             group_id=delivery.message.group_id, log=delivery.message.log, source=event.source, version=event.version
         )
+        self._reaction = Reaction(message, event, self.log)
         self._reacted_in: set[str] = set()
         self._reactions = Unfinished()
         self._returned = False
@@ -75,8 +77,9 @@ class AsyncContext:
             target = self._logs(self.log if log is None else log)
             if self._returned or target.name in self._reacted_in:
                 why = "its handler has returned" if self._returned else f"it has one in the log {target.name}"
+                cause = self._reaction.message
                 raise FailedPreconditionError(
-                    f"version {self._reaction.version} of {self._reaction.source} takes no further reaction: {why}"
+                    f"version {cause.version} of {cause.source} takes no further reaction: {why}"
                 )
             self._reacted_in.add(target.name)
             try:

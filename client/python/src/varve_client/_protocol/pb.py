@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from varve.v1.cluster_service_pb2 import *
     from varve.v1.event_pb2 import *
     from varve.v1.group_service_pb2 import *
+    from varve.v1.index_service_pb2 import *
     from varve.v1.log_service_pb2 import *
 
 globals().update(**MESSAGES, **ENUMS, **ENUM_VALUES)

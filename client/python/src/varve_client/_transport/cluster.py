@@ -11,7 +11,7 @@ from .._errors import ClientClosedError, FailedPreconditionError, OverloadedErro
 from .._protocol import pb, rpc
 from .._protocol.rpc import Method, Request, Response
 from .._tracing import Tracing
-from .._values import seconds
+from .._values import flag, seconds
 from .._waiting import Backoff
 from .calls import Call, UnaryCall
 from .channels import Channels, Tls
@@ -39,10 +39,12 @@ class Cluster:
         timeout: float,
         learn_addresses: bool,
         tracing: Tracing | None = None,
+        causation: bool = False,
     ) -> None:
         if not isinstance(tracing, Tracing | None):
             raise invalid("tracing", f"must be an OpenTelemetryTracing, but is {type(tracing).__name__}")
         self.tracing = tracing or Tracing()
+        self.causation = flag("causation", causation)
         self.nodes = Nodes(targets, learn_addresses)
         self.watch = NodeWatch(self.nodes, self._probe)
         self.channels = Channels(tls)

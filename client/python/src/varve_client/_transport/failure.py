@@ -30,9 +30,11 @@ _BY_STATUS |= {"INVALID_ARGUMENT": InvalidArgumentError, "RESOURCE_EXHAUSTED": O
 def from_detail(detail: pb.Error) -> VarveError:
     names = (_CODE_NAMES.get(detail.precise_code), _CODE_NAMES.get(detail.code))
     kind = next((_BY_CODE[name] for name in names if name in _BY_CODE), VarveError)
-    error = kind(
-        detail.message + (": pass tell_missing, or on_missing to a projection" if kind is EventsGoneError else "")
-    )
+    hint = ": pass tell_missing, or on_missing to a projection" if kind is EventsGoneError else ""
+    # An older node sees no item in a filter with fields.
+    if "a filter needs at least one item" in detail.message:
+        hint = "; if it has fields, the node predates field indexes: upgrade all nodes"
+    error = kind(detail.message + hint)
     error.field, error.retry_after = detail.field, from_duration(detail.retry_after)
     if isinstance(error, LogMovedError):
         error.moved_to = detail.moved_to

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.varve.proto.v1.ConsumeRequest;
+import io.varve.proto.v1.CreateIndexRequest;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.testing.Checkout;
@@ -25,7 +26,8 @@ class PythonDescriptorsTest {
             com.google.rpc.Status.getDescriptor(),
             ReadRequest.getDescriptor(),
             ConsumeRequest.getDescriptor(),
-            EraseRequest.getDescriptor())
+            EraseRequest.getDescriptor(),
+            CreateIndexRequest.getDescriptor())
         .forEach(message -> addAfterItsImports(message.getFile(), files));
     FileDescriptorSet.Builder expected = FileDescriptorSet.newBuilder();
     files.forEach(file -> expected.addFile(file.toProto().toBuilder().clearOptions()));

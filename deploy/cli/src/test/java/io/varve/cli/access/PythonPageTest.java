@@ -68,6 +68,8 @@ class PythonPageTest {
               [('Ada',)]
               5 erased
               []
+              ['order-7']
+              1 erased; 0 not covered
               100 measured
               Measured
               {'invoices/17': 1}
