@@ -33,6 +33,11 @@ export interface ClientOptions {
    * the metadata of events appended within a trace. Default: none.
    */
   tracing?: Tracing;
+  /**
+   * Whether the events and timers of reactions and verdicts get `causationId` and `correlationId` in their metadata.
+   * Keys that the caller has set are kept. Default: false.
+   */
+  causation?: boolean;
 }
 
 /** How a client reaches a further cluster. None of these options is inherited from the first cluster. */

@@ -84,7 +84,7 @@ class Attempt implements Decision {
             : `events up to position ${gone.position} have expired`;
         const narrow =
           selection.source === undefined && gone.type === OwnType.MISSING
-            ? '. A filter by tag alone may have matched any expired event: add its event types, source type or source'
+            ? '. A filter by tag alone may have matched any expired event: add its event types, source type or source. So may a filter by field, unless its index names event types'
             : '';
         throw new VarveError(
           'EVENTS_GONE',

@@ -1,4 +1,4 @@
-import { atMostOne, invalid, list, text } from './checks.js';
+import { atMostOne, invalid, isRecord, list, text } from './checks.js';
 import type { Filter, FilterItem, Selection } from './filters.js';
 import type * as pb from './generated/varve/v1/event.js';
 import { checkShape, SHAPES } from './shapes.js';
@@ -16,6 +16,17 @@ export function toSelection(selection: Selection) {
 
 /** @internal */
 export function toFilter(field: string, filter: Filter): pb.Filter {
+  const message = toUnwrapped(field, filter);
+  // An older node would ignore the fields and select too much, but it rejects the wrapper.
+  return indexNames(filter).length > 0 ? { anyOf: [], withFields: message } : message;
+}
+
+/** The field indexes that a valid filter names. */
+export function indexNames(filter: Filter): string[] {
+  return [...new Set(filter.anyOf?.flatMap((item) => Object.keys(item.fields ?? {})))];
+}
+
+function toUnwrapped(field: string, filter: Filter): pb.Filter {
   checkShape(field, filter, SHAPES.filter);
   const { anyOf, exceptTypes, sourcePrefixes } = filter;
   const items = alternatives(`${field}.anyOf`, anyOf, toItem);
@@ -34,7 +45,9 @@ export function toFilter(field: string, filter: Filter): pb.Filter {
  * @internal
  */
 export function copyFilter(filter: Filter): Filter {
-  toFilter('filter', filter);
+  const { withFields } = toFilter('filter', filter);
+  // JSON has no bigint, and the list of names would drop those of indexes.
+  if (withFields) return fromFilter(withFields);
   return JSON.parse(JSON.stringify(filter, [...SHAPES.filter.known, ...SHAPES.filterItem.known])) as Filter;
 }
 
@@ -48,11 +61,33 @@ function toItem(field: string, item: FilterItem): pb.FilterItem {
     streamId: label('streamId'),
     types: alternatives(`${field}.types`, item.types, text),
     tags: list(`${field}.tags`, item.tags ?? [], text),
+    fields: item.fields === undefined ? [] : toFields(`${field}.fields`, item.fields),
   };
 }
 
+/** @internal */
+export function toFields(field: string, fields: unknown): pb.FieldMatch[] {
+  // The getters of a class and inherited values would be left out, which widens the filter.
+  if (!isRecord(fields) || Reflect.getPrototypeOf(Reflect.getPrototypeOf(fields) ?? fields) !== null)
+    throw invalid(field, 'must be a plain object');
+  // Sorted, because a retried append must be identical.
+  const names = Object.keys(fields).sort();
+  if (names.length === 0) throw invalid(field, 'must have at least 1 entry, or be left out');
+  return names.map((name) => ({
+    index: text(field, name),
+    value: toValue(`${field}.${name}`, Reflect.get(fields, name)),
+  }));
+}
+
+function toValue(field: string, value: unknown): string {
+  if (typeof value === 'bigint' || Number.isSafeInteger(value)) return String(value);
+  if (typeof value !== 'string' || value === '')
+    throw invalid(field, 'must be a non-empty string, a safe integer or a bigint');
+  return text(field, value);
+}
+
 /** On the wire an empty list means "any", which is the opposite of what a caller's empty list says. */
-function alternatives<T, R>(
+export function alternatives<T, R>(
   field: string,
   values: readonly T[] | undefined,
   each: (field: string, value: T) => R,
@@ -63,8 +98,13 @@ function alternatives<T, R>(
 
 /** @internal */
 export function fromFilter(filter: pb.Filter): Filter {
+  if (filter.withFields) return fromFilter(filter.withFields);
   const broad = filter.prefixed?.of ?? filter.broad;
-  const items = (broad ?? filter).anyOf.map((item) => ({ ...item, types: item.types.length ? item.types : undefined }));
+  const items = (broad ?? filter).anyOf.map(({ fields, ...item }) => ({
+    ...item,
+    types: item.types.length ? item.types : undefined,
+    ...(fields.length > 0 && { fields: Object.fromEntries(fields.map(({ index, value }) => [index, value])) }),
+  }));
   return {
     anyOf: items.length ? items : undefined,
     exceptTypes: broad?.exceptTypes,

@@ -8,6 +8,11 @@ export interface FilterItem {
   types?: readonly string[];
   /** The event has all of these, at most 32. */
   tags?: readonly string[];
+  /**
+   * The event has all of these values, 1 to 16, by the names of field indexes. A number must be a safe integer, and 7
+   * equals '7'. Not for subscriptions, groups and projections.
+   */
+  fields?: Readonly<Record<string, string | number | bigint>>;
 }
 
 /** Selects the events that fit all parts that are set. At least one must be; a condition takes only `anyOf`. */

@@ -1,5 +1,6 @@
 export type { ErasureReport } from './admin/erasure-steps.js';
 export type { EraseOptions, Erasures, ErasureSelection, ErasureStatus } from './admin/erasures.js';
+export type { Index, Indexes, IndexField, IndexStatus } from './admin/indexes.js';
 export type { Rule, Rules } from './admin/rules.js';
 export type { EventSchema, RegisteredSchema, SchemaCheck, SchemaMode, Schemas } from './admin/schemas.js';
 export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';

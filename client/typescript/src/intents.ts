@@ -204,7 +204,8 @@ class Verdicts {
     private readonly signal: AbortSignal,
   ) {
     this.source = VERDICTS + event.source.slice(INTENTS.length);
-    this.reaction = { groupId: MARK, log: '', source: event.source, version: event.version };
+    const message = { groupId: MARK, log: '', source: event.source, version: event.version };
+    this.reaction = { message, cause: event, causeLog: log.name };
   }
 
   async find(id: string): Promise<RecordedEvent | undefined> {

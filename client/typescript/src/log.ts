@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { Erasures } from './admin/erasures.js';
+import { Indexes } from './admin/indexes.js';
 import { Rules } from './admin/rules.js';
 import { Schemas } from './admin/schemas.js';
 import { Appender } from './append/appender.js';
+import { type Reaction, withCausation } from './append/causation.js';
 import { warnIfPendingAtExit } from './append/exit-warning.js';
 import { toAppend, toAppended, toAppendId, unsupportedFeature } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
@@ -11,7 +13,7 @@ import { text } from './checks.js';
 import { decide, type DecideOptions, type Decider, type DecisionLog } from './decide.js';
 import { hasCode, OutcomeUnknownError, VarveError } from './errors.js';
 import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
-import type { Append, Reaction } from './generated/varve/v1/append.js';
+import type { Append } from './generated/varve/v1/append.js';
 import { type ListTimersResponse, LogServiceService as Service } from './generated/varve/v1/log_service.js';
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
@@ -48,6 +50,7 @@ export interface SourceState {
 /** One log of a cluster. Every method that calls a node rejects, or ends its iteration, with a `VarveError`. */
 export class Log {
   readonly erasures: Erasures;
+  readonly indexes: Indexes;
   readonly rules: Rules;
   readonly schemas: Schemas;
   private readonly appender: Appender;
@@ -65,6 +68,7 @@ export class Log {
     this.state = state;
     this.appender = new Appender(route, state);
     this.erasures = new Erasures(route, state, this);
+    this.indexes = new Indexes(route, state.name);
     this.rules = new Rules(route, state.name);
     this.schemas = new Schemas(route, { log: state.name, logPrefix: '' });
   }
@@ -243,7 +247,8 @@ export class Log {
     events: NewEvent | readonly NewEvent[],
     options: AppendOptions,
   ): Promise<Appended> {
-    const append = toAppend(events, options, reaction);
+    const append = toAppend(events, options, reaction?.message);
+    if (reaction && this.cluster.causation) append.events = withCausation(append.events, reaction);
     return warnIfPendingAtExit(
       this.cluster.tracing.append(this.name, append.events.length, () => this.send(append, options)),
     );

@@ -25,7 +25,7 @@ function call(known: string, mistaken: Record<string, string> = {}): Shape {
   });
 }
 
-const LABELS = 'sourceType streamType streamId types eventTypes tags';
+const LABELS = 'sourceType streamType streamId types eventTypes tags fields';
 const FILTER = 'anyOf exceptTypes sourcePrefixes';
 const CONDITIONS =
   'expectedVersion expectedRevision expectVersion ifVersion ifMatch expected expect version exists after scope concurrencyScope';
@@ -42,7 +42,7 @@ const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ack
 
 export const SHAPES = {
   client: shape(
-    'targets log logIdentity tls token otherClusters timeoutMs appendWindow appendQueue learnAddresses onWarning tracing',
+    'targets log logIdentity tls token otherClusters timeoutMs appendWindow appendQueue learnAddresses onWarning tracing causation',
     {
       'ssl ca cert': 'use tls',
       logName: 'use log',
@@ -50,7 +50,8 @@ export const SHAPES = {
   ),
   cluster: shape('targets tls token learnAddresses', {
     'ssl ca cert': 'use tls',
-    'log logIdentity timeoutMs appendWindow appendQueue onWarning tracing otherClusters': 'set it for the whole client',
+    'log logIdentity timeoutMs appendWindow appendQueue onWarning tracing causation otherClusters':
+      'set it for the whole client',
   }),
   tls: shape('ca cert key', { 'caFile certFile keyFile': 'pass the contents as ca, cert and key' }),
   event: shape(
@@ -69,7 +70,7 @@ export const SHAPES = {
     'prefix sourcePrefix': 'use sourcePrefixes',
     'excludeTypes except not': 'use exceptTypes',
   }),
-  filterItem: shape('source sourceType streamType streamId types tags', {
+  filterItem: shape('source sourceType streamType streamId types tags fields', {
     eventTypes: 'use types',
     'exceptTypes sourcePrefixes sourcePrefix prefix': 'set exceptTypes and sourcePrefixes next to anyOf',
     key: 'filters cannot select by key',
@@ -155,6 +156,13 @@ export const SHAPES = {
   }),
   erase: call('reason by dryRun', { ...OF_LOG, ...IN_FILTER, 'dry preview simulate': 'use dryRun' }),
   erasureStatus: call('purge', { ...OF_LOG, 'force wait': 'use purge, and poll until gone' }),
+  index: shape('name fields ignoreCase', {
+    'data metadata eventId types eventTypes': 'set it in an entry of fields',
+    'caseInsensitive ignoringCase': 'use ignoreCase',
+    unique: 'an index enforces nothing: use a decision or a condition',
+    ...OF_LOG,
+  }),
+  indexField: shape('data metadata eventId types', { eventTypes: 'use types', ignoreCase: 'set it next to fields' }),
   rule: shape('prefix maxAgeMs maxCount newestPerKey', {
     'source sourcePrefix': 'use prefix',
     'ttl maxAgeDays': 'use maxAgeMs',
@@ -181,7 +189,7 @@ export const SHAPES = {
 } as const;
 
 const FLAGS = new Set(
-  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge'.split(
+  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase'.split(
     ' ',
   ),
 );

@@ -67,6 +67,8 @@ const PARAMETERS: Record<string, [Element, Call]> = {
   'timer tags': [String, (client, tags) => client.append(Timer.after(1, 't', { ...EVENT, tags }))],
   conditions: [(source) => ({ source, exists: true }), (client, conditions) => client.append(EVENT, { conditions })],
   positions: [() => 1n, (client, positions) => erase(client, { positions })],
+  'index fields': [(data) => ({ data }), (client, fields) => client.indexes.create({ name: 'i', fields })],
+  'index types': [String, (client, types) => client.indexes.create({ name: 'i', fields: [{ data: '', types }] })],
   targets: [(host) => `${host}:1`, (_client, targets) => new VarveClient({ targets })],
   otherClusters: [
     (host) => ({ targets: `${host}:1` }),
@@ -117,6 +119,38 @@ test('an empty list of alternatives, or a collection in place of a filter, does 
       assert.ok(await isRejected(() => call(client, filter as never)), `${use} accepted ${inspect(filter)}`);
 });
 
+test('fields are rejected unless each is a string or an exact integer, and in an item', async (context) => {
+  const [, client] = await MockNode.start(context);
+  const values = [true, 0.5, 2 ** 53, NaN, undefined, null, '', '\ud800', ['a'], {}, new Date()];
+  const inherited: unknown = Object.assign(Object.create({ a: 1 }), { b: 1 });
+  const mappings = [{}, null, '', 'a', 0, false, [], [['a', 1]], new Map([['a', 1]]), inherited];
+  const filters = [...mappings, ...values.map((b) => ({ a: 1, b }))].map((fields) => ({
+    anyOf: [{ source: 's', fields }],
+  }));
+  const fields = { a: 1 };
+
+  for (const [use, call] of Object.entries(FILTER_CALLS))
+    for (const filter of [...filters, { anyOf: ANY_OF, fields }, { anyOf: [{ source: 's', field: fields }] }])
+      assert.ok(await isRejected(() => call(client, filter as never)), `${use} accepted ${inspect(filter)}`);
+  await assert.rejects(erase(client, { source: 's', fields }), INVALID);
+  assert.throws(() => FILTER_CALLS.projection?.(client, { anyOf: [{ fields }] } as never), /field index/);
+});
+
+test('a wide scope with fields keeps its position', async (context) => {
+  const [node, client] = await MockNode.start(context);
+  const filter = { anyOf: [{ fields: { a: 1 } }] };
+  context.mock.method(client, 'head', () => Promise.resolve(9n));
+  node.onAppend = () =>
+    node.appends.length > 1 ? { appended: {} } : { error: { code: ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE } };
+
+  await client.append(EVENT, { conditions: [0n, 1n].map((after) => ({ filter, after })) });
+
+  assert.deepEqual(
+    node.appends[1]?.conditions.map((one) => one.concurrencyScope?.after),
+    [9n, 1n],
+  );
+});
+
 test('log names, deciders and generations reject other collections', async (context) => {
   const [, { logs, intents }] = await MockNode.start(context);
   const decider = () => [];
@@ -132,7 +166,7 @@ test('log names, deciders and generations reject other collections', async (cont
 
 test('an erasure rejects each part of a filter that restricts nothing', async (context) => {
   const [, client] = await MockNode.start(context);
-  const items = [{ customer: '7' }, { tags: [] }, { tags: undefined }, { source: '' }];
+  const items = [{ customer: '7' }, { tags: [] }, { tags: undefined }, { fields: undefined }, { source: '' }];
   class Customer {
     types = ['T'];
     get tags() {

@@ -18,6 +18,11 @@ export interface ErasureReport {
   blockedGroups: string[];
   /** The log's original and exact copies that may still have these events. Repeat the erasure there. */
   relatedLogs: string[];
+  /**
+   * For a selection by field: at most this many events and timers are not covered, because an index of the filter cannot
+   * read their value.
+   */
+  unindexable?: bigint;
 }
 
 /**
@@ -66,6 +71,11 @@ export class ErasureSteps {
     if (this.total.expired !== 'none') return;
     this.total.expired = 'unidentified';
     this.next.mayMatchExpired = true;
+  }
+
+  /** Replaces the count of the previous pass. */
+  setUnindexable(count: bigint): void {
+    this.total.unindexable = count;
   }
 
   async flush(): Promise<void> {

@@ -1,18 +1,27 @@
 import { invalid } from '../checks.js';
+import { VarveError } from '../errors.js';
 import { type EventFields, OwnType, type RecordedEvent } from '../events.js';
+import { indexNames, toFields } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import { NewEvent } from '../generated/varve/v1/event.js';
 import type { CallOptions } from '../options.js';
 import type { ReadOptions } from '../read/read.js';
 import type { ErasureSteps } from './erasure-steps.js';
+import type { Indexes } from './indexes.js';
 
 const TIMERS = '_varve/timers/';
 const MAX_TIMER_OWNER_BYTES = 512 - TIMERS.length;
 /** A page costs one read of each source in which it has a key, so pages are large. */
 const PAGE_EVENTS = 32_768;
+const BATCH_TIMERS = 4_096;
+/** With the timer that exceeds it, a request stays within the message size limit. */
+const BATCH_BYTES = 1 << 20;
+
+type Selected = (event: RecordedEvent) => boolean | Promise<boolean>;
 
 /** What an erasure needs of a log. */
 export interface ErasedLog {
+  readonly indexes: Indexes;
   head(options: CallOptions): Promise<bigint>;
   read(options: ReadOptions): AsyncIterable<RecordedEvent>;
   listSources(options: CallOptions & { prefix: string }): AsyncIterable<{ source: string }>;
@@ -23,6 +32,7 @@ export class ErasureTargets {
   private readonly page = new Map<bigint, number>();
   /** By source and key, the newest position in the page. */
   private readonly keys = new Map<string, Map<string, bigint>>();
+  private earlierPagesEnd = 0n;
 
   constructor(
     private readonly log: ErasedLog,
@@ -41,17 +51,14 @@ export class ErasureTargets {
   }
 
   async scanFilter(filter: Filter): Promise<void> {
-    // The labels of timers' events have no index.
-    for await (const record of this.read({ filter: { anyOf: [{ types: ['_varve/TimerSet'] }] } })) {
-      if (!record.source.startsWith(TIMERS)) continue;
-      const event = NewEvent.decode(record.data);
-      if (matches(filter, { ...event, source: event.timer?.source ?? '' }))
-        await this.steps.add(record.position, record.data.length);
-    }
-    const selected = (event: RecordedEvent) => matches(filter, event);
+    const unindexableTimers = await this.scanTimers(filter);
+    const names = indexNames(filter);
+    const selected: Selected = (event) =>
+      names.length > 0 ? this.wasRead(filter, event.position) : matches(filter, event);
     for await (const event of this.read({ filter }))
       if (!event.source.startsWith(TIMERS)) await this.select(event, selected);
     await this.finishPage(selected);
+    if (names.length > 0) this.steps.setUnindexable(BigInt(unindexableTimers) + (await this.unindexableEvents(names)));
   }
 
   async scanPositions(ascending: readonly bigint[]): Promise<void> {
@@ -71,6 +78,62 @@ export class ErasureTargets {
     await this.finishPage(selected);
   }
 
+  /** No index lists the labels or fields of timers' events. Returns how many are unindexable. */
+  private async scanTimers(filter: Filter): Promise<number> {
+    const batch = [];
+    let [bytes, unindexable] = [0, 0];
+    for await (const record of this.read({ filter: { anyOf: [{ types: ['_varve/TimerSet'] }] } })) {
+      if (!record.source.startsWith(TIMERS)) continue;
+      bytes += record.data.length;
+      if (batch.push(record) === BATCH_TIMERS || bytes >= BATCH_BYTES) {
+        unindexable += await this.addTimers(filter, batch.splice(0));
+        bytes = 0;
+      }
+    }
+    return unindexable + (await this.addTimers(filter, batch));
+  }
+
+  /** Matches labels here, and fields on the server. */
+  private async addTimers(filter: Filter, records: RecordedEvent[]): Promise<number> {
+    const timers = records.map((record) => {
+      const { timer, ...event } = NewEvent.decode(record.data);
+      return { record, event: { ...event, source: timer?.source ?? '' }, matching: false, unindexable: false };
+    });
+    for (const item of filter.anyOf ?? [{}]) {
+      const candidates = timers.filter(
+        ({ event, matching }) => !matching && matches({ ...filter, anyOf: [item] }, event),
+      );
+      if (candidates.length === 0) continue;
+      const events = candidates.map(({ event }) => event);
+      const result =
+        item.fields && (await this.log.indexes.match(toFields('fields', item.fields), events, this.options));
+      const [matching, unindexable] = [new Set(result?.matching ?? events.keys()), new Set(result?.unindexable)];
+      for (const [index, timer] of candidates.entries()) {
+        timer.matching = matching.has(index);
+        timer.unindexable ||= unindexable.has(index);
+      }
+    }
+    for (const { record, matching } of timers) if (matching) await this.steps.add(record.position, record.data.length);
+    return timers.filter((timer) => timer.unindexable && !timer.matching).length;
+  }
+
+  /** Whether the read by field had this position. Only the server knows that for earlier pages. */
+  private async wasRead(filter: Filter, position: bigint): Promise<boolean> {
+    if (position > this.earlierPagesEnd) return this.page.has(position);
+    // A gap marker may come first.
+    for await (const event of this.read({ filter, fromPosition: position, limit: 2 }))
+      if (event.position === position) return true;
+    return false;
+  }
+
+  private async unindexableEvents(names: string[]): Promise<bigint> {
+    const all = await this.log.indexes.list(this.options);
+    const used = all.filter(({ state, definition }) => state === 'ready' && names.includes(definition.name));
+    if (used.length < names.length)
+      throw new VarveError('FAILED_PRECONDITION', 'an index of the filter was dropped during the erasure');
+    return used.reduce((sum, index) => sum + index.unindexableEvents, 0n);
+  }
+
   private async addSource(source: string): Promise<void> {
     if (hasSystemRecords(source)) throw invalid('source', 'is a system source, which cannot be erased');
     let gaps = 0;
@@ -80,18 +143,21 @@ export class ErasureTargets {
     if (gaps > 0) await this.steps.addWholeSource(source);
   }
 
-  private async select(event: RecordedEvent, selected: (event: RecordedEvent) => boolean): Promise<void> {
+  private async select(event: RecordedEvent, selected: Selected): Promise<void> {
     const { source, key, position } = event;
     this.page.set(position, event.data.length);
     if (key) this.keys.set(source, (this.keys.get(source) ?? new Map<string, bigint>()).set(key, position));
-    if (this.page.size === PAGE_EVENTS) await this.finishPage(selected);
+    if (this.page.size === PAGE_EVENTS) {
+      await this.finishPage(selected);
+      this.earlierPagesEnd = position;
+    }
   }
 
   /**
    * First adds the older events of keys whose newest event is erased, or a replay would bring back an old value. A rerun
    * finds them only through the newest.
    */
-  private async finishPage(selected: (event: RecordedEvent) => boolean): Promise<void> {
+  private async finishPage(selected: Selected): Promise<void> {
     for (const [source, newest] of this.keys) {
       let passedNewest = false;
       const onExpired = () => {
@@ -99,7 +165,7 @@ export class ErasureTargets {
       };
       for await (const event of this.read({ source, backward: true }, onExpired)) {
         if (event.position > (newest.get(event.key) ?? 0n)) newest.delete(event.key);
-        else if (selected(event)) passedNewest = true;
+        else if (await selected(event)) passedNewest = true;
         else await this.steps.add(event.position, event.data.length);
       }
     }
@@ -133,6 +199,7 @@ function hasSystemRecords(source: string): boolean {
 
 const LABELS = ['source', 'sourceType', 'streamType', 'streamId'] as const;
 
+/** Ignores fields. */
 function matches(filter: Filter, event: Pick<EventFields, (typeof LABELS)[number] | 'type' | 'tags'>): boolean {
   const { anyOf = [{}], exceptTypes = [], sourcePrefixes = [''] } = filter;
   return (

@@ -24,6 +24,8 @@ export async function narrowScopes(
     const scope = append.conditions[index]?.concurrencyScope;
     const after = scope?.after ?? 0n;
     if (!scope?.filter || after >= head) continue;
+    // Advancing past the drop of an index would hide from the log that the caller has read another index of that name.
+    if (scope.filter.withFields && after > 0n) continue;
     const filter = fromFilter(scope.filter);
     const first = await firstMatch(read, { filter, fromPosition: after + 1n });
     if (first) {

@@ -1,7 +1,7 @@
+import type { Reaction } from '../append/causation.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
 import type { RecordedEvent } from '../events.js';
-import type { Reaction } from '../generated/varve/v1/append.js';
 import type { Log } from '../log.js';
 import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import type { OpenDelivery } from './open-delivery.js';
@@ -62,7 +62,8 @@ export class EventContext implements HandlerContext {
       throw new VarveError('FAILED_PRECONDITION', `version ${version} of ${source} takes no further reaction: ${why}`);
     }
     this.reactedIn.add(log);
-    const acting = act(log, { groupId: this.open.message.groupId, log: this.open.message.log, source, version });
+    const message = { groupId: this.open.message.groupId, log: this.open.message.log, source, version };
+    const acting = act(log, { message, cause: this.event, causeLog: this.log });
     this.underWay.add(acting);
     try {
       const outcome = await acting;

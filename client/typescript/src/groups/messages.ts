@@ -65,6 +65,8 @@ export function fromGroup(group: pb.Group | undefined): Group {
 /** Callers may share one object between `create` and `consume`, but `consume` alone applies no group setting. */
 export function unappliedSettings(options: object, group: pb.Group): string[] {
   const { filter, ...given } = options as Partial<GroupSettings>;
+  if (filter && toFilter('filter', filter).withFields)
+    throw invalid('filter', 'a group cannot filter by a field index');
   if (filter && !group.filter) throw invalid('filter', 'would be ignored; pass it to groups.create');
   const settings = ['timeToAnswerMs', 'attempts', 'backoffMs', 'maxBackoffMs', 'maxBehind', 'retryParkedMs'] as const;
   const differing = settings.filter((name) => given[name] !== undefined && given[name] !== fromGroup(group)[name]);

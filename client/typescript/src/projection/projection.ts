@@ -4,7 +4,7 @@ import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
-import { copyFilter } from '../filter-messages.js';
+import { copyFilter, indexNames } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import type { LogInfo } from '../generated/varve/v1/log_service.js';
 import type { CallOptions } from '../options.js';
@@ -56,6 +56,11 @@ export class Projection<T> {
     checkShape('options', options, SHAPES.projection);
     atMostOne(options, 'log', 'logPrefix');
     this.filter = options.filter && copyFilter(options.filter);
+    if (this.filter && indexNames(this.filter).length > 0)
+      throw invalid(
+        'filter',
+        'a projection cannot filter by a field index: select the event types, and test the value in the handler',
+      );
     for (const field of ['transaction', 'handler'] as const)
       if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');
     this.description = `the projection ${name}`;

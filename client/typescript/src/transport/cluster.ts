@@ -39,6 +39,7 @@ export class Cluster {
   readonly appendQueue: number;
   readonly warn: (warning: VarveError) => void;
   readonly tracing: Tracing;
+  readonly causation: boolean;
   private readonly timeoutMs: number;
   private readonly connections: Connections;
   private readonly headers = new Metadata();
@@ -57,6 +58,7 @@ export class Cluster {
     this.appendQueue = integer('appendQueue', options.appendQueue ?? 16_384, 0, 1_048_576);
     this.timeoutMs = integer('timeoutMs', options.timeoutMs ?? 10_000, 1, DAY_MS);
     this.warn = options.onWarning ?? process.emitWarning.bind(process);
+    this.causation = Boolean(options.causation);
     this.tracing = options.tracing ?? NO_TRACING;
     if (typeof this.tracing.append !== 'function')
       throw invalid('tracing', 'must be the result of openTelemetry() of varve-client/opentelemetry');

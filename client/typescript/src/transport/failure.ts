@@ -43,6 +43,10 @@ const BY_STATUS: Partial<Record<Status, ErrorCode>> = {
 const HANDSHAKE_FAILURE = /Last error: (Failed to connect|Protocol error|Connection closed|read ECONNRESET|write E)/;
 const TLS_HINT = 'the node closed the connection; if it uses TLS, check that the option tls is set: ';
 
+/** An older node sees no item in a filter with fields. */
+const NO_ITEM = 'a filter needs at least one item';
+const FIELDS_HINT = '; if it has fields, the node predates field indexes: upgrade all nodes';
+
 const RETRIABLE: readonly ErrorCode[] = ['OVERLOADED', 'UNAVAILABLE', 'OUTCOME_UNKNOWN', 'DEADLINE_EXCEEDED'];
 
 export function isRetriable(error: unknown): boolean {
@@ -56,7 +60,8 @@ export function unavailable(message: string): VarveError {
 export function fromDetail(error: pb.Error): VarveError {
   if (error.preciseCode === pb.ErrorCode.ERROR_CODE_LOG_MOVED) return new LogMovedError(error.message, error.movedTo);
   const code = BY_DETAIL[error.preciseCode] ?? BY_DETAIL[error.code] ?? 'INTERNAL';
-  return new VarveError(code, error.message || code, {
+  const hint = error.message.includes(NO_ITEM) ? FIELDS_HINT : '';
+  return new VarveError(code, (error.message || code) + hint, {
     field: error.field,
     retryAfterMs: toMillis(error.retryAfter),
     violation: error.violation,

@@ -99,6 +99,8 @@ class TypeScriptPageTest {
               owners: \\[\\{"name":"Ada"}]
               5 erased
               owners: \\[]
+              used by order-7
+              1 erased; 0 not covered
               committed at \\d+
               Opened in tenant-a
               """);
@@ -106,7 +108,7 @@ class TypeScriptPageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nodes", "projections", "shares"})
+  @ValueSource(strings = {"nodes", "projections", "shares", "indexes"})
   void whatTheExamplesLeaveOutWorksToo(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();
