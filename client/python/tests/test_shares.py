@@ -1,4 +1,6 @@
 import asyncio
+from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
@@ -103,3 +105,12 @@ def test_node_that_predates_shares_gives_a_clear_error(client, monkeypatch):
     for read in (lambda: client.check_share("p/", user="ada"), lambda: list(client.list_shares())):
         with pytest.raises(UnimplementedError, match="predates shares"):
             read()
+
+
+def test_traced_append_can_have_a_share_and_a_cancellation(client):
+    append_id = replace(client.new_append_id(), traceparent=f"00-{'1' * 32}-{'1' * 16}-01")
+    client.append(Timer.after(timedelta(hours=1), "t", NewEvent("s", "T")))
+
+    client.append([Share.read("p/", user="ada"), Timer.cancel("s", "t")], append_id=append_id)
+
+    assert list(client.list_timers()) == []

@@ -54,11 +54,11 @@ test('the conditions of a check fail after a withdrawal', async () => {
   assert.deepEqual([access, (await log.checkShare(ADA, EVENT.source)).access], ['read', 'none']);
 });
 
-test('a traced append can have a share, and a timer cannot', async () => {
+test('a traced append can have a share and a cancellation, and a timer cannot have a share', async () => {
   const traceparent = `00-${'1'.repeat(32)}-${'1'.repeat(16)}-01`;
   const share = Share.read(ADA, 'p/');
 
-  await client.append(share, { appendId: { ...(await client.newAppendId()), traceparent } });
+  await client.append([share, Timer.cancel('s', 't')], { appendId: { ...(await client.newAppendId()), traceparent } });
   await assert.rejects(client.append(Timer.after(1, 't', share)), { code: 'INVALID_ARGUMENT' });
 });
 

@@ -18,7 +18,7 @@ def inject_traceparent(append: pb.Append, traceparent: str) -> None:
     if is_large(append):
         return
     for event in append.events:
-        if not event.HasField("share"):
+        if not (event.HasField("share") or event.timer.cancel):
             add_member(event, "traceparent", traceparent)
 
 

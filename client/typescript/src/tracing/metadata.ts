@@ -9,7 +9,8 @@ export function injectTraceparent(events: NewEvent[], traceparent: string): void
   if (!/^00-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/.test(traceparent))
     throw invalid('appendId.traceparent', `must be 00-TRACE-SPAN-FLAGS in lowercase hex, but is "${traceparent}"`);
   if (isLarge(events)) return;
-  for (const event of events) if (!event.share) event.metadata = addMember(event.metadata, 'traceparent', traceparent);
+  for (const event of events)
+    if (!event.share && !event.timer?.cancel) event.metadata = addMember(event.metadata, 'traceparent', traceparent);
 }
 
 /** The unvalidated traceparent; empty if there is none. */
