@@ -1,7 +1,7 @@
 """Resolves an erasure's selection to positions. The log never stores the selection, which may be personal."""
 
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Literal
 
@@ -41,7 +41,7 @@ class ErasureReport:
     related_logs: Sequence[str]
     #: For a selection by field: at most this many events and timers are not covered, because an index of the filter
     #: cannot read their value.
-    unindexable: int = 0
+    unindexable: int = field(default=0, kw_only=True)
 
 
 async def erase(
@@ -299,5 +299,5 @@ class _Erasure:
             self._expired if total.covers_expired or self._expired == "none" else "not-covered",
             sorted(set(total.blocked_groups)),
             sorted(set(total.related_logs)),
-            self._unindexable,
+            unindexable=self._unindexable,
         )
