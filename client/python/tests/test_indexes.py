@@ -37,8 +37,8 @@ def test_index_builds_over_old_events_and_is_listed_until_dropped(client, settin
         async with AsyncClient(**settings) as log:
             return await log.indexes.ensure(index)
 
-    with pytest.raises(DeadlineExceededError, match="still building"):
-        client.indexes.ensure(index, timeout=1e-9)
+    with pytest.raises(DeadlineExceededError):
+        client.indexes.ensure(index, timeout=0.19)
     status = asyncio.run(ensure())
 
     assert (status.definition, status.state, status.indexed_events) == (index, "ready", 12_000)

@@ -25,7 +25,7 @@ test('an index builds over old events, and is listed until it is dropped', async
   const index: Index = { name: 'code', fields: [{ eventId: true, types: ['T'] }], ignoreCase: true };
   for (let n = 0; n < 3; n++) await client.append(Array.from({ length: 4_000 }, () => ({ ...event(0), id: 'A' })));
 
-  await assert.rejects(indexes.ensure(index, { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(indexes.ensure(index, { timeoutMs: 190 }), { code: 'DEADLINE_EXCEEDED' });
   const status = await indexes.ensure(index);
 
   assert.deepEqual([status.definition, status.state, status.indexedEvents], [index, 'ready', 12_000n]);

@@ -93,13 +93,13 @@ class AsyncIndexes:
     async def ensure(self, index: Index, *, timeout: float | None = None) -> IndexStatus:
         """Like `create`, but waits until it is ready. After the timeout it raises, and the build continues."""
         deadline = monotonic() + self._cluster.timeout(timeout)
-        status = await self.create(index)
+        status = await self.create(index, timeout=timeout)
         while status.state != "ready":
-            if monotonic() >= deadline:
+            if (left := deadline - monotonic() - _POLL_SECONDS) < _POLL_SECONDS:
                 progress = f"{status.remaining_positions} of {status.total_positions} positions remain"
                 raise DeadlineExceededError(f"the index '{index.name}' is still building: {progress}")
             await asyncio.sleep(_POLL_SECONDS)
-            current = {one.definition: one for one in await self.list() if one.state != "dropping"}
+            current = {one.definition: one for one in await self.list(timeout=left) if one.state != "dropping"}
             if status.definition not in current:
                 raise FailedPreconditionError(f"the index '{index.name}' was dropped while it was building")
             status = current[status.definition]

@@ -77,16 +77,16 @@ export class Indexes {
   async ensure(index: Index, options: CallOptions = {}): Promise<IndexStatus> {
     checkShape('options', options, SHAPES.logCall, { log: this.log });
     const deadline = clock.now() + this.route.home.timeout(options);
-    const call = { signal: options.signal };
-    let status = await this.create(index, call);
+    let status = await this.create(index, options);
     const { definition } = status;
     while (status.state !== 'ready') {
-      if (clock.now() >= deadline) {
+      const timeoutMs = Math.floor(deadline - clock.now()) - POLL_MS;
+      if (timeoutMs < POLL_MS) {
         const progress = `${status.remainingPositions} of ${status.totalPositions} positions remain`;
         throw new VarveError('DEADLINE_EXCEEDED', `the index '${definition.name}' is still building: ${progress}`);
       }
       await sleep(POLL_MS, this.route.home.signals(options));
-      const all = await this.list(call);
+      const all = await this.list({ signal: options.signal, timeoutMs });
       const current = all.find((one) => one.state !== 'dropping' && isDeepStrictEqual(one.definition, definition));
       if (!current)
         throw new VarveError('FAILED_PRECONDITION', `the index '${definition.name}' was dropped while it was building`);
