@@ -31,6 +31,9 @@ public final class IndexJob implements AutoCloseable {
   private final IndexAgenda agenda;
   private final Job job;
 
+  /** The Raft index after the last step. */
+  private long appliedIndex;
+
   /** Starts the job. */
   public IndexJob(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
     this.leader = leader;
@@ -68,8 +71,14 @@ public final class IndexJob implements AutoCloseable {
   /** Takes a step, and returns the pause before the next. */
   private Duration step(String log) {
     leader.requireCapacity();
+    long began = job.nanoTime();
     replicate(leader, ChangeIndexes.newBuilder().setLog(log));
-    return Duration.ZERO;
+    long before = appliedIndex;
+    appliedIndex = leader.defaultLog().appliedIndex();
+    // Appends wait for each step, so while there are any, they get three fifths of the time.
+    return appliedIndex - before > 1
+        ? Duration.ofNanos((job.nanoTime() - began) * 3 / 2)
+        : Duration.ZERO;
   }
 
   @Override
