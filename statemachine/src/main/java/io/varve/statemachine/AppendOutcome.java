@@ -160,6 +160,8 @@ public sealed interface AppendOutcome {
     TOO_MANY_TIMERS,
     /** A scope names a field index that is unknown or still building. */
     INDEX_NOT_READY,
+    /** Earlier appends of its entry had too many indexed values. A retry may succeed. */
+    OVERLOADED,
     /** The log is not founded yet. */
     NOT_FOUNDED
   }

@@ -137,7 +137,7 @@ public final class Errors {
       case OUT_OF_RANGE -> ErrorCode.ERROR_CODE_OUT_OF_RANGE;
       case SCOPE_TOO_WIDE -> ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE;
       case LOG_NOT_FOUND -> ErrorCode.ERROR_CODE_LOG_NOT_FOUND;
-      case LOG_MOVING -> ErrorCode.ERROR_CODE_OVERLOADED;
+      case LOG_MOVING, OVERLOADED -> ErrorCode.ERROR_CODE_OVERLOADED;
       case TOO_MANY_TIMERS, INDEX_NOT_READY -> ErrorCode.ERROR_CODE_FAILED_PRECONDITION;
       case NOT_FOUNDED -> ErrorCode.ERROR_CODE_UNAVAILABLE;
     };

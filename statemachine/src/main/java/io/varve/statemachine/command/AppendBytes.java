@@ -21,6 +21,10 @@ public final class AppendBytes {
     return new AppendBytes(bytes, 0, bytes.length);
   }
 
+  public int size() {
+    return to - from;
+  }
+
   /**
    * Parses the append into a message that does not share the array.
    *

@@ -83,7 +83,7 @@ final class AppendDecision {
     if (settings.isEmpty()) {
       return NOT_FOUNDED;
     }
-    if (plain.read(bytes) && plainLands(settings.get())) {
+    if (plain.read(bytes) && !log.fields().mayRefuse(bytes.size()) && plainLands(settings.get())) {
       return landPlain(recordedMicros);
     }
     Append append = bytes.parse();
@@ -150,8 +150,9 @@ final class AppendDecision {
     if (failed.isPresent()) {
       return failed.get();
     }
-    if (recorded.refused().isPresent()) {
-      return recorded.refused().get();
+    Optional<Refused> refused = recorded.refused().or(() -> log.fields().check(append));
+    if (refused.isPresent()) {
+      return refused.get();
     }
     if (append.getEventsCount() == 0) {
       return new Appended(0, 0, List.of(), recorded.micros(), false);

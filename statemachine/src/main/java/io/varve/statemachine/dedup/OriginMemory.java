@@ -16,6 +16,7 @@ import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.store.write.StagedOrigin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Deduplicates origin runs. Sequence numbers that have landed are compared and skipped, and the
@@ -74,8 +75,9 @@ public final class OriginMemory {
       // Report the recorded time of the run's newest remaining event, if any.
       return new Appended(0, 0, List.of(), recordedBefore, true, positions, uncompared);
     }
-    if (recorded.refused().isPresent()) {
-      return recorded.refused().get();
+    Optional<Refused> refused = recorded.refused().or(() -> log.fields().check(append));
+    if (refused.isPresent()) {
+      return refused.get();
     }
     Appended appended = land(append, encoded, recorded.micros(), known, run, positions);
     return new Appended(

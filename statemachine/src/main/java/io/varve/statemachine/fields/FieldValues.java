@@ -11,8 +11,8 @@ public final class FieldValues {
   public static final int MAX_BYTES = 512;
   public static final int MAX_VALUES = 128;
 
-  /** A longer exponent could take unbounded time or memory. */
-  private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?[0-9]{4}");
+  /** From 100 on, a few bytes would stand for a long value. */
+  private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?0*+[0-9]{3}");
 
   private final boolean ignoreCase;
   private final List<String> values = new ArrayList<>(1);

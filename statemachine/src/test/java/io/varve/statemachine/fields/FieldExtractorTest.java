@@ -88,7 +88,7 @@ class FieldExtractorTest {
     assertThat(extract("[1," + "[".repeat(256) + "]".repeat(257), "/0"))
         .containsExactly(UNINDEXABLE);
     assertThat(extract("\uFEFF\"" + "ä".repeat(256) + '"', "")).containsExactly("ä".repeat(256));
-    assertThat(extract("1e511", "")).containsExactly("1" + "0".repeat(511));
+    assertThat(extract("1e+099", "")).containsExactly("1" + "0".repeat(99));
     assertThat(extract(IntStream.range(0, 128).boxed().toList().toString(), ""))
         .hasSize(128)
         .contains("127");
@@ -101,7 +101,7 @@ class FieldExtractorTest {
             "{\"a\":".repeat(200_000),
             "9".repeat(1 << 20),
             "1." + "0".repeat(1 << 20),
-            "1e512",
+            "1e100",
             "1e2147483648",
             "1e-999999999",
             "\"x" + "ä".repeat(256) + '"')) {

@@ -44,7 +44,8 @@ public final class FireOperation {
   private boolean fire(StagedLog log, TimerSlot slot) {
     if (slot.dueMicros() > command.getDueMicros()
         || fired >= command.getMaxPerLog()
-        || bytes >= MAX_BYTES) {
+        || bytes >= MAX_BYTES
+        || log.fields().isEntryFull()) {
       return false;
     }
     StoredEvent record = log.event(slot.position());

@@ -1,6 +1,11 @@
 package io.varve.statemachine.store.write;
 
+import com.google.common.base.Utf8;
 import io.varve.proto.replicated.v1.StoredIndex;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.StoredEvent;
@@ -10,9 +15,22 @@ import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.column.IndexCounts;
 import io.varve.statemachine.store.column.IndexesColumn;
 import io.varve.statemachine.store.rocksdb.Batch;
+import java.util.Optional;
 
 /** The writer's view of one log's field indexes. Not thread-safe. */
 public final class StagedIndexes {
+  /**
+   * Apply holds an entry's labels in memory, and arrays in several indexes can make them far larger
+   * than the entry.
+   */
+  private static final long MAX_LABEL_BYTES = 8 << 20;
+
+  private static final int BYTES_PER_LABEL = 32;
+
+  /** No byte of JSON yields more label bytes in one index; "1e99," comes closest. */
+  private static final int MAX_EXPANSION = 32;
+
+  private final StagedStore store;
   private final IndexesColumn column;
   private final LabelTable labels;
   private final Batch batch;
@@ -20,10 +38,11 @@ public final class StagedIndexes {
   private FieldIndexes current;
   private boolean changed;
 
-  StagedIndexes(LogColumns log, LabelTable labels, Batch batch) {
+  StagedIndexes(LogColumns log, LabelTable labels, StagedStore store) {
+    this.store = store;
     this.column = log.indexes();
     this.labels = labels;
-    this.batch = batch;
+    this.batch = store.batch();
     this.current = log.fieldIndexes();
     this.counts = isEmpty() ? new IndexCounts() : column.counts(log.store().listReads());
   }
@@ -41,13 +60,62 @@ public final class StagedIndexes {
     return changed;
   }
 
+  /** Whether the current entry takes no further values. */
+  boolean isEntryFull() {
+    return store.labelBytes() > MAX_LABEL_BYTES;
+  }
+
+  /** Whether {@link #check} may refuse an append of this encoded size. */
+  public boolean mayRefuse(long bytes) {
+    return !isEmpty()
+        && (isEntryFull() || bytes * MAX_EXPANSION * current.all().size() > MAX_LABEL_BYTES);
+  }
+
+  /** Refuses an append that has too many values for any entry, or for the current one. */
+  public Optional<Refused> check(Append append) {
+    if (isEmpty() || !mayRefuse(append.getSerializedSize())) {
+      return Optional.empty();
+    }
+    if (isEntryFull()) {
+      return Optional.of(
+          new Refused(Refusal.OVERLOADED, "", "too many values are being indexed at once; retry"));
+    }
+    long bytes = 0;
+    for (NewEvent event : append.getEventsList()) {
+      for (FieldIndex index : current.all()) {
+        bytes += index.isDropped() || event.hasTimer() ? 0 : labelBytes(index.valuesOf(event));
+      }
+      if (bytes > MAX_LABEL_BYTES) {
+        return Optional.of(
+            new Refused(
+                Refusal.INVALID_ARGUMENT,
+                "append",
+                "append: its indexed values take over "
+                    + MAX_LABEL_BYTES
+                    + " bytes, counting "
+                    + BYTES_PER_LABEL
+                    + " more for each: append fewer events at a time"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static long labelBytes(FieldValues values) {
+    long bytes = 0;
+    for (String value : values.values()) {
+      bytes += BYTES_PER_LABEL + Utf8.encodedLength(value);
+    }
+    return bytes;
+  }
+
   /** Lists the event at the head. */
   void appended(StoredEvent event) {
     for (FieldIndex index : current.all()) {
       if (index.covers(event)) {
+        FieldValues values = count(index, event, 1);
+        store.addLabelBytes(labelBytes(values));
         index.forEachLabel(
-            count(index, event, 1),
-            label -> labels.add(LabelKind.FIELD, label, event.position(), batch));
+            values, label -> labels.add(LabelKind.FIELD, label, event.position(), batch));
       }
     }
   }

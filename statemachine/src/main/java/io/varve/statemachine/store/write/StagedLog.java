@@ -83,7 +83,7 @@ public final class StagedLog implements LogView {
     this.origins = new OriginTable(log);
     this.timers = new StagedTimers(this, log);
     this.shares = new StagedShares(staged, this, log);
-    this.fields = new StagedIndexes(log, labels, batch);
+    this.fields = new StagedIndexes(log, labels, staged);
     this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
   }

@@ -39,6 +39,7 @@ public final class StagedStore implements AutoCloseable {
   private final Set<StagedLog> used = new LinkedHashSet<>();
 
   private int formatLevel;
+  private long labelBytes;
 
   public StagedStore(LogStore store, StoreOptions options) {
     this.store = store;
@@ -169,6 +170,15 @@ public final class StagedStore implements AutoCloseable {
     return batch;
   }
 
+  /** The size of the current entry's values in all field indexes. */
+  long labelBytes() {
+    return labelBytes;
+  }
+
+  void addLabelBytes(long bytes) {
+    labelBytes += bytes;
+  }
+
   ListTails tails() {
     return tails;
   }
@@ -210,6 +220,7 @@ public final class StagedStore implements AutoCloseable {
     }
     tails.write(batch, formatLevel, log.head());
     batch.clear();
+    labelBytes = 0;
     log.written();
     used.forEach(StagedLog::written);
     used.clear();
