@@ -18,7 +18,6 @@ import io.varve.client.commands.EventType;
 import io.varve.client.commands.Key;
 import io.varve.client.commands.Rejection;
 import io.varve.client.indexes.Index;
-import io.varve.client.indexes.IndexStatus;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.ProcessCluster;
@@ -114,12 +113,10 @@ class CouponsUnderLeaderKillsTest {
       client.append(request.build()).orThrow();
     }
     Leader leader = cluster.awaitLeader(LIMIT);
-    client.indexes().create(INDEX);
-    leader.node().kill();
-    assertThat(client.indexes().list())
+    assertThat(client.indexes().create(INDEX).remainingPositions())
         .as("the build that the next leader takes over")
-        .map(IndexStatus::state)
-        .containsExactly(IndexStatus.State.BUILDING);
+        .isGreaterThan(15_000);
+    leader.node().kill();
     for (; coupon < COUPONS; coupon += EARLY) {
       client.append(earlyUse(coupon)).orThrow();
     }
