@@ -96,7 +96,8 @@ class RollingDeploymentTest extends ProjectionTestBase {
     assertThat(older.metrics().retried()).isZero();
     assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
 
-    try (var unused = start(shared(Renewed.class, Retried.class).build())) {
+    var newer = start(shared(Renewed.class, Retried.class).build());
+    try (newer) {
       older.await(next, TIMEOUT);
     }
     long afterRollback = write("a", "Renewed");

@@ -1,5 +1,6 @@
 package io.varve.node.indexes;
 
+import com.google.protobuf.TextFormat;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.replicated.v1.ChangeIndexes;
@@ -62,12 +63,16 @@ public final class IndexCalls {
                     new ErrorException(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
                         "conflict with a concurrent change; retry"));
-    if (!status.getDefinition().equals(wanted)) {
+    if (!IndexRequests.areEquivalent(status.getDefinition(), wanted)) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           "the index \""
               + wanted.getName()
-              + "\" has another definition, and an index never changes: use a new name, or drop it first");
+              + "\" has another definition, and an index never changes: use a new name, or drop it first. It is "
+              + TextFormat.printer()
+                  .emittingSingleLine(true)
+                  .printToString(status.getDefinition())
+                  .strip());
     }
     return CreateIndexResponse.newBuilder().setCreated(missing).setStatus(status).build();
   }

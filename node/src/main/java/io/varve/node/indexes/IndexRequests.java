@@ -12,7 +12,10 @@ import io.varve.proto.v1.MatchFieldsRequest;
 import io.varve.statemachine.validation.FieldStructure;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates the requests of the index service. Each check throws an {@link ErrorException}. */
 public final class IndexRequests {
@@ -56,5 +59,21 @@ public final class IndexRequests {
                     IndexField::toByteString, ByteString.unsignedLexicographicalComparator()))
             .toList();
     return definition.toBuilder().setUnknownFields(none).clearFields().addAllFields(fields).build();
+  }
+
+  /** Whether two normalized definitions differ at most in how they group types into fields. */
+  static boolean areEquivalent(IndexDefinition one, IndexDefinition other) {
+    return one.getIgnoreCase() == other.getIgnoreCase() && perType(one).equals(perType(other));
+  }
+
+  private static Set<IndexField> perType(IndexDefinition definition) {
+    return definition.getFieldsList().stream()
+        .flatMap(
+            field ->
+                field.getTypesCount() == 0
+                    ? Stream.of(field)
+                    : field.getTypesList().stream()
+                        .map(type -> field.toBuilder().clearTypes().addTypes(type).build()))
+        .collect(Collectors.toSet());
   }
 }

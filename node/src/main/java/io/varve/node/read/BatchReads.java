@@ -105,7 +105,10 @@ final class BatchReads {
     try (CursorSlot cursor = new CursorSlot()) {
       ReadResponse page = pages.next(cursor).orElseThrow();
       // A filter's gap marker covers later gaps too, which a second call would report again.
-      boolean resumable = !(read.getEvents().hasFilter() && pages.sentGapMarker());
+      // Nor would a second call notice that an index was replaced.
+      boolean resumable =
+          !(read.getEvents().hasFilter() && pages.sentGapMarker())
+              && !read.getEvents().getFilter().hasWithFields();
       if (pages.isExhausted() || (read.getFirstPage() && resumable)) {
         answer.setEvents(page).setMore(!pages.isExhausted());
       }

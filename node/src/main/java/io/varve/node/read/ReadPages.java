@@ -1,10 +1,14 @@
 package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Events;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.ReadResponse;
+import io.varve.sources.FieldFilters;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -112,6 +116,19 @@ final class ReadPages {
     if (!hit) {
       EventCursor cursor = slot.hold(rest.open(reader));
       head = begun ? head : cursor.head();
+    }
+    if (begun && FieldFilters.hasFields(range.selection().items())) {
+      requireSameIndexes();
+    }
+  }
+
+  private void requireSameIndexes() {
+    for (FieldIndex index : reader.indexes().ready(range.selection().items())) {
+      if (index.stored().getPredecessorDroppedAt() > head) {
+        throw new ErrorException(
+            ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+            "the index \"" + index.definition().getName() + "\" was replaced during this read");
+      }
     }
   }
 

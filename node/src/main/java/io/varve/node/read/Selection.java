@@ -30,6 +30,11 @@ public sealed interface Selection {
     return Optional.empty();
   }
 
+  /** The filter items that its cursor walks; possibly none. */
+  default Filter items() {
+    return asFilter().orElse(Filter.getDefaultInstance());
+  }
+
   /** Every event. Without {@code allGaps}, expired system records and leases are not reported. */
   record WholeLog(boolean allGaps) implements Selection {
     @Override
@@ -104,14 +109,23 @@ public sealed interface Selection {
     public boolean leavesOut(StoredEvent event) {
       return types.contains(event.type()) && !event.isMissing();
     }
+
+    @Override
+    public Filter items() {
+      return of.items();
+    }
   }
 
   /** The events of the sources with given prefixes, optionally only a filter's matches. */
   record Under(List<String> prefixes, Optional<Matching> matching) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
-      Filter filter = matching.map(Matching::filter).orElse(Filter.getDefaultInstance());
-      return reader.under(prefixes, filter, fromPosition, direction);
+      return reader.under(prefixes, items(), fromPosition, direction);
+    }
+
+    @Override
+    public Filter items() {
+      return matching.map(Matching::filter).orElse(Filter.getDefaultInstance());
     }
 
     @Override

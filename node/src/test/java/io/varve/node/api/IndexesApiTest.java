@@ -21,6 +21,7 @@ import io.varve.proto.v1.DropIndexRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.IndexDefinition;
 import io.varve.proto.v1.IndexServiceGrpc;
 import io.varve.proto.v1.IndexState;
 import io.varve.proto.v1.IndexStatus;
@@ -114,6 +115,18 @@ class IndexesApiTest {
     assertThat(check("8", 0).hasAppended()).isTrue();
     drop();
     assertRefused(() -> read("7"), "no index");
+  }
+
+  @Test
+  void theGroupingOfTypesDoesNotMatter() {
+    CreateIndexRequest.Builder request = CreateIndexRequest.newBuilder().setLog(LOG);
+    IndexDefinition.Builder index = request.getDefinitionBuilder().setName("c");
+    index.addFieldsBuilder().setData("/a").addTypes("B").addTypes("A");
+    assertThat(indexes.createIndex(request.build()).getCreated()).isTrue();
+    index.clearFields().addFieldsBuilder().setData("/a").addTypes("A");
+    assertRefused(() -> indexes.createIndex(request.build()), "types: \"B\"");
+    index.addFieldsBuilder().setData("/a").addTypes("B");
+    assertThat(indexes.createIndex(request.build()).getCreated()).isFalse();
   }
 
   @Test

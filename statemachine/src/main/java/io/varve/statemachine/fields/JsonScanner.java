@@ -14,6 +14,11 @@ import java.util.stream.Stream;
 final class JsonScanner {
   private static final int MAX_DEPTH = 256;
   private static final int END = -1;
+  private static final int ABSENT = -1;
+
+  /** The pointer names a member of an array. Its elements may have that member. */
+  private static final int IN_ELEMENTS = -2;
+
   private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
   private static final String ESCAPES = "\"\\/bfnrt";
   private static final String ESCAPED = "\"\\/\b\f\n\r\t";
@@ -23,7 +28,7 @@ final class JsonScanner {
   private int at;
 
   /** The offset of the pointer's value; negative if there is none. */
-  private int found = -1;
+  private int found = ABSENT;
 
   /** Whether the last string had an escape sequence. */
   private boolean escaped;
@@ -48,7 +53,10 @@ final class JsonScanner {
       return;
     }
     JsonScanner scanner = new JsonScanner(json, pointer);
-    if (!scanner.value(0, true) || scanner.skipSpace() != END || !json.isValidUtf8()) {
+    if (!scanner.value(0, true)
+        || scanner.skipSpace() != END
+        || !json.isValidUtf8()
+        || scanner.found == IN_ELEMENTS) {
       values.markUnindexable();
     } else if (scanner.found >= 0) {
       scanner.addFound(values);
@@ -83,7 +91,7 @@ final class JsonScanner {
     int first = skipSpace();
     if (onPath) {
       // Of duplicate members the last one counts, even if it lacks the rest of the path.
-      found = depth == pointer.size() ? at : -1;
+      found = depth == pointer.size() ? at : ABSENT;
     }
     boolean descends = onPath && depth < pointer.size();
     return switch (first) {
@@ -128,6 +136,9 @@ final class JsonScanner {
       return true;
     }
     String wanted = descends ? new String(pointer.get(depth), StandardCharsets.UTF_8) : "";
+    if (descends && (wanted.isEmpty() || !wanted.chars().allMatch(c -> c >= '0' && c <= '9'))) {
+      found = IN_ELEMENTS;
+    }
     int index = 0;
     do {
       if (!value(depth + 1, descends && wanted.equals(Integer.toString(index++)))) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.IndexDefinition;
 import io.varve.proto.v1.IndexField;
+import io.varve.statemachine.model.ModelValues;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -148,7 +149,7 @@ class FieldExtractorTest {
     }
     JsonNode found;
     try {
-      found = JACKSON.readValue(json, JsonNode.class).at(pointer);
+      found = ModelValues.at(JACKSON.readValue(json, JsonNode.class), pointer);
     } catch (JsonProcessingException | NumberFormatException e) {
       return Set.of(UNINDEXABLE);
     }

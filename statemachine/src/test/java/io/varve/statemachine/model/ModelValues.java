@@ -1,5 +1,6 @@
 package io.varve.statemachine.model;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 
 /** An event's values in an index, extracted with Jackson. */
-record ModelValues(Set<String> values, boolean unindexable) {
+public record ModelValues(Set<String> values, boolean unindexable) {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -52,14 +53,30 @@ record ModelValues(Set<String> values, boolean unindexable) {
   private static JsonNode find(IndexField field, StoredEvent event) {
     try {
       return switch (field.getPlaceCase()) {
-        case DATA -> JSON.readTree(event.data().toStringUtf8()).at(field.getData());
-        case METADATA -> JSON.readTree(event.metadata().toStringUtf8()).at(field.getMetadata());
+        case DATA -> at(JSON.readTree(event.data().toStringUtf8()), field.getData());
+        case METADATA -> at(JSON.readTree(event.metadata().toStringUtf8()), field.getMetadata());
         default -> TextNode.valueOf(event.id());
       };
     } catch (JsonProcessingException notJson) {
       // Objects are unindexable too.
       return JSON.createObjectNode();
     }
+  }
+
+  /**
+   * Like {@link JsonNode#at}, but a name that meets an array's elements yields something
+   * unindexable.
+   */
+  public static JsonNode at(JsonNode json, String pointer) {
+    for (JsonPointer to = JsonPointer.compile(pointer); !to.matches(); to = to.head()) {
+      JsonNode parent = json.at(to.head());
+      if (parent.isArray()
+          && !parent.isEmpty()
+          && !to.last().getMatchingProperty().matches("[0-9]+")) {
+        return JSON.createObjectNode();
+      }
+    }
+    return json.at(pointer);
   }
 
   private static String fold(IndexDefinition index, String value) {

@@ -17,6 +17,7 @@ import io.varve.client.commands.Rejection;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.indexes.Index;
 import io.varve.client.indexes.IndexStatus;
+import io.varve.client.serialization.EventTypes;
 import io.varve.testing.SnippetPage;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.Specification;
@@ -40,11 +41,16 @@ class IndexesDocTest {
   record OrderPlaced(EventSourceId order, String coupon) {}
 
   // snippet: command
-  static final Index COUPON = Index.data("coupon", "/coupon", "OrderPlaced").ignoringCase();
+  static final Index COUPON =
+      EventTypes.of(OrderPlaced.class)
+          .withFormerNames(Index.data("coupon", "/coupon", "OrderPlaced").ignoringCase());
 
   @Command
   record PlaceOrder(EventSourceId order, String code) {
     Object handle(Decision decision) {
+      if (code == null || !code.matches("\\w{1,40}")) {
+        return Rejection.because("that is no coupon code");
+      }
       boolean used = !decision.events(Filter.field("coupon", code)).isEmpty();
       return used ? Rejection.because("the coupon is used") : new OrderPlaced(order, code);
     }
@@ -95,7 +101,11 @@ class IndexesDocTest {
             Duration.ofMinutes(5),
             Index.eventId("id"),
             Index.metadata("correlationId", "/correlationId"));
-    ReadOptions consequences = ReadOptions.matching(Filter.field("correlationId", "request-7"));
+    ReadOptions consequences =
+        ReadOptions.builder()
+            .filter(Filter.field("correlationId", "request-7"))
+            .tellMissing()
+            .build();
     // end
     try (varve) {
       varve.append(NewEvent.builder("order-1", "OrderPlaced").id("request-7").build());

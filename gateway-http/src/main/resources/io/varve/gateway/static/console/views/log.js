@@ -125,7 +125,8 @@ export function pagedEvents({ api, live, signal, go, fail, filter, order, before
     if (!events.length) {
       replace(results, more ? `Nothing matched so far, up to position ${digits(next)}.` : hidden ? 'Only system events are there, and they are hidden.' : filter ? 'No event matches.' : before !== null || after !== null ? 'There is nothing there.' : 'The log is empty.');
     } else {
-      replace(results, `${events.length} ${events.length === 1 ? 'event' : 'events'}, positions ${digits(first.position)} to ${digits(last.position)}; the head is ${digits(head)}.`);
+      const stored = events.filter((event) => event.type !== '_varve/Missing').length;
+      replace(results, `${stored} ${stored === 1 ? 'event' : 'events'}${stored < events.length ? ' besides expired ones' : ''}, positions ${digits(first.position)} to ${digits(last.position)}; the head is ${digits(head)}.`);
     }
     replace(list, events.length ? eventList(events, { showSource }) : h('div', { class: 'empty card' }, h('p', {}, filter ? 'Widen the filter, or wait: it applies to what comes, too.' : 'Events show up here once something was appended.'),
       h('p', {}, h('a', { class: 'button', href: '#/append' }, 'Append one'))));
