@@ -5,11 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Validates a JSON text (RFC 8259) and finds the value at a pointer, in one pass. A library would
- * not do: what it accepts may change between versions, and replicas must agree forever.
+ * Validates a JSON text (RFC 8259) and finds the values at several pointers, in one pass. A library
+ * would not do: what it accepts may change between versions, and replicas must agree forever.
  */
 final class JsonScanner {
   private static final int MAX_DEPTH = 256;
@@ -20,23 +21,34 @@ final class JsonScanner {
   private static final int IN_ELEMENTS = -2;
 
   private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
+  private static final Pattern DIGITS = Pattern.compile("[0-9]+");
   private static final String ESCAPES = "\"\\/bfnrt";
   private static final String ESCAPED = "\"\\/\b\f\n\r\t";
 
   private final byte[] text;
-  private final List<byte[]> pointer;
+  private final List<List<byte[]>> pointers;
+  private final boolean wellFormed;
   private int at;
 
-  /** The offset of the pointer's value; negative if there is none. */
-  private int found = ABSENT;
+  /** The offset of each pointer's value; negative if there is none. */
+  private final int[] found;
 
   /** Whether the last string had an escape sequence. */
   private boolean escaped;
 
-  private JsonScanner(ByteString json, List<byte[]> pointer) {
+  /**
+   * Scans any bytes.
+   *
+   * @param wanted a bit for each pointer to follow
+   */
+  JsonScanner(ByteString json, List<List<byte[]>> pointers, int wanted) {
     this.text = json.toByteArray();
-    this.pointer = pointer;
-    this.at = text[0] < 0 && json.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.size() : 0;
+    this.pointers = pointers;
+    this.found = new int[pointers.size()];
+    Arrays.fill(found, ABSENT);
+    this.at = peek() == 0xEF && json.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.size() : 0;
+    this.wellFormed =
+        json.isEmpty() || (value(0, wanted) && skipSpace() == END && json.isValidUtf8());
   }
 
   /** Splits a valid JSON pointer into its reference tokens, in UTF-8. */
@@ -47,24 +59,17 @@ final class JsonScanner {
         .toList();
   }
 
-  /** Adds the values at a pointer. Accepts any bytes. */
-  static void extract(ByteString json, List<byte[]> pointer, FieldValues values) {
-    if (json.isEmpty()) {
-      return;
-    }
-    JsonScanner scanner = new JsonScanner(json, pointer);
-    if (!scanner.value(0, true)
-        || scanner.skipSpace() != END
-        || !json.isValidUtf8()
-        || scanner.found == IN_ELEMENTS) {
+  /** Adds the values at a wanted pointer. */
+  void extract(int pointer, FieldValues values) {
+    if (!wellFormed || found[pointer] == IN_ELEMENTS) {
       values.markUnindexable();
-    } else if (scanner.found >= 0) {
-      scanner.addFound(values);
+    } else if (found[pointer] != ABSENT) {
+      at = found[pointer];
+      addValues(values);
     }
   }
 
-  private void addFound(FieldValues values) {
-    at = found;
+  private void addValues(FieldValues values) {
     if (!token('[')) {
       addScalar(values);
     } else if (!token(']')) {
@@ -77,7 +82,7 @@ final class JsonScanner {
   private void addScalar(FieldValues values) {
     int first = skipSpace();
     int start = at;
-    value(0, false);
+    value(0, 0);
     switch (first) {
       case 'n' -> {}
       case '{', '[', 't', 'f' -> values.markUnindexable();
@@ -86,14 +91,21 @@ final class JsonScanner {
     }
   }
 
-  /** Skips a value. Like the methods below, returns whether it is well-formed. */
-  private boolean value(int depth, boolean onPath) {
+  /**
+   * Skips a value. Like the methods below, returns whether it is well-formed.
+   *
+   * @param onPath a bit for each pointer that leads here
+   */
+  private boolean value(int depth, int onPath) {
     int first = skipSpace();
-    if (onPath) {
+    int descends = 0;
+    for (int rest = onPath; rest != 0; rest &= rest - 1) {
+      int i = Integer.numberOfTrailingZeros(rest);
+      boolean ends = depth == pointers.get(i).size();
       // Of duplicate members the last one counts, even if it lacks the rest of the path.
-      found = depth == pointer.size() ? at : ABSENT;
+      found[i] = ends ? at : ABSENT;
+      descends |= ends ? 0 : 1 << i;
     }
-    boolean descends = onPath && depth < pointer.size();
     return switch (first) {
       case '{' -> depth < MAX_DEPTH && object(depth, descends);
       case '[' -> depth < MAX_DEPTH && array(depth, descends);
@@ -105,7 +117,7 @@ final class JsonScanner {
     };
   }
 
-  private boolean object(int depth, boolean descends) {
+  private boolean object(int depth, int descends) {
     at++;
     if (token('}')) {
       return true;
@@ -116,7 +128,7 @@ final class JsonScanner {
       if (!string()) {
         return false;
       }
-      boolean onPath = descends && isName(start + 1, at - 1, pointer.get(depth));
+      int onPath = descends == 0 ? 0 : named(descends, depth, start + 1, at - 1);
       if (!token(':') || !value(depth + 1, onPath)) {
         return false;
       }
@@ -124,24 +136,50 @@ final class JsonScanner {
     return token('}');
   }
 
-  private boolean isName(int from, int to, byte[] name) {
-    return escaped
-        ? decode(from, to).equals(new String(name, StandardCharsets.UTF_8))
-        : Arrays.equals(text, from, to, name, 0, name.length);
+  /** Selects the pointers whose token at a depth is the last string. */
+  private int named(int candidates, int depth, int from, int to) {
+    if (!escaped) {
+      return withToken(candidates, depth, text, from, to);
+    }
+    String name = decode(from, to);
+    // Encoding would turn an unpaired surrogate into a question mark.
+    return FieldValues.isValue(name) ? withToken(candidates, depth, name) : 0;
   }
 
-  private boolean array(int depth, boolean descends) {
+  private int withToken(int candidates, int depth, String token) {
+    byte[] bytes = token.getBytes(StandardCharsets.UTF_8);
+    return withToken(candidates, depth, bytes, 0, bytes.length);
+  }
+
+  private int withToken(int candidates, int depth, byte[] bytes, int from, int to) {
+    int matching = 0;
+    for (int rest = candidates; rest != 0; rest &= rest - 1) {
+      int i = Integer.numberOfTrailingZeros(rest);
+      byte[] token = pointers.get(i).get(depth);
+      matching |= Arrays.equals(bytes, from, to, token, 0, token.length) ? 1 << i : 0;
+    }
+    return matching;
+  }
+
+  private boolean array(int depth, int descends) {
     at++;
     if (token(']')) {
       return true;
     }
-    String wanted = descends ? new String(pointer.get(depth), StandardCharsets.UTF_8) : "";
-    if (descends && (wanted.isEmpty() || !wanted.chars().allMatch(c -> c >= '0' && c <= '9'))) {
-      found = IN_ELEMENTS;
+    int numbered = descends;
+    for (int rest = descends; rest != 0; rest &= rest - 1) {
+      int i = Integer.numberOfTrailingZeros(rest);
+      if (!DIGITS
+          .matcher(new String(pointers.get(i).get(depth), StandardCharsets.UTF_8))
+          .matches()) {
+        found[i] = IN_ELEMENTS;
+        numbered &= ~(1 << i);
+      }
     }
     int index = 0;
     do {
-      if (!value(depth + 1, descends && wanted.equals(Integer.toString(index++)))) {
+      int onPath = numbered == 0 ? 0 : withToken(numbered, depth, Integer.toString(index++));
+      if (!value(depth + 1, onPath)) {
         return false;
       }
     } while (token(','));

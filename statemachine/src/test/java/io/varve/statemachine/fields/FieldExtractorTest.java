@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.IndexDefinition;
-import io.varve.proto.v1.IndexField;
 import io.varve.statemachine.model.ModelValues;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -60,6 +60,10 @@ class FieldExtractorTest {
       String pointer = pick(POINTERS);
       Set<String> expected = byJackson(json, pointer);
       assertThat(extract(json, pointer)).as("%s in %s", pointer, json).isEqualTo(expected);
+      String other = pick(POINTERS);
+      assertThat(extract(ByteString.copyFromUtf8(json), pointer, other))
+          .as("%s and %s in %s", pointer, other, json)
+          .isEqualTo(Sets.union(expected, byJackson(json, other)));
       withValues += Set.of(UNINDEXABLE).containsAll(expected) ? 0 : 1;
     }
     assertThat(withValues).isGreaterThan(1_000);
@@ -129,13 +133,13 @@ class FieldExtractorTest {
     return extract(ByteString.copyFromUtf8(json), pointer);
   }
 
-  private static Set<String> extract(ByteString data, String pointer) {
+  private static Set<String> extract(ByteString data, String... pointers) {
+    IndexDefinition.Builder definition = IndexDefinition.newBuilder();
+    for (String pointer : pointers) {
+      definition.addFieldsBuilder().setData(pointer);
+    }
     FieldValues values =
-        new FieldExtractor(
-                IndexDefinition.newBuilder()
-                    .addFields(IndexField.newBuilder().setData(pointer))
-                    .build())
-            .extract("T", "", data, ByteString.EMPTY);
+        new FieldExtractor(definition.build()).extract("T", "", data, ByteString.EMPTY);
     Set<String> found = new HashSet<>(values.values());
     if (values.isUnindexable()) {
       found.add(UNINDEXABLE);
