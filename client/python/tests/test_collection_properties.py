@@ -6,6 +6,7 @@ import random
 import re
 import weakref
 from collections import deque
+from uuid import UUID
 
 import pytest
 from print_api import members
@@ -127,6 +128,7 @@ def test_fields_are_rejected_unless_each_is_a_string_or_an_integer():
             Filter(source="a", fields=fields)
 
     assert {Filter(fields={"a": 0, "b": -(2**70)})} == {Filter(fields={"b": "-1180591620717411303424", "a": "0"})}
+    assert Filter(fields={"a": UUID(int=1)}) == Filter(fields={"a": str(UUID(int=1))})
 
 
 def test_erasure_rejects_fields_that_restrict_nothing(client):

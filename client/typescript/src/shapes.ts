@@ -162,6 +162,7 @@ export const SHAPES = {
     unique: 'an index enforces nothing: use a decision or a condition',
     ...OF_LOG,
   }),
+  indexCall: call('', { ...OF_LOG, 'name fields': 'pass one index per call' }),
   indexField: shape('data metadata eventId types', { eventTypes: 'use types', ignoreCase: 'set it next to fields' }),
   rule: shape('prefix maxAgeMs maxCount newestPerKey', {
     'source sourcePrefix': 'use prefix',

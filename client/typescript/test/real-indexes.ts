@@ -26,6 +26,7 @@ test('an index builds over old events, and is listed until it is dropped', async
   for (let n = 0; n < 3; n++) await client.append(Array.from({ length: 4_000 }, () => ({ ...event(0), id: 'A' })));
 
   await assert.rejects(indexes.ensure(index, { timeoutMs: 190 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(indexes.ensure(index, index as object), /one index per call/);
   const status = await indexes.ensure(index);
 
   assert.deepEqual([status.definition, status.state, status.indexedEvents], [index, 'ready', 12_000n]);

@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from functools import partial
 from typing import Any
+from uuid import UUID
 
 from ._collections import collection, filter_tags_or_prefixes, texts
 from ._errors import invalid
@@ -35,7 +36,7 @@ class Filter:
     stream_id: str | None = None
     #: The event has all of these values, 1 to 16, by the names of field indexes; 7 equals "7". Not for subscriptions,
     #: groups, projections and `matches`.
-    fields: Mapping[str, str | int] | None = field(default=None, hash=False)
+    fields: Mapping[str, str | int | UUID] | None = field(default=None, hash=False)
     #: Instead of the fields above: 1 to 16 alternatives, which set only those fields.
     any_of: Sequence["Filter"] | None = None
     #: The event's type is none of these, 1 to 64. Not for conditions and decisions.
@@ -98,9 +99,11 @@ def _field_values(given: object) -> dict[str, str]:
     values = {}
     for name, value in given.items():
         path = "filter.fields." + text("filter.fields", name)
-        if isinstance(value, bool) or not isinstance(value, str | int):
-            raise invalid(path, f"must be a str or an int, but is {type(value).__name__}")
-        values[name] = non_empty(path, value) if isinstance(value, str) else str(int(value))
+        if isinstance(value, bool) or not isinstance(value, str | int | UUID):
+            raise invalid(path, f"must be a str, an int or a UUID, but is {type(value).__name__}")
+        values[name] = (
+            non_empty(path, value) if isinstance(value, str) else str(int(value) if isinstance(value, int) else value)
+        )
     return values
 
 

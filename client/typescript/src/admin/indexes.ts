@@ -68,14 +68,14 @@ export class Indexes {
 
   /** Creates an index unless it exists. It builds in the background. A different definition is `FAILED_PRECONDITION`. */
   async create(index: Index, options: CallOptions = {}): Promise<IndexStatus> {
-    checkShape('options', options, SHAPES.logCall, { log: this.log });
+    checkShape('options', options, SHAPES.indexCall, { log: this.log });
     const request = { log: this.log, definition: toDefinition(index) };
     return fromStatus((await callVia(this.route, Service.createIndex, request, options)).status);
   }
 
   /** Like `create`, but then waits up to `timeoutMs` until it is ready. After `DEADLINE_EXCEEDED` the build continues. */
   async ensure(index: Index, options: CallOptions = {}): Promise<IndexStatus> {
-    checkShape('options', options, SHAPES.logCall, { log: this.log });
+    checkShape('options', options, SHAPES.indexCall, { log: this.log });
     const deadline = clock.now() + this.route.home.timeout(options);
     let status = await this.create(index, options);
     const { definition } = status;
