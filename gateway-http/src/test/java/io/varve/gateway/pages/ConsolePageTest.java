@@ -10,6 +10,7 @@ import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
+import io.varve.client.Origin;
 import io.varve.client.Rule;
 import io.varve.client.SchemaMode;
 import io.varve.client.Share;
@@ -529,6 +530,20 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
       page.click(".cause a", "Placed of chain");
       page.awaitTitle("Event " + placed);
       page.awaitText(".correlated", "Mailed");
+
+      append(NewEvent.builder("chain", "Paid").id("order@2").build());
+      long shipped = append(causedBy("Shipped", "order@2"));
+      page.open("/event/" + shipped, "Event " + shipped).awaitText(".cause", "Paid of chain");
+      long imported =
+          client
+              .append(
+                  AppendRequest.builder()
+                      .event(causedBy("Mailed", "default@1"))
+                      .origin(new Origin("varve-import", "file", 1, List.of()))
+                      .build())
+              .orThrow()
+              .lastPosition();
+      page.open("/event/" + imported, "Event " + imported).awaitText(".cause", "imported");
     } finally {
       client.indexes().drop("ids");
       client.indexes().drop("chains");

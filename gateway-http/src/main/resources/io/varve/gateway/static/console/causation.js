@@ -6,7 +6,7 @@ import { createCommand, fieldFilter } from './indexes.js';
 
 /**
  * @typedef {import('./indexes.js').Index} Index
- * @typedef {{position: number, source: string, type: string, id?: string, metadata?: Record<string, unknown> | null}} LogEvent
+ * @typedef {{position: number, source: string, type: string, id?: string, clientId?: string, metadata?: Record<string, unknown> | null}} LogEvent
  * @typedef {{api: import('./api.js').Api, signal: AbortSignal}} Context
  * @typedef {Context & {event: LogEvent, log: string, indexes: Promise<Index[]>}} Lookup
  */
@@ -19,6 +19,9 @@ const idOf = (value) => (typeof value === 'string' || Number.isSafeInteger(value
 
 /** @param {LogEvent} event */
 const isStored = (event) => event.type !== '_varve/Missing';
+
+/** @param {LogEvent} event */
+const isImported = (event) => event.clientId === 'varve-import';
 
 /** @param {unknown[]} words */
 const note = (...words) => h('p', { class: 'fine' }, words);
@@ -54,16 +57,16 @@ function search({ api, signal }, index, value, range) {
  * @param {string} id an event id, or LOG@POSITION
  */
 async function eventNamed(lookup, id) {
-  const [, log, position] = LOG_AND_POSITION.exec(id) ?? [];
-  if (log) return h('a', { href: `${log === lookup.log ? '' : `?log=${log}`}#/event/${position}` }, `event ${position} of the log ${log}`);
   const index = await indexOf(lookup, (field) => field.id);
-  if (!index) return [label(id), note('To find events by their id, create an index:'), createCommand('id --id', lookup.log)];
-  // Ids need not be unique, and a cause precedes its effect.
-  const { events } = await search(lookup, index, id, { order: 'desc', before: lookup.event.position });
-  const found = events.find(isStored);
-  return found
-    ? h('a', { href: `#/event/${found.position}` }, label(found.type), ' of ', label(found.source), `, at position ${found.position}`)
-    : [label(id), note('No earlier event of this log has that id. It may be in another log, erased or expired.')];
+  const [, log, position] = LOG_AND_POSITION.exec(id) ?? [];
+  // An id may look like a position. Ids need not be unique, and a cause precedes its effect.
+  const found = index && (index.state === 'ready' || !log) && (await search(lookup, index, id, { order: 'desc', before: lookup.event.position })).events.find(isStored);
+  if (found) return h('a', { href: `#/event/${found.position}` }, label(found.type), ' of ', label(found.source), `, at position ${found.position}`);
+  if (log && isImported(lookup.event)) return [label(id), note('That position is from before this event was imported.')];
+  if (log) return h('a', { href: `${log === lookup.log ? '' : `?log=${log}`}#/event/${position}` }, `event ${position} of the log ${log}`);
+  return index
+    ? [label(id), note('No earlier event of this log has that id. It may be in another log, erased or expired.')]
+    : [label(id), note('To find events by their id, create an index:'), createCommand('id --id', lookup.log)];
 }
 
 /** @param {Lookup} lookup */
@@ -91,6 +94,8 @@ async function correlatedEvents(lookup, id, explain) {
 async function correlation(lookup) {
   const { event, log } = lookup;
   const carried = idOf(event.metadata?.correlationId);
+  // An import changes positions, so this one may name another event's chain.
+  if (!carried && !event.id && isImported(event)) return null;
   // The first event of a chain carries no correlation id: it is named by it. Most events start no chain, and show nothing.
   const id = carried || event.id || `${log}@${event.position}`;
   const list = await correlatedEvents(lookup, id, carried !== '').catch((error) => carried && failure(error));
