@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import io.varve.client.indexes.Indexes;
 import io.varve.client.internal.DefaultVarveClient;
 import io.varve.client.internal.transport.ClientSettings;
 import java.time.Duration;

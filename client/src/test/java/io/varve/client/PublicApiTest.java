@@ -35,7 +35,6 @@ class PublicApiTest {
           "io.varve.client",
           "io.varve.client.aggregates",
           "io.varve.client.commands",
-          "io.varve.client.indexes",
           "io.varve.client.json",
           "io.varve.client.localfirst",
           "io.varve.client.projections",

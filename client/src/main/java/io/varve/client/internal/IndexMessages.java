@@ -1,10 +1,10 @@
 package io.varve.client.internal;
 
+import io.varve.client.Index;
+import io.varve.client.Index.Field;
+import io.varve.client.Index.Place;
+import io.varve.client.IndexStatus;
 import io.varve.client.UnimplementedException;
-import io.varve.client.indexes.Index;
-import io.varve.client.indexes.Index.Field;
-import io.varve.client.indexes.Index.Place;
-import io.varve.client.indexes.IndexStatus;
 import io.varve.proto.v1.IndexDefinition;
 import io.varve.proto.v1.IndexField;
 

@@ -1,8 +1,8 @@
 package io.varve.client.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.varve.client.indexes.Index;
-import io.varve.client.indexes.IndexStatus;
+import io.varve.client.Index;
+import io.varve.client.IndexStatus;
 import java.io.IOException;
 import java.util.Locale;
 

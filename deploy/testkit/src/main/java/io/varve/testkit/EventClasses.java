@@ -1,12 +1,12 @@
 package io.varve.testkit;
 
+import io.varve.client.Index;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventType;
-import io.varve.client.indexes.Index;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;

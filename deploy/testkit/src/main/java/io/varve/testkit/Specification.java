@@ -1,6 +1,7 @@
 package io.varve.testkit;
 
 import io.varve.client.AppendRequest;
+import io.varve.client.Index;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.VarveClient;
@@ -8,7 +9,6 @@ import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventForEventSourceId;
-import io.varve.client.indexes.Index;
 import io.varve.client.serialization.EventCodec;
 import java.time.Duration;
 import java.util.ArrayList;

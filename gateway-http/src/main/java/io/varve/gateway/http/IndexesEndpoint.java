@@ -1,7 +1,7 @@
 package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.varve.client.indexes.IndexStatus;
+import io.varve.client.IndexStatus;
 import io.varve.client.json.IndexJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;

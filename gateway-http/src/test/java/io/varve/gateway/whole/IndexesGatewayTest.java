@@ -3,8 +3,8 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.client.Index;
 import io.varve.client.NewEvent;
-import io.varve.client.indexes.Index;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;

@@ -8,11 +8,11 @@ import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.Filter;
+import io.varve.client.Index;
+import io.varve.client.IndexStatus;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
-import io.varve.client.indexes.Index;
-import io.varve.client.indexes.IndexStatus;
 import java.time.Duration;
 import java.util.List;
 

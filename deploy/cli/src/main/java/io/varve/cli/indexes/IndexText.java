@@ -1,8 +1,8 @@
 package io.varve.cli.indexes;
 
 import io.varve.cli.text.Counts;
-import io.varve.client.indexes.Index;
-import io.varve.client.indexes.IndexStatus;
+import io.varve.client.Index;
+import io.varve.client.IndexStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

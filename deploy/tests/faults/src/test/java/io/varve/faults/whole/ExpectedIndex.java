@@ -1,7 +1,7 @@
 package io.varve.faults.whole;
 
+import io.varve.client.Index;
 import io.varve.client.NewEvent;
-import io.varve.client.indexes.Index;
 import io.varve.proto.v1.IndexDefinition;
 import io.varve.proto.v1.IndexField;
 import java.util.Optional;

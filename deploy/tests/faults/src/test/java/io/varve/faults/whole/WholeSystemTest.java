@@ -2,7 +2,7 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.indexes.IndexStatus;
+import io.varve.client.IndexStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

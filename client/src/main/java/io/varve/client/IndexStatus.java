@@ -1,4 +1,4 @@
-package io.varve.client.indexes;
+package io.varve.client;
 
 import java.util.List;
 

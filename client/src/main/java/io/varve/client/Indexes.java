@@ -1,10 +1,5 @@
-package io.varve.client.indexes;
+package io.varve.client;
 
-import io.varve.client.DeadlineExceededException;
-import io.varve.client.FailedPreconditionException;
-import io.varve.client.Filter;
-import io.varve.client.NewEvent;
-import io.varve.client.VarveException;
 import java.time.Duration;
 import java.util.List;
 
