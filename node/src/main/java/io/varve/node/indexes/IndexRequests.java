@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Validates the requests of the index service. Each check throws an {@link ErrorException}. */
+/** Validates the requests of the index service. Each check throws an {@code ErrorException}. */
 public final class IndexRequests {
   private static final int MAX_EVENTS = 4_096;
 
