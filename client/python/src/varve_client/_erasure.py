@@ -278,8 +278,15 @@ class _Erasure:
             positions=self._positions,
             whole_sources=self._whole_sources,
             may_match_expired=self._may_match_expired,
+            dry_run=True,
         )
-        response = await self._call(request)
+        # A retry skips what an earlier attempt erased, so the report comes from a dry run.
+        response = planned = await self._call(request)
+        if not self._template.dry_run:
+            request.dry_run = False
+            request.may_match_expired |= planned.may_match_expired
+            response = await self._call(request)
+            response.MergeFrom(planned)
         self._positions, self._bytes, self._whole_sources, self._may_match_expired = [], 0, [], False
         if response.may_match_expired and self._expired == "none":
             self._expired = "unidentified"

@@ -81,11 +81,14 @@ export class ErasureSteps {
   async flush(): Promise<void> {
     const { next, total } = this;
     if (next.positions.length === 0 && next.wholeSources.length === 0 && !next.mayMatchExpired) return;
-    const response = await this.call(next);
-    if (response.mayMatchExpired && total.expired === 'none') total.expired = 'unidentified';
-    total.events += response.erased;
+    // A retry skips what an earlier attempt erased, so the report comes from a dry run.
+    const planned = await this.call({ ...next, dryRun: true });
+    next.mayMatchExpired ||= planned.mayMatchExpired;
+    const response = next.dryRun ? planned : await this.call(next);
+    if ((planned.mayMatchExpired || response.mayMatchExpired) && total.expired === 'none') total.expired = 'unidentified';
+    total.events += planned.erased;
     for (const names of ['blockedGroups', 'relatedLogs'] as const)
-      total[names] = [...new Set([...total[names], ...response[names]])].sort();
+      total[names] = [...new Set([...total[names], ...planned[names], ...response[names]])].sort();
     this.next = EraseRequest.create(this.template);
     this.nextBytes = 0;
   }

@@ -83,7 +83,11 @@ final class ErasureSteps {
 
   void flush() {
     if (!next.build().equals(template)) {
-      EraseResponse answer = call.apply(next);
+      // A retry skips what an earlier attempt erased, so the report comes from a dry run.
+      EraseResponse planned = call.apply(next.clone().setDryRun(true));
+      next.setMayMatchExpired(next.getMayMatchExpired() || planned.getMayMatchExpired());
+      EraseResponse answer =
+          template.getDryRun() ? planned : call.apply(next).toBuilder().mergeFrom(planned).build();
       if (answer.getMayMatchExpired() && expired == Expired.NONE) {
         expired = Expired.UNIDENTIFIED;
       }
