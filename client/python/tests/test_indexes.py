@@ -7,6 +7,7 @@ import pytest
 from varve_client import (
     AsyncClient,
     Client,
+    ConflictError,
     DeadlineExceededError,
     FailedPreconditionError,
     Filter,
@@ -63,6 +64,32 @@ def test_decision_conflicts_only_with_its_own_value(client):
 
     assert seen == [0, 1]
     assert [one.position for one in client.read(filter=Filter(any_of=[SEVEN], source_prefixes=["s"]))] == [1, 3]
+
+
+def test_decision_on_an_empty_log_conflicts_with_a_recreated_index(client):
+    client.indexes.ensure(CODE)
+
+    def decider(decision):
+        decision.read(filter=SEVEN)
+        client.indexes.drop("code")
+        client.indexes.ensure(CODE)
+        return event(7)
+
+    with pytest.raises(ConflictError):
+        client.decide(decider, attempts=1)
+
+
+def test_erasure_counts_what_an_unanswered_attempt_erased(client, monkeypatch):
+    client.append([event(7), event(7)])
+    call = client._core._cluster.call
+
+    async def twice(*arguments, **options):
+        await call(*arguments, **options)
+        return await call(*arguments, **options)
+
+    monkeypatch.setattr(client._core._cluster, "call", twice)
+
+    assert client.erase(source="s", reason="test").events == 2
 
 
 def test_fields_are_refused_where_no_index_is_read(client):

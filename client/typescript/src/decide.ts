@@ -3,7 +3,7 @@ import type { Appended, AppendId, AppendOptions, Condition } from './append/type
 import { atMostOne, integer, invalid } from './checks.js';
 import { ConflictError, hasCode, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
-import { copyFilter } from './filter-messages.js';
+import { copyFilter, indexNames } from './filter-messages.js';
 import type { Filter, Selection } from './filters.js';
 import type { CallOptions } from './options.js';
 import type { Read, ReadOptions } from './read/read.js';
@@ -119,6 +119,8 @@ class Attempt implements Decision {
       (other) => 'filter' in other && other.after <= after && isDeepStrictEqual(other.filter, filter),
     );
     if (!known) this.conditions.push({ filter, after });
+    // A scope after position 0 does not conflict with the drop of an index.
+    if (after === 0n && indexNames(filter).length > 0) this.expect('_varve/indexes', 0n);
   }
 
   /** Two different versions of one source both stay, so that the append conflicts. */

@@ -1,9 +1,11 @@
 // Field indexes and causation, against a fresh cluster: node real-indexes.js TARGETS
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { ErasureSteps } from '../src/admin/erasure-steps.js';
 import { Append } from '../src/generated/varve/v1/append.js';
+import { EraseResponse } from '../src/generated/varve/v1/cluster_service.js';
 import { LogServiceService } from '../src/generated/varve/v1/log_service.js';
-import { type Index, Share, Timer, VarveClient } from '../src/index.js';
+import { ConflictError, type Index, Share, Timer, VarveClient } from '../src/index.js';
 import { callVia } from '../src/routing/route.js';
 import { all } from './mock-node.js';
 
@@ -48,6 +50,33 @@ test('a decision conflicts only with its own value', async () => {
 
   assert.deepEqual(seen, [0, 1]);
   assert.equal((await all(log.read({ filter: { ...by(7), sourcePrefixes: ['s'] } }))).length, 2);
+});
+
+test('a decision on an empty log conflicts with a recreated index', async () => {
+  const log = await indexedLog('recreated');
+
+  const decided = log.decide(
+    async (decision) => {
+      await decision.read({ filter: by(7) });
+      await log.indexes.drop('code');
+      await log.indexes.ensure(CODE);
+      return event(7);
+    },
+    { attempts: 1 },
+  );
+
+  await assert.rejects(decided, ConflictError);
+});
+
+test('an erasure counts what an unanswered attempt erased', async () => {
+  const planned = { erased: 2n, relatedLogs: ['copy'], mayMatchExpired: true, coversExpired: true };
+  const steps = new ErasureSteps({}, ({ dryRun }) => Promise.resolve(EraseResponse.create(dryRun ? planned : {})));
+  await steps.check([]);
+  await steps.add(1n, 0);
+
+  await steps.flush();
+
+  assert.deepEqual(steps.report(), { events: 2n, expired: 'unidentified', blockedGroups: [], relatedLogs: ['copy'] });
 });
 
 test('subscriptions and groups refuse fields', async () => {

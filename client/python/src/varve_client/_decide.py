@@ -10,7 +10,7 @@ from ._append_id import AppendId
 from ._conditions import Condition, ConflictError, ExpectedVersion, Scope
 from ._errors import AppendIdReusedError, EventsGoneError, VarveError, invalid
 from ._events import ERASED, MISSING, Entries, Event
-from ._filters import Filter
+from ._filters import Filter, index_names
 from ._log_base import LogBase
 from ._protocol import pb
 from ._values import integer
@@ -75,6 +75,9 @@ class AsyncDecision:
         events = await read.all()
         if filter:
             self._require(Scope(filter, read.head or 0))
+            # A scope after position 0 does not conflict with the drop of an index.
+            if not read.head and index_names(filter):
+                self._require(ExpectedVersion("_varve/indexes", 0))
         elif source is not None:
             self._require(ExpectedVersion(source, events[-1].version if events else 0))
         gone = [event for event in events if event.type in (ERASED, MISSING)]

@@ -13,6 +13,7 @@ import io.varve.client.ShareCheck;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import io.varve.sources.SystemSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +165,10 @@ final class LogDecision implements Decision {
       head = events.head();
     }
     checks.scope(filter, head);
+    if (head == 0 && filter.hasFields()) {
+      // A scope after position 0 does not conflict with the drop of an index.
+      checks.version(SystemSource.INDEXES.source(), 0);
+    }
     for (NewEvent next : decidedOf(filter)) {
       // Leave the version 0: reading it would make the whole source a condition.
       state = step.apply(state, codec.decodeOrThrow(next.recordedAt(0, 0, Instant.now())));

@@ -213,6 +213,9 @@ class IndexesTest {
   @Test
   void decisionCannotCommitThroughARecreatedIndex() {
     ensure(COUPON);
+    assertThat(use("a", this::recreate))
+        .as("in an empty log")
+        .isInstanceOf(CommandResult.ConcurrencyViolation.class);
     append(used("b"));
 
     assertThat(use("a", this::recreate)).isInstanceOf(CommandResult.ConcurrencyViolation.class);

@@ -120,9 +120,11 @@ public final class TokenPermissions {
     return right(grant, Right.SHARE, field).or(() -> source(grant, prefix, field + ".prefix"));
   }
 
-  /** CheckShare returns conditions on the sources of shares, which no prefix covers. */
+  /** Decisions have conditions on the sources of shares and indexes, which no prefix covers. */
   private static boolean maySeeVersion(Grant grant, String source) {
-    return grant.covers(source) || (ShareRecords.areIn(source) && grant.has(Right.SHARE));
+    return grant.covers(source)
+        || source.equals(SystemSource.INDEXES.source())
+        || (ShareRecords.areIn(source) && grant.has(Right.SHARE));
   }
 
   /** Checks access to the shares of the sources under a prefix. */
