@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Timestamp;
 import io.varve.client.AppendRequest;
 import io.varve.client.ClusterDescription;
+import io.varve.client.ConcurrencyScope;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.Filter;
+import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
@@ -131,6 +136,7 @@ class RollingUpgradeTest {
           node + " to be ready", LIMIT, () -> AdminPort.ready(node, PROBE), cluster::summary);
       cluster.awaitReady();
       offerTimes(cluster);
+      offerFields(cluster);
       if (Capability.TIMERS.isIn(level)) {
         fireTimers(cluster);
       } else {
@@ -178,6 +184,26 @@ class RollingUpgradeTest {
             .isInstanceOf(FailedPreconditionException.class)
             .hasMessageContaining("varve cluster activate");
         assertThat(client.version("timed")).isZero();
+      }
+    }
+  }
+
+  /** Old or new: no node may ignore a filter's field, and so select too much. */
+  private static void offerFields(ProcessCluster cluster) {
+    Filter filter = Filter.anyOf(FilterItem.builder().types("T").field("coupon", "a").build());
+    AppendRequest request =
+        AppendRequest.of(
+            List.of(NewEvent.builder("fields", "T").build()),
+            List.of(new ConcurrencyScope(filter, 0)));
+    for (String address : cluster.target().split(",", -1)) {
+      try (VarveClient client =
+          VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {
+        assertThatThrownBy(() -> client.read(ReadOptions.matching(filter)).forEach(event -> {}))
+            .isInstanceOf(VarveException.class)
+            .hasMessageContaining("index");
+        assertThatThrownBy(() -> client.append(request))
+            .isInstanceOf(VarveException.class)
+            .hasMessageContaining("index");
       }
     }
   }
