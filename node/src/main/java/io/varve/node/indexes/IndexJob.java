@@ -10,6 +10,7 @@ import io.varve.node.wire.ErrorException;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.LogGoneException;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -70,7 +71,10 @@ public final class IndexJob implements AutoCloseable {
 
   /** Takes a step, and returns the pause before the next. */
   private Duration step(String log) {
-    leader.requireCapacity();
+    // Only builds need disk space: drops free it.
+    if (leader.log(log).indexes().all().stream().anyMatch(FieldIndex::isBuilding)) {
+      leader.requireCapacity();
+    }
     long began = job.nanoTime();
     replicate(leader, ChangeIndexes.newBuilder().setLog(log));
     long before = appliedIndex;
