@@ -53,6 +53,9 @@ public enum SystemSource {
   /** The prefix of the sources in which Java projections keep leases. Any caller may write them. */
   public static final String LEASES = "$projection/";
 
+  /** The type of the events in {@link #INDEXES}. */
+  public static final String INDEX_DROPPED = PREFIX + "IndexDropped";
+
   /** Who may append to a system source. */
   public enum Writer {
     /** No caller, because the cluster acts on these records. */

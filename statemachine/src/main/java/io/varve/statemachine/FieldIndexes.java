@@ -4,7 +4,6 @@ import io.varve.proto.replicated.v1.StoredIndex;
 import io.varve.proto.replicated.v1.StoredIndexes;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
-import io.varve.sources.SystemSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +17,6 @@ public final class FieldIndexes {
 
   /** A command erases or expires about this many values at most: apply holds them all in memory. */
   public static final int MAX_REMOVED_VALUES = 32_768;
-
-  /** The type of the events in {@link SystemSource#INDEXES}. */
-  public static final String DROPPED = SystemSource.PREFIX + "IndexDropped";
 
   public static final FieldIndexes NONE = new FieldIndexes(StoredIndexes.getDefaultInstance());
 

@@ -39,7 +39,7 @@ enum Bookkeeping {
           case TIMERS -> TimerRecords.TYPES;
           case SHARES -> List.of(ShareRecords.SET, ShareRecords.WITHDRAWN);
           case WITHDRAWALS -> List.of();
-          case INDEXES -> List.of(SystemSource.PREFIX + "IndexDropped");
+          case INDEXES -> List.of(SystemSource.INDEX_DROPPED);
         };
     return filter.anyOf().stream().anyMatch(item -> !Collections.disjoint(item.types(), types));
   }

@@ -1,12 +1,10 @@
 package io.varve.node.indexes;
 
 import io.varve.node.leader.LeaderContext;
+import io.varve.node.leader.StaleLogs;
 import io.varve.proto.v1.IndexState;
 import io.varve.proto.v1.IndexStatus;
-import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,26 +32,15 @@ final class IndexAgenda {
   /** The open logs with work, in the order of their turns. */
   private final Set<String> due = new LinkedHashSet<>();
 
-  /** The logs to read again. They are kept here, so that a failed read loses none. */
-  private final Set<String> stale = new HashSet<>();
-
-  private boolean allStale;
+  private final StaleLogs stale;
 
   IndexAgenda(LeaderContext leader) {
     this.leader = leader;
+    this.stale = new StaleLogs(leader.logs());
   }
 
   void refresh() {
-    leader.logs().takeIndexChanges().ifPresentOrElse(stale::addAll, () -> allStale = true);
-    if (allStale) {
-      stale.addAll(byLog.keySet());
-      leader.logs().list("", "", Integer.MAX_VALUE).forEach(log -> stale.add(log.name()));
-      allStale = false;
-    }
-    stale.add(LogNames.DEFAULT);
-    for (Iterator<String> names = stale.iterator(); names.hasNext(); names.remove()) {
-      update(names.next());
-    }
+    stale.refresh(leader.logs().takeIndexChanges(), byLog.keySet(), this::update);
   }
 
   private void update(String log) {

@@ -1,5 +1,6 @@
 package io.varve.node.timers;
 
+import io.varve.node.leader.StaleLogs;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
@@ -7,8 +8,6 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.TimerState;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,37 +39,32 @@ final class TimerAgenda {
   /** The due logs, in the order of their turns. A log goes to the back when it has had one. */
   private final Set<String> due = new LinkedHashSet<>();
 
-  /** The logs to read again. They are kept here, so that a failed read loses none. */
-  private final Set<String> stale = new HashSet<>();
+  private final StaleLogs stale;
 
   private final NavigableSet<String> paused = new ConcurrentSkipListSet<>();
 
   /** No entry has a later recorded time. */
   private long maxRecordedMicros;
 
-  private boolean allStale;
   private long pending;
 
   TimerAgenda(LogReader defaultLog, LogCatalog logs) {
     this.defaultLog = defaultLog;
     this.logs = logs;
+    this.stale = new StaleLogs(logs);
   }
 
   /** Reads the state of the logs whose timers have changed. */
   void refresh() {
-    logs.takeTimerChanges().ifPresentOrElse(stale::addAll, () -> allStale = true);
-    if (allStale) {
-      stale.addAll(entries.keySet());
-      logs.list("", "", Integer.MAX_VALUE).forEach(log -> stale.add(log.name()));
-      allStale = false;
-    }
-    update(LogNames.DEFAULT, Optional.of(defaultLog), false);
-    for (Iterator<String> names = stale.iterator(); names.hasNext(); names.remove()) {
-      String name = names.next();
-      if (!LogNames.isDefault(name)) {
-        Optional<CatalogEntry> log = logs.find(name).filter(CatalogEntry::isReadable);
-        update(name, log.map(logs::reader), log.filter(CatalogEntry::isSealed).isPresent());
-      }
+    stale.refresh(logs.takeTimerChanges(), entries.keySet(), this::read);
+  }
+
+  private void read(String name) {
+    if (LogNames.isDefault(name)) {
+      update(name, Optional.of(defaultLog), false);
+    } else {
+      Optional<CatalogEntry> log = logs.find(name).filter(CatalogEntry::isReadable);
+      update(name, log.map(logs::reader), log.filter(CatalogEntry::isSealed).isPresent());
     }
   }
 

@@ -57,8 +57,7 @@ final class CrossCheck {
 
   void add(long position, StoredEvent event) {
     digests.add(position, digests.hash(hash(event.source()), event.version()));
-    counts.add(indexes, event, 1);
-    for (Label label : Label.allOf(event, indexes)) {
+    for (Label label : Label.allOf(event, indexes, index -> counts.add(index, event, 1))) {
       digests.add(position, hash(label));
     }
     if (!event.key().isEmpty()) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** One event's values in one index. The limits are part of the storage format. Not thread-safe. */
 public final class FieldValues {
   public static final int MAX_BYTES = 512;
-  public static final int MAX_VALUES = 128;
+  private static final int MAX_VALUES = 128;
 
   /** From 100 on, a few bytes would stand for a long value. */
   private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?0*+[0-9]{3}");

@@ -42,20 +42,13 @@ public final class IndexCounts {
     return of(index)[1];
   }
 
-  /** Counts an event that enters an index (1) or leaves it (−1). */
-  public void add(FieldIndex index, FieldValues values, int change) {
+  /** Counts an event that enters an index (1) or leaves it (−1), and returns its values. */
+  public FieldValues add(FieldIndex index, StoredEvent event, int change) {
+    FieldValues values = index.valuesOf(event);
     long[] counts = of(index);
     counts[0] += values.values().isEmpty() ? 0 : change;
     counts[1] += values.isUnindexable() ? change : 0;
-  }
-
-  /** Counts an event in all indexes that cover it. */
-  public void add(FieldIndexes indexes, StoredEvent event, int change) {
-    for (FieldIndex index : indexes.all()) {
-      if (index.covers(event)) {
-        add(index, index.valuesOf(event), change);
-      }
-    }
+    return values;
   }
 
   private long[] of(FieldIndex index) {

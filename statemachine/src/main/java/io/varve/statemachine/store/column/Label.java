@@ -4,13 +4,21 @@ import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
+import io.varve.statemachine.fields.FieldValues;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A label's kind and value. */
 public record Label(LabelKind kind, String value) {
   /** The distinct labels of an event. An erased event has none. */
   public static Set<Label> allOf(StoredEvent event, FieldIndexes indexes) {
+    return allOf(event, indexes, index -> index.valuesOf(event));
+  }
+
+  /** Like {@link #allOf(StoredEvent, FieldIndexes)}, for callers that count the values too. */
+  public static Set<Label> allOf(
+      StoredEvent event, FieldIndexes indexes, Function<FieldIndex, FieldValues> extract) {
     if (event.isErased()) {
       return Set.of();
     }
@@ -23,7 +31,7 @@ public record Label(LabelKind kind, String value) {
     for (FieldIndex index : indexes.all()) {
       if (index.covers(event)) {
         index.forEachLabel(
-            index.valuesOf(event), value -> labels.add(new Label(LabelKind.FIELD, value)));
+            extract.apply(index), value -> labels.add(new Label(LabelKind.FIELD, value)));
       }
     }
     return labels;

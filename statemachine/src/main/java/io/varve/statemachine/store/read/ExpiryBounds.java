@@ -1,5 +1,6 @@
 package io.varve.statemachine.store.read;
 
+import com.google.common.base.Suppliers;
 import io.varve.proto.v1.FieldMatch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
@@ -8,9 +9,9 @@ import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.FieldIndex;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LogColumns;
-import io.varve.statemachine.store.column.IndexesColumn;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.PrefixScan;
@@ -18,6 +19,7 @@ import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
 
 /**
@@ -38,7 +40,7 @@ final class ExpiryBounds {
   private static final int TYPE = LabelKind.EVENT_TYPE.code();
 
   private final RemovalsColumn marks;
-  private final IndexesColumn indexes;
+  private final Supplier<FieldIndexes> indexes;
   private final ReadOptions reads;
   private final long ofLog;
 
@@ -47,7 +49,7 @@ final class ExpiryBounds {
 
   ExpiryBounds(LogColumns log, ReadOptions reads) {
     this.marks = log.gone();
-    this.indexes = log.indexes();
+    this.indexes = Suppliers.memoize(() -> log.indexes().read(reads));
     this.reads = reads;
     this.ofLog = marks.totals(reads).newestExpired();
   }
@@ -93,8 +95,7 @@ final class ExpiryBounds {
     long bound = ofLog;
     for (FieldMatch field : item.getFieldsList()) {
       bound =
-          Math.min(
-              bound, indexes.read(reads).find(field.getIndex()).map(this::ofIndex).orElse(ofLog));
+          Math.min(bound, indexes.get().find(field.getIndex()).map(this::ofIndex).orElse(ofLog));
     }
     if (!item.getSource().isEmpty()) {
       bound = Math.min(bound, marks.mark(RemovalsColumn.SOURCE, item.getSource(), reads));

@@ -22,8 +22,7 @@ final class DerivedRows {
   /** Registers an event that is being removed. Must be called in log order. */
   void add(StoredEvent event) {
     positions.add(event.position());
-    staged.fields().removed(event);
-    Label.allOf(event, staged.indexes())
+    Label.allOf(event, staged.indexes(), index -> staged.fields().count(index, event, -1))
         .forEach(
             label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
     if (!event.key().isEmpty()) {

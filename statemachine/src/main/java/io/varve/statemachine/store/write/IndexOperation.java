@@ -86,7 +86,7 @@ public final class IndexOperation {
     NewEvent record =
         NewEvent.newBuilder()
             .setSource(SystemSource.INDEXES.source())
-            .setType(FieldIndexes.DROPPED)
+            .setType(SystemSource.INDEX_DROPPED)
             .setKey(index.definition().getName())
             .setData(ByteString.copyFromUtf8("{}"))
             .build();

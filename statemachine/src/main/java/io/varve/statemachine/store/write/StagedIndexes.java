@@ -120,18 +120,10 @@ public final class StagedIndexes {
     }
   }
 
-  /** Stops counting an event that is being erased or expired. */
-  void removed(StoredEvent event) {
-    counts.add(current, event, -1);
-    changed |= !isEmpty();
-  }
-
   /** Counts an event that enters an index (1) or leaves it (−1), and returns its values. */
   FieldValues count(FieldIndex index, StoredEvent event, int change) {
-    FieldValues values = index.valuesOf(event);
-    counts.add(index, values, change);
     changed = true;
-    return values;
+    return counts.add(index, event, change);
   }
 
   void put(StoredIndex.Builder index) {
