@@ -61,7 +61,9 @@ class BenchmarkScriptsIT {
         "data on disk, MiB: Varve ÷ PostgreSQL",
         "long source ÷ catch-up: Varve",
         "project 1 logs: Varve ÷ plain (Varve)",
-        "Commands on three nodes: Varve ÷ PostgreSQL");
+        "Commands on three nodes: Varve ÷ PostgreSQL",
+        "per command: Varve, apply",
+        "per command: PostgreSQL, follower");
   }
 
   @Test
