@@ -8,9 +8,13 @@ import java.util.stream.Stream;
  * Describes how rows become events, for the user.
  *
  * @param uses a line per column that is imported
- * @param warnings about ignored columns, and flags that name no column
+ * @param warnings about what is ignored or assumed, and flags that name no column
  */
 public record ColumnMapping(List<String> uses, List<String> warnings) {
+
+  static ColumnMapping warning(String text) {
+    return new ColumnMapping(List.of(), List.of(text));
+  }
 
   static ColumnMapping of(Header header, RowLabels labels, RowPayloads payloads) {
     List<String> uses = new ArrayList<>();

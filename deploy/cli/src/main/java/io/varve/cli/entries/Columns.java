@@ -2,7 +2,9 @@ package io.varve.cli.entries;
 
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Maps table columns or JSON fields to event fields. Each mapping is a column name or a template
@@ -50,15 +52,17 @@ public record Columns(
    * @param json payload columns that hold JSON
    * @param texts payload columns always treated as text
    * @param metadata the column with the metadata, as JSON
+   * @param decimal the decimal separator of the numbers; empty = detect
    */
   public record Payload(
       List<String> data,
       List<String> numbers,
       List<String> json,
       List<String> texts,
-      Optional<String> metadata) {
+      Optional<String> metadata,
+      Optional<Character> decimal) {
     static final Payload NONE =
-        new Payload(List.of(), List.of(), List.of(), List.of(), Optional.empty());
+        new Payload(List.of(), List.of(), List.of(), List.of(), Optional.empty(), Optional.empty());
 
     public Payload {
       data = List.copyOf(data);
@@ -85,6 +89,33 @@ public record Columns(
             Payload.NONE,
             zone,
             NONE.version));
+  }
+
+  /** Whether a flag or a default would use a column of this name. */
+  boolean maps(String column) {
+    String name = column.toLowerCase(Locale.ROOT);
+    return !name.isEmpty()
+        && Stream.of(
+                List.of(
+                    source.orElse("source"),
+                    type.orElse("type"),
+                    key.orElse("key"),
+                    id.orElse(""),
+                    version.orElse(""),
+                    payload.metadata.orElse("")),
+                time.map(List::of).orElse(RowLabels.TIMES),
+                payload.data.isEmpty() ? List.of("data") : payload.data,
+                tags,
+                payload.numbers,
+                payload.json,
+                payload.texts)
+            .flatMap(List::stream)
+            .map(flag -> flag.toLowerCase(Locale.ROOT))
+            .anyMatch(
+                flag ->
+                    flag.equals(name)
+                        || flag.contains("{" + name + "}")
+                        || flag.contains("{" + name + "."));
   }
 
   /** Returns a copy with defaults for unset mappings; an empty string means none. */

@@ -16,10 +16,11 @@ final class EscapedRows implements TableRow.Reader {
 
   private final BufferedReader in;
   private final boolean windows;
-  private long line = 1;
+  private long line;
 
   /** If {@code windows} is set, lines end with CRLF; otherwise a CR is part of its cell. */
-  EscapedRows(InputStream utf8, boolean windows) {
+  EscapedRows(InputStream utf8, boolean windows, int skippedLines) {
+    this.line = skippedLines + 1L;
     this.in = new BufferedReader(LenientUtf8.reader(utf8));
     this.windows = windows;
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param format the format; empty = auto-detect
  * @param encoding the encoding if there is no byte-order mark
- * @param layout a table's column names and null marker
+ * @param layout a table's column names, null marker and first line
  * @param columns maps columns to event fields
  * @param recordedAsOccurred whether a missing occurred time defaults to the recorded time
  */
@@ -56,6 +57,8 @@ public record EventFile(
       throws IOException {
     BufferedInputStream text =
         new BufferedInputStream(SavedText.utf8(unpack(file), encoding), BEGINNING_BYTES);
+    int skipped = layout.skipLines().orElse(0);
+    Title.skip(text, skipped);
     String beginning = beginning(text);
     JsonEvents events =
         new JsonEvents(
@@ -67,20 +70,23 @@ public record EventFile(
       return new JsonLines(text, events, false);
     }
     Format found = format.isPresent() ? format.get() : Format.of(name, beginning);
+    if (format.isEmpty() && found == Format.JSONL && !title(text).isEmpty()) {
+      found = Format.CSV;
+    }
     boolean table =
         found == Format.CSV
             || found == Format.TSV
             || (found == Format.TEXT
                 && !(layout.names().isEmpty() && Cell.of(beginning).isBracketed()));
     if (table) {
-      Rows rows = rows(text, beginning, found);
+      Rows rows = rows(text, beginning, found, skipped, onMapping);
       onMapping.accept(rows.mapping());
       return rows;
     }
     if (!layout.equals(Layout.NONE)) {
       throw new FileFormatException(
-          "--columns and --null are for tables, and this is JSON: pass --format csv if it is a"
-              + " table");
+          "--skip-lines, --columns and --null are for tables, and this is JSON: pass --format csv"
+              + " if it is a table");
     }
     return switch (found) {
       case JSONL -> new JsonLines(text, events, format.isEmpty());
@@ -89,25 +95,65 @@ public record EventFile(
     };
   }
 
-  private Rows rows(InputStream text, String beginning, Format found) throws IOException {
+  private Rows rows(
+      BufferedInputStream text,
+      String beginning,
+      Format found,
+      int skipped,
+      Consumer<ColumnMapping> onMapping)
+      throws IOException {
     if (recordedAsOccurred) {
       throw new FileFormatException(
           "this is a table: use --time to name the column with the occurred time");
     }
     if (found == Format.TEXT) {
       boolean windows = beginning.indexOf("\r\n") + 1 == beginning.indexOf('\n');
-      return new Rows(new EscapedRows(text, windows), layout, columns, false);
+      return new Rows(
+          new EscapedRows(text, windows, skipped),
+          layout,
+          columns,
+          new Numbers(false, onMapping),
+          false);
     }
     Matcher separatorLine = SEPARATOR_LINE.matcher(beginning);
-    if (separatorLine.lookingAt()) {
-      text.skipNBytes(separatorLine.group().getBytes(StandardCharsets.UTF_8).length);
-      return new Rows(
-          new QuotedRows(text, separatorLine.group(1).charAt(0), 1), layout, columns, false);
+    boolean declared = separatorLine.lookingAt();
+    int declaration = declared ? (int) separatorLine.group().lines().count() : 0;
+    Title.skip(text, declaration);
+    List<String> title = title(text);
+    Title.skip(text, title.size());
+    int above = skipped + declaration + title.size();
+    if (!title.isEmpty()) {
+      onMapping.accept(
+          ColumnMapping.warning(
+              "line "
+                  + (above + 1)
+                  + " is the header; skipped "
+                  + EntryException.quote(String.join(" ", title).strip())
+                  + " above it. --skip-lines overrides that"));
     }
-    String header = beginning.stripLeading().lines().findFirst().orElse("");
-    char separator = found == Format.TSV ? '\t' : Separator.in(header).orElse(',');
+    String header =
+        (title.isEmpty() ? beginning : beginning(text))
+            .stripLeading()
+            .lines()
+            .findFirst()
+            .orElse("");
+    char detected = found == Format.TSV ? '\t' : Separator.in(header).orElse(',');
+    char separator = declared ? separatorLine.group(1).charAt(0) : detected;
     return new Rows(
-        new QuotedRows(text, separator, 0), layout, columns, format.isEmpty() && separator == '\t');
+        new QuotedRows(text, separator, above),
+        layout,
+        columns,
+        new Numbers(separator == ';', onMapping),
+        !declared && format.isEmpty() && separator == '\t');
+  }
+
+  private List<String> title(BufferedInputStream text) throws IOException {
+    List<String> lines =
+        layout.skipLines().isEmpty() && layout.names().isEmpty()
+            ? Title.find(text, columns)
+            : List.of();
+    // The parser skips empty lines by itself.
+    return lines.stream().allMatch(String::isEmpty) ? List.of() : lines;
   }
 
   /** Peeks at the first lines, without blocking for further input. */

@@ -19,6 +19,7 @@ final class JsonRows {
   private final Set<String> firstNames;
   private final Set<String> describedNames = new HashSet<>();
   private final Consumer<ColumnMapping> onMapping;
+  private final Numbers numbers;
 
   /**
    * {@code firstNames} are the first object's fields. If a later object lacks one, the value is
@@ -26,6 +27,7 @@ final class JsonRows {
    */
   JsonRows(Set<String> firstNames, Consumer<ColumnMapping> onMapping) {
     this.onMapping = onMapping;
+    this.numbers = new Numbers(false, onMapping);
     this.firstNames = firstNames;
   }
 
@@ -35,7 +37,7 @@ final class JsonRows {
     try {
       Header header = new Header(row.keySet());
       RowLabels labels = new RowLabels(header, columns);
-      RowPayloads payloads = new RowPayloads(header, columns, labels, holdsJson);
+      RowPayloads payloads = new RowPayloads(header, columns, labels, holdsJson, numbers);
       if (hasNewNames(row)) {
         onMapping.accept(ColumnMapping.of(header, labels, payloads));
       }

@@ -8,10 +8,11 @@ import java.util.Optional;
  *
  * @param names the column names; empty = use the first row
  * @param nullText the cell text that means null; empty string = none; absent = unspecified
+ * @param skipLines the number of lines above the table; empty = detect
  */
-public record Layout(List<String> names, Optional<String> nullText) {
+public record Layout(List<String> names, Optional<String> nullText, Optional<Integer> skipLines) {
 
-  public static final Layout NONE = new Layout(List.of(), Optional.empty());
+  public static final Layout NONE = new Layout(List.of(), Optional.empty(), Optional.empty());
 
   public Layout {
     names = List.copyOf(names);

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads CSV and TSV, where cells that contain a separator or newline are double-quoted. */
@@ -16,13 +19,22 @@ final class QuotedRows implements TableRow.Reader {
           .enable(CsvParser.Feature.TRIM_SPACES, CsvParser.Feature.SKIP_EMPTY_LINES)
           .build();
 
+  /**
+   * The parser trims all control characters, so it sees them as unpaired surrogates, which no
+   * decoded text has.
+   */
+  private static final char MASK = Character.MIN_LOW_SURROGATE;
+
+  /** The end-of-file mark that DOS programs put on a line of its own. */
+  private static final List<String> CONTROL_Z = List.of("\032");
+
   private final CsvParser in;
   private final int skippedLines;
   private long line;
 
   /** {@code skippedLines} is the number of lines already consumed. */
   QuotedRows(InputStream utf8, char separator, int skippedLines) throws IOException {
-    this.in = CSV.createParser(LenientUtf8.reader(utf8));
+    this.in = CSV.createParser(masking(LenientUtf8.reader(utf8), separator));
     this.in.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
     this.skippedLines = skippedLines;
   }
@@ -36,11 +48,37 @@ final class QuotedRows implements TableRow.Reader {
       line = (long) in.currentLocation().getLineNr() + skippedLines;
       TableRow row = new TableRow(line);
       while (in.nextToken() == JsonToken.VALUE_STRING) {
-        row.add(in.getText());
+        row.add(unmask(in.getText()));
       }
-      return Optional.of(row);
+      return Optional.of(row.cells().equals(CONTROL_Z) ? new TableRow(line) : row);
     } catch (JsonProcessingException e) {
       throw new FileFormatException("line " + line + ": " + e.getOriginalMessage());
     }
+  }
+
+  private static Reader masking(Reader text, char separator) {
+    return new FilterReader(text) {
+      @Override
+      public int read(char[] into, int offset, int length) throws IOException {
+        int count = in.read(into, offset, length);
+        for (int i = offset; i < offset + count; i++) {
+          if (into[i] < ' ' && (into[i] < '\t' || into[i] > '\r') && into[i] != separator) {
+            into[i] = (char) (into[i] + MASK);
+          }
+        }
+        return count;
+      }
+    };
+  }
+
+  private static String unmask(String cell) {
+    char[] text = cell.toCharArray();
+    for (int i = 0; i < text.length; i++) {
+      if (Character.isLowSurrogate(text[i])
+          && (i == 0 || !Character.isHighSurrogate(text[i - 1]))) {
+        text[i] = (char) (text[i] - MASK);
+      }
+    }
+    return new String(text);
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -17,10 +18,6 @@ import java.util.stream.Stream;
 /** Maps a row to an event's payload and metadata. Not thread-safe. */
 final class RowPayloads {
   private static final String DATA = "data";
-
-  /** JSON number syntax. */
-  private static final Pattern NUMBER =
-      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
 
   /** PostgreSQL's hex format for bytea. */
   private static final Pattern BYTEA = Pattern.compile("\\\\x[0-9a-f]+");
@@ -35,6 +32,8 @@ final class RowPayloads {
   private final List<Integer> json;
   private final List<Integer> texts;
   private final Map<String, Boolean> holdsJson;
+  private final Numbers numberFormat;
+  private final Optional<Character> decimal;
 
   /**
    * Resolves the payload and metadata columns.
@@ -43,11 +42,18 @@ final class RowPayloads {
    * @param holdsJson whether each column's first value looked like JSON; shared across the file
    * @throws FileFormatException if columns are missing
    */
-  RowPayloads(Header header, Columns columns, RowLabels labels, Map<String, Boolean> holdsJson)
+  RowPayloads(
+      Header header,
+      Columns columns,
+      RowLabels labels,
+      Map<String, Boolean> holdsJson,
+      Numbers numberFormat)
       throws FileFormatException {
     Columns.Payload said = columns.payload();
     this.header = header;
     this.holdsJson = holdsJson;
+    this.numberFormat = numberFormat;
+    this.decimal = said.decimal();
     if (said.metadata().isPresent()) {
       this.metadata = OptionalInt.of(header.get(said.metadata().get(), "--metadata"));
     } else {
@@ -147,7 +153,7 @@ final class RowPayloads {
         continue;
       }
       if (numbers.contains(column)) {
-        cell = new Cell(Cell.Kind.JSON, number(column, cell.text()));
+        cell = new Cell(Cell.Kind.JSON, numberFormat.json(header.name(column), cell, decimal));
       } else if (json.contains(column)) {
         cell = new Cell(Cell.Kind.JSON, json(column, row));
       } else if (texts.contains(column)) {
@@ -171,18 +177,6 @@ final class RowPayloads {
             + " if it is JSON within the payload, or --text-columns "
             + name
             + " if it is text");
-  }
-
-  private String number(int column, String cell) {
-    if (!NUMBER.matcher(cell).matches()) {
-      throw new EntryException(
-          "'"
-              + header.name(column)
-              + "' is not a number such as 1234.5: "
-              + EntryException.quote(cell)
-              + "; without --numbers it stays text");
-    }
-    return cell;
   }
 
   private List<Integer> named(List<String> names, String flag) throws FileFormatException {

@@ -31,7 +31,7 @@ final class Rows implements Entries {
    * @param mayBeEscaped whether the format was guessed, so that backslashes may be escapes
    * @throws FileFormatException if the columns cannot be mapped to an event
    */
-  Rows(TableRow.Reader rows, Layout layout, Columns columns, boolean mayBeEscaped)
+  Rows(TableRow.Reader rows, Layout layout, Columns columns, Numbers numbers, boolean mayBeEscaped)
       throws IOException {
     this.rows = rows;
     this.nullText = layout.nullText();
@@ -41,11 +41,14 @@ final class Rows implements Entries {
       this.header = new Header(first.isPresent() ? names(first.get()) : layout.names());
       this.columns = header.size();
       this.labels = new RowLabels(header, columns);
-      this.payloads = new RowPayloads(header, columns, labels, new HashMap<>());
+      this.payloads = new RowPayloads(header, columns, labels, new HashMap<>(), numbers);
     } catch (FileFormatException e) {
       throw new FileFormatException(
           first.map(row -> "line " + row.line() + " is the header: ").orElse("--columns: ")
-              + e.getMessage());
+              + e.getMessage()
+              + (first.isPresent() && first.get().cells().stream().noneMatch(columns::maps)
+                  ? ". If the header is another line, pass --skip-lines"
+                  : ""));
     }
   }
 

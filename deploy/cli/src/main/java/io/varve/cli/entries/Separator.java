@@ -1,5 +1,7 @@
 package io.varve.cli.entries;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Detects a table's cell separator. */
@@ -13,7 +15,7 @@ final class Separator {
     Optional<Character> best = Optional.empty();
     long max = 0;
     for (char separator : KNOWN) {
-      long count = count(header, separator);
+      long count = split(header, separator).size() - 1;
       if (count > max) {
         max = count;
         best = Optional.of(separator);
@@ -22,16 +24,18 @@ final class Separator {
     return best;
   }
 
-  private static long count(String header, char separator) {
-    long count = 0;
+  /** Splits a line roughly, dropping all quotes. Unlike a parser, it accepts any text. */
+  static List<String> split(String line, char separator) {
+    List<String> cells = new ArrayList<>();
     boolean quoted = false;
-    for (int i = 0; i < header.length(); i++) {
-      char character = header.charAt(i);
-      quoted ^= character == '"';
-      if (!quoted && character == separator) {
-        count++;
+    for (int start = 0, i = 0; i <= line.length(); i++) {
+      if (i == line.length() || (!quoted && line.charAt(i) == separator)) {
+        cells.add(line.substring(start, i).replace("\"", "").strip());
+        start = i + 1;
+      } else {
+        quoted ^= line.charAt(i) == '"';
       }
     }
-    return count;
+    return cells;
   }
 }

@@ -71,6 +71,12 @@ final class ColumnFlags {
   private List<String> numbers = new ArrayList<>();
 
   @Option(
+      names = "--decimal",
+      paramLabel = ",|.",
+      description = "Decimal separator of --numbers. Default: detected in each number.")
+  private @Nullable Character decimal;
+
+  @Option(
       names = "--json-columns",
       paramLabel = "COLUMN",
       split = ",",
@@ -116,16 +122,31 @@ final class ColumnFlags {
       description = "Cell text that means null, such as NULL; '' = no such text.")
   private @Nullable String nullText;
 
+  @Option(
+      names = "--skip-lines",
+      paramLabel = "N",
+      description = "Lines above the table, such as a title; 0 = none. Default: auto-detect.")
+  private @Nullable Integer skipLines;
+
   Layout layout() {
-    return new Layout(names, Optional.ofNullable(nullText));
+    if (skipLines != null && skipLines < 0) {
+      throw new UsageException("--skip-lines must be 0 or more: " + skipLines);
+    }
+    return new Layout(names, Optional.ofNullable(nullText), Optional.ofNullable(skipLines));
   }
 
   /**
    * Returns the mapping.
    *
-   * @throws UsageException if the time zone is unknown
+   * @throws UsageException if the time zone or the decimal separator is invalid
    */
   Columns columns() {
+    if (decimal != null && decimal != ',' && decimal != '.') {
+      throw new UsageException("--decimal must be a comma or a point: " + decimal);
+    }
+    if (decimal != null && numbers.isEmpty()) {
+      throw new UsageException("--decimal needs --numbers: other columns stay text");
+    }
     return new Columns(
         Optional.ofNullable(source),
         Optional.ofNullable(type),
@@ -133,7 +154,13 @@ final class ColumnFlags {
         Optional.ofNullable(key),
         Optional.ofNullable(id),
         tags,
-        new Columns.Payload(data, numbers, json, texts, Optional.ofNullable(metadata)),
+        new Columns.Payload(
+            data,
+            numbers,
+            json,
+            texts,
+            Optional.ofNullable(metadata),
+            Optional.ofNullable(decimal)),
         zoneId(),
         Optional.ofNullable(version));
   }

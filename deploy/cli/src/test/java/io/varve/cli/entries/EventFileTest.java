@@ -164,6 +164,7 @@ class EventFileTest {
                 List.of("amount"),
                 List.of(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty()),
             Optional.of(ZoneId.of("Europe/Oslo")),
             Optional.empty());
@@ -260,7 +261,7 @@ class EventFileTest {
         new EventFile(
             Optional.empty(),
             StandardCharsets.UTF_8,
-            new Layout(List.of("a"), Optional.empty()),
+            new Layout(List.of("a"), Optional.empty(), Optional.empty()),
             NAMED,
             false);
 

@@ -1,0 +1,120 @@
+package io.varve.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SpreadsheetsTest {
+  private static final String FLAGS = "--source o/{id} --type T --numbers amount ";
+
+  @TempDir Path directory;
+
+  private Cli.Result dryRun(String text, String flags) throws IOException {
+    Path file = Files.writeString(directory.resolve("file"), text);
+    return new Cli().run(("import --dry-run " + file + " " + flags).strip().split(" +", -1));
+  }
+
+  private Cli.Result amounts(String cells, String flags) throws IOException {
+    return dryRun("id;amount\n1;" + cells.replace("/", "\n1;") + "\n", FLAGS + flags);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Orders\n",
+        "Orders;;\r\n;;\r\n",
+        "Orders\r\r",
+        "Orders, by day, in EUR, net\n",
+        "Account;7\nPeriod;May\n\n",
+        "sep=;\nZoë's 5\" disks\n",
+        "\"Orders\nof May\";;\n"
+      })
+  void titleIsSkippedAndReported(String title) throws IOException {
+    Cli.Result result = dryRun(title + "id;amount;note\n1;2;a\n1;x;b\n", FLAGS);
+
+    long header = title.lines().count() + 1;
+    assertThat(result.out()).contains("{\"id\":\"1\",\"amount\":2,\"note\":\"a\"}");
+    assertThat(result.err())
+        .contains(
+            "line " + header + " is the header; skipped '",
+            "line " + (header + 2) + ": 'amount' is not a number");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    Orders;/a;b/1;2 | ''                           | {"a":"1","b":"2"}
+    Orders/a,b/1,2  | ''                           | {"a":"1","b":"2"}
+    x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
+    Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
+    a,/1,2          | --skip-lines 0               | {"a":"1","column 2":"2"}
+    a,/1,2          | --numbers a                  | {"a":1,"column 2":"2"}
+    ,a/1,T          | ''                           | {"column 1":"1","a":"T"}
+    note/x;y/z;w    | --format csv                 | {"note":"x;y"}
+    """)
+  void onlyTitlesAreSkipped(String lines, String flags, String data) throws IOException {
+    assertThat(dryRun(lines.replace('/', '\n'), "--source s --type T " + flags).out())
+        .contains(data);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    1200,5    | ''          | 1200.5  | assuming a decimal comma
+    -0,125    | ''          | -0.125  | assuming a decimal comma
+    1.200,50  | ''          | 1200.50 | assuming a decimal comma
+    1 200,5   | ''          | 1200.5  | assuming a decimal comma
+    1,5E+20   | ''          | 1.5E+20 | assuming a decimal comma
+    1,200.5   | ''          | 1200.5  | assuming a decimal point
+    1.200     | ''          | 1.200   | is not 1200
+    1,200     | --decimal , | 1.200   | ''
+    1,200     | --decimal . | 1200    | ''
+    1.200     | --decimal , | 1200    | ''
+    """)
+  void numbersKeepTheirDigits(String cell, String flags, String json, String warning)
+      throws IOException {
+    Cli.Result result = amounts(cell, flags);
+
+    assertThat(result.out()).contains("\"amount\":" + json + "}");
+    assertThat(result.err()).contains(warning);
+    assertThat(result.err().contains("Warning")).isEqualTo(!warning.isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1,200 | ''",
+        "2,5/1,200 | ''",
+        "2,5/1.200 | ''",
+        "1.200/2,5 | ''",
+        "2.5 | --decimal ,"
+      })
+  void ambiguousNumberNamesTheFlagAndIsNotVoided(String cells, String flags) throws IOException {
+    Cli.Result result = amounts(cells, "--void-invalid " + flags);
+
+    assertThat(result.exit()).isOne();
+    assertThat(result.err()).containsPattern("line \\d.*--decimal ,");
+  }
+
+  @Test
+  void trimmingDropsOnlyWhiteSpace() throws IOException {
+    Cli.Result result = dryRun("a,b,c\n \t\001x\002 , \" \003 \" ,🐁\n\032", "--source s --type T");
+
+    assertThat(result.exit()).isZero();
+    assertThat(result.out())
+        .contains("{\"a\":\"\\u0001x\\u0002\",\"b\":\" \\u0003 \",\"c\":\"🐁\"}");
+  }
+}
