@@ -5,6 +5,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.RetryPolicy;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
+import io.varve.files.PrivateFiles;
 import io.varve.sources.LogNames;
 import java.io.IOException;
 import java.net.URI;
@@ -76,7 +77,7 @@ public final class LocalBuffer implements AutoCloseable {
   private LocalBuffer(Builder builder) {
     Path directory = Objects.requireNonNull(builder.directory);
     try {
-      OwnerOnlyFiles.makeDirectory(directory);
+      PrivateFiles.createDirectory(directory);
     } catch (IOException e) {
       throw new LocalBufferException("cannot create the directory " + directory + ": " + e, e);
     }

@@ -14,12 +14,6 @@ final class OwnerOnlyFiles {
 
   private OwnerOnlyFiles() {}
 
-  static void makeDirectory(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory);
-    }
-  }
-
   /** Creates an empty file unless it exists. */
   static void make(Path file) throws IOException {
     try {

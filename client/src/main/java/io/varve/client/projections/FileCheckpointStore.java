@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.files.DurableFiles;
+import io.varve.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -42,7 +43,7 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
    */
   public static FileCheckpointStore open(Path directory) {
     try {
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectory(directory);
       FileChannel channel =
           FileChannel.open(
               directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

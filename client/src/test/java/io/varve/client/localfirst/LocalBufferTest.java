@@ -785,6 +785,14 @@ class LocalBufferTest {
   }
 
   @Test
+  void newDirectoryExcludesOtherUsers() throws Exception {
+    Path created = directory.resolve("new");
+    open(builder("a").directory(created).gateway(NOWHERE));
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(created)))
+        .endsWith("---");
+  }
+
+  @Test
   void onlyTheOwnerMayReadItsFiles() throws Exception {
     buffer("a");
     for (String file : List.of("a.key", "a.mv.db")) {

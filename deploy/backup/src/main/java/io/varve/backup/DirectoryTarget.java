@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import io.varve.client.files.DurableFiles;
+import io.varve.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -70,6 +71,7 @@ final class DirectoryTarget implements BackupTarget {
     // A deletion empties PARTIAL, and only leases can be written while it runs.
     Path staging = folder.endsWith(TargetLease.MARKS) ? folder : root.resolve(PARTIAL);
     Path partial = staging.resolve(UUID.randomUUID().toString());
+    PrivateFiles.createDirectory(root);
     Files.createDirectories(folder);
     Files.createDirectories(staging);
     try {

@@ -14,10 +14,11 @@ import java.util.UUID;
 /**
  * A copy of a node's store, deleted on close.
  *
+ * @param root what to delete: {@code directory} or its parent
  * @param directory the location of its files
  * @param description its metadata and file list
  */
-public record Copy(Path directory, StoreCopy description) implements AutoCloseable {
+public record Copy(Path root, Path directory, StoreCopy description) implements AutoCloseable {
 
   /**
    * Copies a stopped node's data, including the entries in its Raft log.
@@ -30,26 +31,27 @@ public record Copy(Path directory, StoreCopy description) implements AutoCloseab
   public static Copy ofStoppedNode(Path dataDirectory, Optional<Path> scratch, BeginCopy wanted)
       throws IOException {
     Salvage salvage = new Salvage(dataDirectory);
-    Path files =
+    Path root =
         scratch
             .orElse(new DataLayout(dataDirectory).copiesDirectory())
             .resolve("varve-" + UUID.randomUUID());
+    // Salvaging replaces this directory and writes beside it, so its parent must be the private
+    // one.
+    Path files = root.resolve("store");
     try {
       salvage.copyStoppedStore(files);
       StoreCopy.Builder known = CopyMaker.salvage(salvage, files, wanted);
-      return new CopyMaker()
-          .describe(
-              files,
-              known.setNodeId(salvage.nodeId()).setClusterId(salvage.clusterId()),
-              Instant.now());
+      known.setNodeId(salvage.nodeId()).setClusterId(salvage.clusterId());
+      return new Copy(
+          root, files, new CopyMaker().describe(files, known, Instant.now()).description());
     } catch (IOException | RuntimeException e) {
-      FileTrees.delete(files);
+      FileTrees.delete(root);
       throw e;
     }
   }
 
   @Override
   public void close() {
-    FileTrees.delete(directory);
+    FileTrees.delete(root);
   }
 }

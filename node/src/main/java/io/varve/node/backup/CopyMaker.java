@@ -124,6 +124,6 @@ final class CopyMaker {
       copy.addFiles(file.toBuilder().setCrc32C((int) whole.crc32c()));
     }
     read = nowRead;
-    return new Copy(files, copy.build());
+    return new Copy(files, files, copy.build());
   }
 }

@@ -2,6 +2,7 @@ package io.varve.node.cluster;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
+import io.varve.files.PrivateFiles;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.QuotaOverride;
@@ -280,7 +281,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       ClusterConfig config, Halt halt, Metrics metrics, InstantSource wall) {
     RatisInternals.verify();
     try {
-      Files.createDirectories(config.dataDirectory());
+      PrivateFiles.createDirectory(config.dataDirectory());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

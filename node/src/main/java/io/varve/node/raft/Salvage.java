@@ -2,6 +2,7 @@ package io.varve.node.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.varve.files.PrivateFiles;
 import io.varve.node.config.DataLayout;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.SyncedMark;
@@ -79,6 +80,7 @@ public final class Salvage {
    * Copies a stopped node's store, using hard links where possible.
    *
    * @param copy a directory that does not exist yet
+   * @param copy where to copy to; its parent is created closed to other users
    * @throws IOException if the node is running
    */
   public void copyStoppedStore(Path copy) throws IOException {
@@ -93,6 +95,7 @@ public final class Salvage {
                 + layout.directory()
                 + ": stop it, or back it up with --from and --local");
       }
+      PrivateFiles.createDirectory(copy.getParent());
       Files.createDirectories(copy);
       for (Path file : FileTrees.children(store)) {
         Path target = copy.resolve(file.getFileName());

@@ -1,6 +1,7 @@
 package io.varve.node.restore;
 
 import com.google.common.collect.Maps;
+import io.varve.files.PrivateFiles;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.DataLayout;
 import io.varve.node.config.MemberConfig;
@@ -218,7 +219,7 @@ public final class Restoration {
 
   private Result run(Copy copy, RestorePoint until, LaterRecords revocations) throws IOException {
     Path store = config.storeDirectory().resolve("1");
-    Files.createDirectories(config.dataDirectory());
+    PrivateFiles.createDirectory(config.dataDirectory());
     Files.write(config.restoringFile(), new byte[0]);
     FileTrees.syncDirectory(config.dataDirectory());
     Files.createDirectories(store);

@@ -1,5 +1,6 @@
 package io.varve.cli.demo;
 
+import io.varve.files.PrivateFiles;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +41,7 @@ final class DemoDirectory implements AutoCloseable {
    */
   static DemoDirectory take(Path path) {
     try {
-      Files.createDirectories(path);
+      PrivateFiles.createDirectory(path);
       FileChannel channel =
           FileChannel.open(
               path.resolve(LOCK),

@@ -1,0 +1,5 @@
+/** Permissions of the files and directories that hold events. */
+@NullMarked
+package io.varve.files;
+
+import org.jspecify.annotations.NullMarked;
