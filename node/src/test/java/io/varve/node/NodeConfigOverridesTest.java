@@ -155,6 +155,8 @@ class NodeConfigOverridesTest {
         "VARVE_JAVA_OPTS",
         "VARVE_LOG_FORMAT",
         "VARVE_LOG_LEVEL",
+        "VARVE_S3_SSE",
+        "VARVE_S3_SSE_KMS_KEY_ID",
         "VARVE_SKIP_BUILD",
         "VARVE_TO_TOKEN",
         "VARVE_TOKEN",

@@ -27,6 +27,8 @@ public final class Overrides {
               "VARVE_LOG_FORMAT",
               "VARVE_LOG_LEVEL",
               "VARVE_MEMORY",
+              "VARVE_S3_SSE",
+              "VARVE_S3_SSE_KMS_KEY_ID",
               "VARVE_SKIP_BUILD",
               "VARVE_TO_TOKEN",
               "VARVE_TARGET",

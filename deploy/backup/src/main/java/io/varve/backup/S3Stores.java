@@ -59,10 +59,13 @@ final class S3Stores {
       throw new IllegalArgumentException("'" + name + "' is not s3://BUCKET/PREFIX");
     }
     String prefix = Optional.ofNullable(parts.group(2)).orElse("").replaceAll("/+$", "");
+    Environment environment = new Environment(variables);
+    S3Encryption encryption = S3Encryption.of(environment);
     return new S3Target(
-        client(new Environment(variables), options),
+        client(environment, options),
         parts.group(1),
-        prefix.isEmpty() ? "" : prefix + "/");
+        prefix.isEmpty() ? "" : prefix + "/",
+        encryption);
   }
 
   private static S3Client client(Environment environment, S3Options options) {

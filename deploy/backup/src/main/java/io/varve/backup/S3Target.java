@@ -19,6 +19,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -36,15 +37,17 @@ final class S3Target implements BackupTarget {
   private final S3Client store;
   private final String bucket;
   private final String prefix;
+  private final S3Encryption encryption;
 
   /**
    * @param store the client, closed with this target
    * @param prefix the key prefix: empty, or ending in a slash
    */
-  S3Target(S3Client store, String bucket, String prefix) {
+  S3Target(S3Client store, String bucket, String prefix, S3Encryption encryption) {
     this.store = store;
     this.bucket = bucket;
     this.prefix = prefix;
+    this.encryption = encryption;
   }
 
   @Override
@@ -90,9 +93,17 @@ final class S3Target implements BackupTarget {
         RequestBody.fromContentProvider(
             () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
     try {
-      // The checksum lets the store reject data corrupted in transit.
-      store.putObject(put -> put.bucket(bucket).key(prefix + name).contentMD5(md5(content)), body);
+      // The checksum lets the store reject data corrupted in transit. Comparing the ETag
+      // would not do: under SSE-KMS it is not the content's MD5.
+      store.putObject(
+          put -> encryption.addTo(put.bucket(bucket).key(prefix + name).contentMD5(md5(content))),
+          body);
     } catch (SdkException e) {
+      if (e instanceof S3Exception answer
+          && answer.awsErrorDetails() != null
+          && "AccessDenied".equals(answer.awsErrorDetails().errorCode())) {
+        throw new IOException(failed(e).getMessage() + "; " + encryption.advice(), e);
+      }
       throw failed(e);
     }
   }

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plays a bucket named {@code backups} and whoever gives out a role's keys, on loopback. It shows
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
  */
 final class MockAws implements AutoCloseable {
   static final String ROLE_KEY = "ROLEKEY";
+  static final String SSE = "x-amz-server-side-encryption";
 
   private static final String KEYS =
       "{\"AccessKeyId\":\"ROLEKEY\",\"SecretAccessKey\":\"s\",\"Token\":\"t\",\"Expiration\":\"2999-01-01T00:00:00Z\"}";
@@ -42,6 +44,9 @@ final class MockAws implements AutoCloseable {
 
   /** Of each request to the bucket: its host, its path and who signed it. */
   final Queue<String> requests = new ConcurrentLinkedQueue<>();
+
+  /** The bucket's policy: a write must have signed exactly these encryption headers. */
+  volatile Map<String, String> requiredEncryption = Map.of();
 
   private final HttpServer server;
 
@@ -77,14 +82,14 @@ final class MockAws implements AutoCloseable {
   }
 
   private void bucket(HttpExchange call, String key, byte[] body) throws IOException {
+    // As under SSE-KMS, the ETag is not the content's MD5.
+    call.getResponseHeaders().set("ETag", '"' + "0".repeat(32) + '"');
     if (failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
       error(call, 503, "SlowDown");
     } else if (key.isEmpty()) {
       answer(call, 200, list(call.getRequestURI().getQuery().replaceAll(".*prefix=|&.*", "")));
     } else if (call.getRequestMethod().equals("PUT")) {
-      objects.put(key, body);
-      archived.remove(key);
-      answer(call, 200, "");
+      put(call, key, body);
     } else if (call.getRequestMethod().equals("DELETE")) {
       // As when the answer to an earlier attempt was lost.
       objects.remove(key);
@@ -96,6 +101,22 @@ final class MockAws implements AutoCloseable {
     } else {
       error(call, 404, "NoSuchKey");
     }
+  }
+
+  private void put(HttpExchange call, String key, byte[] body) throws IOException {
+    Headers headers = call.getRequestHeaders();
+    String signed = headers.getFirst("Authorization").replaceAll(".*SignedHeaders=|,.*", "");
+    Map<String, String> encryption =
+        Stream.of(signed.split(";", -1))
+            .filter(name -> name.startsWith(SSE))
+            .collect(Collectors.toMap(name -> name, headers::getFirst));
+    if (!encryption.equals(requiredEncryption)) {
+      error(call, 403, "AccessDenied");
+      return;
+    }
+    objects.put(key, body);
+    archived.remove(key);
+    answer(call, 200, "");
   }
 
   private String list(String prefix) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -83,6 +85,53 @@ class S3AsOperatedTest {
 
     assertThat(next.get("copiedBytes")).isEqualTo(next.get("bytes"));
     cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @Test
+  void bucketThatRequiresSseS3AcceptsBackupsAndPruning() {
+    aws.requiredEncryption = Map.of(MockAws.SSE, "AES256");
+    assertBackupFails(1, "requires encryption, set VARVE_S3_SSE to AES256 (SSE-S3) or aws:kms");
+
+    cli.with("VARVE_S3_SSE", "AES256").run("backup", TARGET, "--json").done();
+    assertThat(cli.run("backup", TARGET, "--keep=1", "--json").done().get("deleted")).hasSize(1);
+  }
+
+  @Test
+  void bucketThatRequiresSseKmsAcceptsTheDefaultOrItsOwnKey() {
+    aws.requiredEncryption = Map.of(MockAws.SSE, "aws:kms");
+    cli.with("VARVE_S3_SSE", "AES256");
+    assertBackupFails(1, "policy allows VARVE_S3_SSE=AES256");
+    cli.with("VARVE_S3_SSE", "aws:kms").run("backup", TARGET, "--json").done();
+
+    String key = "arn:aws:kms:eu-west-1:111122223333:key/backups";
+    aws.requiredEncryption = Map.of(MockAws.SSE, "aws:kms", MockAws.SSE + "-aws-kms-key-id", key);
+    assertBackupFails(1, "VARVE_S3_SSE=aws:kms without VARVE_S3_SSE_KMS_KEY_ID");
+    cli.with("VARVE_S3_SSE_KMS_KEY_ID", "other");
+    assertBackupFails(1, "with VARVE_S3_SSE_KMS_KEY_ID=other");
+    cli.with("VARVE_S3_SSE_KMS_KEY_ID", key + "\n").run("backup", TARGET, "--json").done();
+
+    cli.with("VARVE_S3_SSE", "").with("VARVE_S3_SSE_KMS_KEY_ID", "");
+    cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kms, '', VARVE_S3_SSE must be AES256 (SSE-S3) or aws:kms (SSE-KMS): kms",
+    "'', key, VARVE_S3_SSE_KMS_KEY_ID requires VARVE_S3_SSE=aws:kms",
+    "AES256, key, VARVE_S3_SSE_KMS_KEY_ID requires VARVE_S3_SSE=aws:kms",
+    "aws:kms, a key, VARVE_S3_SSE_KMS_KEY_ID is not a key"
+  })
+  void invalidEncryptionFailsBeforeAnyRequest(String algorithm, String key, String message) {
+    cli.with("VARVE_S3_SSE", algorithm).with("VARVE_S3_SSE_KMS_KEY_ID", key);
+
+    assertBackupFails(2, message);
+    assertThat(aws.requests).isEmpty();
+  }
+
+  private void assertBackupFails(int exit, String message) {
+    Cli.Result result = cli.run("backup", TARGET);
+    assertThat(result.err()).contains(message);
+    assertThat(result.exit()).isEqualTo(exit);
   }
 
   @Test
