@@ -182,8 +182,9 @@ class NodeConfigTest {
           limits: {appendBytes: 5MiB}      | line 7: 'limits.appendBytes' must be from 1 to 4MiB, not '5MiB'
           limits: {colour: red}            | line 7: unknown key 'limits.colour'
           limits: 7                        | line 7: 'limits' must be a section, not a value
-          tuning: {drain: 2}               | line 7: 'tuning.drain' must be a duration, such as 500ms, 2s or 1m, not '2'
+          tuning: {drain: 2}               | line 7: 'tuning.drain' must be a duration such as 30s (up to 9 digits, then ms, s, m, h or d), not '2'
           tuning: {drain: 11m}             | line 7: 'tuning.drain' must be from 0s to 10m, not '11m'
+          tuning: {drain: 999999999d}      | line 7: 'tuning.drain' must be from 0s to 10m, not '999999999d'
           tuning: {electionTimeoutMin: 2s, electionTimeoutMax: 1s} | line 7: 'tuning.electionTimeoutMax': must not be less
           listen: here                     | line 7: 'listen': not HOST:PORT: 'here'
           peerListen: ':4521'              | line 7: 'peerListen': not HOST:PORT: ':4521'

@@ -17,8 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * read. Every error names the key's full path and where it was set.
  */
 public final class ConfigSection implements AutoCloseable {
-
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) ?(ms|s|m)");
-  private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L);
 
   private final String path;
   private final Section section;
@@ -152,20 +147,17 @@ public final class ConfigSection implements AutoCloseable {
     return (int) bytes(key, (long) otherwise, min, max);
   }
 
-  /** Reads a duration, such as 500ms, 2s or 1m. */
+  /** Reads a duration, such as 500ms or 1h. */
   public Duration duration(String key, Duration otherwise, Duration min, Duration max) {
-    String range = durationText(min) + " to " + durationText(max);
-    asked(key, "duration", durationText(otherwise), range);
+    String range = DurationText.format(min) + " to " + DurationText.format(max);
+    asked(key, "duration", DurationText.format(otherwise), range);
     Scalar scalar = scalar(key);
     if (scalar == null) {
       return otherwise;
     }
-    Matcher matcher = DURATION.matcher(scalar.text());
-    if (!matcher.matches()) {
-      throw wrong(key, scalar, "a duration, such as 500ms, 2s or 1m");
-    }
     Duration value =
-        Duration.ofMillis(Long.parseLong(matcher.group(1)) * MILLIS.get(matcher.group(2)));
+        DurationText.parse(scalar.text())
+            .orElseThrow(() -> wrong(key, scalar, DurationText.SYNTAX));
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
       throw wrong(key, scalar, "from " + range);
     }
@@ -283,15 +275,6 @@ public final class ConfigSection implements AutoCloseable {
             + at(key)
             + "' is required"
             + elsewhere);
-  }
-
-  /** Formats a duration in the largest unit that divides it. */
-  static String durationText(Duration duration) {
-    long millis = duration.toMillis();
-    if (millis > 0 && millis % 60_000 == 0) {
-      return millis / 60_000 + "m";
-    }
-    return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }
 
   private @Nullable ConfigValue value(String key) {

@@ -116,7 +116,24 @@ class UsageTest {
         mistake("--in-flight must be 1 to 65536: 0", "bench", "append", "--in-flight", "0"),
         mistake("--sources must be 256", "bench", "append", "--sources", "255"),
         mistake("--seconds must be more than 0", "bench", "append", "--seconds", "0"),
-        mistake("--warmup must be 0 or more, or auto: x", "bench", "command", "--warmup", "x"),
+        mistake(
+            "--warmup must be auto, a number of seconds or", "bench", "command", "--warmup", "x"),
+        mistake("--deadline must be 1ms to 1d: 25h", "head", "--deadline=25h"),
+        mistake("'--deadline': must be a number of seconds or a duration", "head", "--deadline=1w"),
+        mistake("100 years: 999999999d", "cluster", "replace", "a", "b", "--wait=999999999d"),
+        mistake(
+            "--max-age must be whole seconds: 60500ms",
+            "rule",
+            "set",
+            "--prefix=p",
+            "--max-age=60500ms"),
+        mistake(
+            "--expires must be whole seconds: 500ms",
+            "access",
+            "create",
+            "a",
+            "--rights=read",
+            "--expires=500ms"),
         mistake(
             "--work-directory is not a directory",
             "log",

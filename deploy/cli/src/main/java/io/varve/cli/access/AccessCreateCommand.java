@@ -9,6 +9,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.client.VarveClient;
+import io.varve.config.DurationText;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Grant;
 import io.varve.node.security.Right;
@@ -118,9 +119,16 @@ public final class AccessCreateCommand extends ClientCommand {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Instant end;
     try {
-      end = DurationFlags.parse(text).map(now::plus).orElseGet(() -> Instant.parse(text));
+      end =
+          DurationText.parse(text).isPresent()
+              ? now.plus(DurationFlags.parseWholeSeconds("--expires", text))
+              : Instant.parse(text);
     } catch (DateTimeParseException e) {
-      throw new UsageException("--expires must be like 12h, 90d or 2027-06-30T00:00:00Z: " + text);
+      throw new UsageException(
+          "--expires must be a time such as 2027-06-30T00:00:00Z or "
+              + DurationText.SYNTAX
+              + ": "
+              + text);
     }
     if (!end.isAfter(now)) {
       throw new UsageException("--expires must be in the future: " + text);

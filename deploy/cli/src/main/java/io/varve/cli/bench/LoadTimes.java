@@ -1,6 +1,6 @@
 package io.varve.cli.bench;
 
-import com.google.common.primitives.Doubles;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.load.Timing;
 import java.time.Duration;
@@ -20,18 +20,18 @@ final class LoadTimes {
 
   @Option(
       names = "--seconds",
-      paramLabel = "S",
-      defaultValue = "10",
+      paramLabel = "DURATION",
+      converter = DurationFlags.OrSeconds.class,
+      defaultValue = "10s",
       description = "How long to measure. Default: ${DEFAULT-VALUE}.")
-  private double seconds;
+  private Duration measured = Duration.ZERO;
 
   @Option(
       names = "--warmup",
-      paramLabel = "S|auto",
-      defaultValue = "5",
+      paramLabel = "DURATION|auto",
+      defaultValue = "5s",
       description =
-          "Warm-up in seconds; auto: until performance stops improving. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Warm-up time; auto: until performance stops improving. Default:" + " ${DEFAULT-VALUE}.")
   private String warmup = "";
 
   @Option(
@@ -56,28 +56,21 @@ final class LoadTimes {
    */
   List<Timing> runs() {
     BenchLoadCommand.range("--runs", runs, 1, MAX_RUNS);
-    boolean detected = warmup.equals("auto");
-    Double given = Doubles.tryParse(warmup);
-    if (!(seconds > 0)) {
-      throw new UsageException("--seconds must be more than 0: " + seconds);
+    Optional<Duration> firstWarmup = DurationFlags.parseOrSeconds(warmup);
+    if (measured.isZero()) {
+      throw new UsageException("--seconds must be more than 0");
     }
-    if (!detected && !(given != null && given >= 0)) {
-      throw new UsageException("--warmup must be 0 or more, or auto: " + warmup);
+    if (firstWarmup.isEmpty() && !warmup.equals("auto")) {
+      throw new UsageException(
+          "--warmup must be auto, " + DurationFlags.SECONDS_SYNTAX + ": " + warmup);
     }
     if (!(rate >= 0)) {
       throw new UsageException("--rate must be 0 or more: " + rate);
     }
     List<Timing> all =
         new ArrayList<>(
-            Collections.nCopies(
-                runs, new Timing(Optional.of(LATER_WARM_UP), duration(seconds), rate)));
-    all.set(
-        0,
-        new Timing(Optional.ofNullable(given).map(LoadTimes::duration), duration(seconds), rate));
+            Collections.nCopies(runs, new Timing(Optional.of(LATER_WARM_UP), measured, rate)));
+    all.set(0, new Timing(firstWarmup, measured, rate));
     return all;
-  }
-
-  private static Duration duration(double seconds) {
-    return Duration.ofNanos((long) (seconds * 1e9));
   }
 }

@@ -2,6 +2,7 @@ package io.varve.cli.cluster;
 
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -44,10 +45,11 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
 
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
-      defaultValue = "600",
+      paramLabel = "DURATION",
+      converter = DurationFlags.OrSeconds.class,
+      defaultValue = "10m",
       description = "How long the new node may take to catch up. Default: ${DEFAULT-VALUE}.")
-  private int waitSeconds;
+  private Duration timeout = Duration.ZERO;
 
   public ClusterReplaceCommand(GlobalOptions globals, Console console) {
     super(globals, console);
@@ -57,9 +59,6 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
   protected void check() {
     if (old.equals(next)) {
       throw new UsageException("OLD and NEW are the same; the new node needs a different id");
-    }
-    if (waitSeconds < 0) {
-      throw new UsageException("--wait: must be 0 or more, not " + waitSeconds);
     }
   }
 
@@ -80,7 +79,6 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
       admin(client).addMember(next, addresses.peer(), addresses.client());
     }
     output.remark("waiting until " + next + " has caught up" + (listens ? "" : " and votes"));
-    Duration timeout = Duration.ofSeconds(waitSeconds);
     if (!(listens
         ? ClusterProgress.catchesUp(client, next, timeout)
         : ClusterProgress.votes(client, next, timeout))) {

@@ -1,29 +1,68 @@
 package io.varve.cli.command;
 
+import com.google.common.primitives.Doubles;
+import io.varve.config.DurationText;
 import java.time.Duration;
 import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
-/** Parses and formats durations in flags: a number followed by s, m, h or d. */
+/** Reads flags whose value is a {@linkplain DurationText duration}. */
 public final class DurationFlags {
+
+  /** Describes what {@link #parseOrSeconds} accepts, to follow "must be" in an error message. */
+  public static final String SECONDS_SYNTAX =
+      "a number of seconds or " + DurationText.SYNTAX + ", from 0 to 100 years";
+
+  /** The sum of two such durations still fits a {@code long} in nanoseconds. */
+  private static final Duration MAX = Duration.ofDays(36_525);
 
   private DurationFlags() {}
 
-  /** Returns empty if the text is malformed. */
-  public static Optional<Duration> parse(String text) {
-    return text.matches("[0-9]{1,9}[smhd]")
-        ? Optional.of(Duration.parse((text.endsWith("d") ? "P" : "PT") + text))
-        : Optional.empty();
+  /**
+   * Parses a flag's value.
+   *
+   * @throws UsageException if it is malformed
+   */
+  public static Duration parse(String flag, String text) {
+    return DurationText.parse(text)
+        .orElseThrow(
+            () -> new UsageException(flag + " must be " + DurationText.SYNTAX + ": " + text));
   }
 
-  /** Formats whole seconds in the largest unit that divides them. */
-  public static String text(Duration span) {
-    long seconds = span.toSeconds();
-    if (seconds % 86_400 == 0) {
-      return span.toDays() + "d";
+  /** Like {@link #parse}, but also rejects a fraction of a second. */
+  public static Duration parseWholeSeconds(String flag, String text) {
+    Duration duration = parse(flag, text);
+    if (duration.toNanosPart() != 0) {
+      throw new UsageException(flag + " must be whole seconds: " + text);
     }
-    if (seconds % 3_600 == 0) {
-      return span.toHours() + "h";
+    return duration;
+  }
+
+  /** Parses a duration or a number of seconds; empty if malformed, negative or over 100 years. */
+  public static Optional<Duration> parseOrSeconds(String text) {
+    return DurationText.parse(text)
+        .or(() -> seconds(text.strip()))
+        .filter(duration -> duration.compareTo(MAX) <= 0);
+  }
+
+  private static Optional<Duration> seconds(String text) {
+    // Java takes the d of "1.5d" for a type suffix, which would turn days into seconds.
+    if (text.endsWith("d") || text.endsWith("D")) {
+      return Optional.empty();
     }
-    return seconds % 60 == 0 ? span.toMinutes() + "m" : seconds + "s";
+    return Optional.ofNullable(Doubles.tryParse(text))
+        .filter(seconds -> seconds >= 0)
+        .map(seconds -> Duration.ofNanos(Math.round(seconds * 1e9)));
+  }
+
+  /** Converts a flag with {@link DurationFlags#parseOrSeconds}. */
+  public static final class OrSeconds implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return parseOrSeconds(text)
+          .orElseThrow(
+              () -> new TypeConversionException("must be " + SECONDS_SYNTAX + ": " + text));
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.varve.cli.command;
 import io.varve.cli.demo.DemoPorts;
 import io.varve.client.TlsOptions;
 import io.varve.client.VarveClient;
+import io.varve.config.DurationText;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +19,8 @@ import picocli.CommandLine.ScopeType;
 /** The flags every command takes, before or after its name. */
 public final class GlobalOptions {
 
-  private static final double MIN_DEADLINE_SECONDS = 0.001;
-  private static final double MAX_DEADLINE_SECONDS = 86_400;
+  private static final Duration MIN_DEADLINE = Duration.ofMillis(1);
+  private static final Duration MAX_DEADLINE = Duration.ofDays(1);
 
   @Option(
       names = "--target",
@@ -36,10 +37,11 @@ public final class GlobalOptions {
 
   @Option(
       names = "--deadline",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationFlags.OrSeconds.class,
       scope = ScopeType.INHERIT,
-      description = "Timeout for each call, including retries. Default: 10.")
-  private @Nullable Double deadlineSeconds;
+      description = "Timeout for each call, including retries. Default: 10s.")
+  private @Nullable Duration deadline;
 
   @Option(
       names = "--token",
@@ -135,19 +137,13 @@ public final class GlobalOptions {
 
   /** Like {@link #deadline()}, with another default. */
   public Duration deadline(Duration otherwise) {
-    if (deadlineSeconds == null) {
+    if (deadline == null) {
       return otherwise;
     }
-    if (!(deadlineSeconds >= MIN_DEADLINE_SECONDS && deadlineSeconds <= MAX_DEADLINE_SECONDS)) {
-      throw new UsageException(
-          "--deadline must be "
-              + MIN_DEADLINE_SECONDS
-              + " to "
-              + MAX_DEADLINE_SECONDS
-              + " seconds: "
-              + deadlineSeconds);
+    if (deadline.compareTo(MIN_DEADLINE) < 0 || deadline.compareTo(MAX_DEADLINE) > 0) {
+      throw new UsageException("--deadline must be 1ms to 1d: " + DurationText.format(deadline));
     }
-    return Duration.ofMillis((long) (deadlineSeconds * 1_000));
+    return deadline;
   }
 
   private void token(VarveClient.Builder builder, Map<String, String> environment) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import io.varve.client.Event;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
+import io.varve.config.DurationText;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,7 @@ public final class SinceFlag {
       names = "--since",
       paramLabel = "TIME",
       converter = Parser.class,
-      description =
-          "Only events recorded at or after this time: RFC 3339, or an age such as 2h (s, m, h, d).")
+      description = "Only events recorded at or after this time: RFC 3339, or an age such as 2h.")
   private @Nullable Instant since;
 
   /** Returns the first position that can be selected; at most the head plus 1. */
@@ -43,13 +43,16 @@ public final class SinceFlag {
     public Instant convert(String text) {
       try {
         Instant time =
-            DurationFlags.parse(text)
+            DurationText.parse(text)
                 .map(Instant.now()::minus)
                 .orElseGet(() -> TimeFlags.parse(text));
         return Comparators.max(MIN, Comparators.min(time, MAX));
       } catch (DateTimeParseException e) {
         throw new TypeConversionException(
-            "'" + text + "' is neither a time such as 2026-03-01T12:00:00Z nor an age such as 2h");
+            "'"
+                + text
+                + "' is neither a time such as 2026-03-01T12:00:00Z nor "
+                + DurationText.SYNTAX);
       }
     }
   }

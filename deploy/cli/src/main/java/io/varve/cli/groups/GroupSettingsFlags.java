@@ -105,15 +105,6 @@ final class GroupSettingsFlags {
   }
 
   private static Optional<Duration> duration(String flag, @Nullable String text) {
-    if (text == null) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        text.matches("[0-9]{1,9}ms")
-            ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
-            : DurationFlags.parse(text)
-                .orElseThrow(
-                    () ->
-                        new UsageException(flag + " must be like 500ms, 30s, 5m or 1h: " + text)));
+    return Optional.ofNullable(text).map(given -> DurationFlags.parse(flag, given));
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.cli.groups;
 
-import io.varve.cli.command.DurationFlags;
 import io.varve.cli.text.Counts;
 import io.varve.cli.text.TextTable;
 import io.varve.client.Filter;
@@ -9,6 +8,7 @@ import io.varve.client.GroupSettings;
 import io.varve.client.GroupStatus;
 import io.varve.client.json.FilterJson;
 import io.varve.client.text.Printable;
+import io.varve.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,9 +33,8 @@ public final class GroupText {
   }
 
   static String span(Duration span) {
-    return span.toMillis() % 1_000 == 0 && !span.isZero()
-        ? DurationFlags.text(span)
-        : span.toMillis() + "ms";
+    // Released versions print 0ms in JSON.
+    return span.isZero() ? "0ms" : DurationText.format(span);
   }
 
   static String filter(Optional<Filter> filter) {

@@ -2,9 +2,9 @@ package io.varve.cli.groups;
 
 import com.google.common.base.Throwables;
 import io.varve.cli.command.Console;
-import io.varve.cli.command.DurationFlags;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.Refusal;
+import io.varve.config.DurationText;
 import java.net.ConnectException;
 import java.net.ProxySelector;
 import java.net.http.HttpClient;
@@ -105,7 +105,9 @@ final class WebhookHandler implements ConsumerCommand.Handler {
             "HTTP "
                 + response.status
                 + (response.status / 100 == 3 ? ", redirects are not followed" : "")
-                + (delay.isZero() ? "" : ", retry after " + DurationFlags.text(delay)));
+                + (delay.isZero()
+                    ? ""
+                    : ", retry after " + DurationText.format(delay.withNanos(0))));
     if (response.status == GONE && stopIfGone) {
       gone = true;
     } else {

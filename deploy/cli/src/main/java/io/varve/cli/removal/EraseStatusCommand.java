@@ -6,11 +6,11 @@ import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.UsageException;
 import io.varve.client.Erasures;
 import io.varve.client.VarveClient;
 import io.varve.client.json.ErasureJson;
 import io.varve.client.json.Json;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,9 +65,11 @@ public final class EraseStatusCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    if (DurationFlags.parse(timeout).isEmpty()) {
-      throw new UsageException("--patience must be like 90s, 10m or 2h: " + timeout);
-    }
+    Duration unused = timeout();
+  }
+
+  private Duration timeout() {
+    return DurationFlags.parse("--patience", timeout);
   }
 
   @Override
@@ -78,7 +80,7 @@ public final class EraseStatusCommand extends ClientCommand {
   }
 
   private Erasures.Status await(Erasures erasures, Output output) throws InterruptedException {
-    Instant end = Instant.now().plus(DurationFlags.parse(timeout).orElseThrow());
+    Instant end = Instant.now().plus(timeout());
     Set<Erasures.Pending> told = new HashSet<>();
     Erasures.Status status = erasures.purge();
     while (!status.gone() && Instant.now().isBefore(end)) {

@@ -11,6 +11,7 @@ import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.client.json.RuleJson;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -76,12 +77,15 @@ public final class RuleSetCommand extends EventsCommand {
       throw new UsageException(
           "give either --keep, or some of --max-age, --max-count and --newest-per-key");
     }
-    if (maxAge != null && DurationFlags.parse(maxAge).isEmpty()) {
-      throw new UsageException("--max-age must be like 30m, 12h or 90d: " + maxAge);
-    }
+    Optional<Duration> unused = maxAge();
     if (maxCount != null && maxCount < 1) {
       throw new UsageException("--max-count must be 1 or more: " + maxCount);
     }
+  }
+
+  private Optional<Duration> maxAge() {
+    return Optional.ofNullable(maxAge)
+        .map(text -> DurationFlags.parseWholeSeconds("--max-age", text));
   }
 
   @Override
@@ -89,12 +93,7 @@ public final class RuleSetCommand extends EventsCommand {
     if (prefix.endsWith("*")) {
       output.remark("varve: '*' in --prefix is not a wildcard; --prefix '' matches all sources");
     }
-    Rule rule =
-        new Rule(
-            prefix,
-            Optional.ofNullable(maxAge).flatMap(DurationFlags::parse),
-            maxCount == null ? 0 : maxCount,
-            newestPerKey);
+    Rule rule = new Rule(prefix, maxAge(), maxCount == null ? 0 : maxCount, newestPerKey);
     if (yes) {
       client.rules().set(rule);
       output.result(

@@ -1,9 +1,9 @@
 package io.varve.cli.removal;
 
-import io.varve.cli.command.DurationFlags;
 import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.text.Printable;
+import io.varve.config.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,7 +17,7 @@ final class RuleText {
 
   static String line(Rule rule) {
     List<String> limits = new ArrayList<>();
-    rule.maxAge().ifPresent(age -> limits.add("they are older than " + DurationFlags.text(age)));
+    rule.maxAge().ifPresent(age -> limits.add("they are older than " + DurationText.format(age)));
     if (rule.maxCount() > 0) {
       limits.add("their source has " + Counts.of(rule.maxCount(), "newer event"));
     }

@@ -11,7 +11,6 @@ import io.varve.client.AppendResult;
 import io.varve.client.NewEvent;
 import io.varve.client.Timer;
 import io.varve.client.json.Json;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +37,7 @@ public final class TimerSetCommand extends AppendCommand {
   @Option(
       names = "--in",
       paramLabel = "DELAY",
-      description = "How long from now it is due, such as 15m (s, m, h, d).")
+      description = "How long from now it is due, such as 15m.")
   private @Nullable String in;
 
   public TimerSetCommand(GlobalOptions globals, Console console) {
@@ -53,13 +52,7 @@ public final class TimerSetCommand extends AppendCommand {
 
   private Timer timer(Object event) {
     if (in != null && at == null) {
-      Duration delay =
-          DurationFlags.parse(in)
-              .orElseThrow(
-                  () ->
-                      new UsageException(
-                          "--in: '" + in + "' is not a delay such as 15m (s, m, h, d)"));
-      return Timer.after(delay, name, event);
+      return Timer.after(DurationFlags.parse("--in", in), name, event);
     }
     if (in != null || at == null) {
       throw new UsageException("give either --at or --in");

@@ -231,7 +231,7 @@ class GroupCommandsTest {
       textBlock =
           """
           group create g --attempts=0                 | --attempts must be 1 or more
-          group create g --backoff=soon               | --backoff must be like
+          group create g --backoff=soon               | --backoff must be a duration
           group create g --from=0                     | --from: start must be first, head
           group rewind g --to=yesterday               | --to: start must be first, head
           group skip g --source=s --log-prefix=t-     | --log must say

@@ -68,7 +68,7 @@ class TimerCommandsTest {
               "{\"source\":\"a\",\"name\":\"late\",\"due\":\"2126-03-01T00:00:00.000000Z\",\"position\":2,"
                   + "\"event\":{\"source\":\"a\",\"type\":\"T\",\"data\":{\"n\":1}}}");
       run("timer cancel late --source a --json").done();
-      run("timer set soon --source b --type Fired --in 0s --json").done();
+      run("timer set soon --source b --type Fired --in 5ms --json").done();
       Eventually.holds(() -> run("read --source b").out().contains("Fired"));
       assertThat(run("timer list").out()).isEmpty();
       run("timer set far --source a --type T --in 1d --json").done();
@@ -145,7 +145,7 @@ class TimerCommandsTest {
             " --in 1m --at 2126-03-01T00:00:00Z",
             "either --at or --in",
             " --in soon",
-            "--in: 'soon'",
+            "--in must be a duration",
             " --at 2126-03-01T00:00:00",
             "--at: ")
         .forEach(
