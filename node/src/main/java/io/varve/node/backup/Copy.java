@@ -35,8 +35,7 @@ public record Copy(Path root, Path directory, StoreCopy description) implements 
         scratch
             .orElse(new DataLayout(dataDirectory).copiesDirectory())
             .resolve("varve-" + UUID.randomUUID());
-    // Salvaging replaces this directory and writes beside it, so its parent must be the private
-    // one.
+    // Salvaging replaces this directory and writes beside it, so the parent must be private.
     Path files = root.resolve("store");
     try {
       salvage.copyStoppedStore(files);

@@ -79,8 +79,7 @@ public final class Salvage {
   /**
    * Copies a stopped node's store, using hard links where possible.
    *
-   * @param copy a directory that does not exist yet
-   * @param copy where to copy to; its parent is created closed to other users
+   * @param copy a directory that does not exist yet; a missing parent is created as private
    * @throws IOException if the node is running
    */
   public void copyStoppedStore(Path copy) throws IOException {

@@ -31,7 +31,7 @@ final class LoadTimes {
       paramLabel = "DURATION|auto",
       defaultValue = "5s",
       description =
-          "Warm-up time; auto: until performance stops improving. Default:" + " ${DEFAULT-VALUE}.")
+          "Warm-up time; auto: until performance stops improving. Default: ${DEFAULT-VALUE}.")
   private String warmup = "";
 
   @Option(
