@@ -120,6 +120,8 @@ backup:
   volume: {}
   # Your secret with AWS_ACCESS_KEY_ID and the other variables of docs/backup.md.
   secret: ""
+  # Your secret with the key file backup.key (docs/backup-encryption.md); empty = no encryption.
+  keySecret: ""
   # For a role in place of keys.
   serviceAccountName: ""
   # Such as [--s3-credentials, web-identity].

@@ -161,6 +161,32 @@ envFrom: [{secretRef: {name: {{ quote . }}}}]
 {{- end }}
 {{- end }}
 
+{{- define "varve.backupFlags" }}
+{{- $flags := .Values.backup.flags }}
+{{- if .Values.backup.keySecret }}
+{{- $flags = append $flags "--key-file=/etc/varve-backup-key/backup.key" }}
+{{- end }}
+{{- toJson $flags }}
+{{- end }}
+
+{{- define "varve.backupMounts" }}
+{{- if .Values.backup.volume }}
+- {name: backups, mountPath: /backups}
+{{- end }}
+{{- if .Values.backup.keySecret }}
+- {name: backup-key, mountPath: /etc/varve-backup-key, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "varve.backupVolumes" }}
+{{- with .Values.backup.volume }}
+- {{ merge (dict "name" "backups") . | toJson }}
+{{- end }}
+{{- with .Values.backup.keySecret }}
+- {name: backup-key, secret: {secretName: {{ quote . }}}}
+{{- end }}
+{{- end }}
+
 {{/* The spec of a node's volume claim. */}}
 {{- define "varve.claim" -}}
 accessModes: [ReadWriteOnce]

@@ -25,7 +25,7 @@ spec:
           containers:
             - name: backup
               {{- include "varve.container" . | nindent 14 }}
-              args: {{ concat (list "backup" $backup.target "--keep-days" (toString $backup.keepDays) "--deadline" "60") $backup.flags | toJson }}
+              args: {{ concat (list "backup" $backup.target "--keep-days" (toString $backup.keepDays) "--deadline" "60") (include "varve.backupFlags" . | fromJsonArray) | toJson }}
               env:
                 {{- include "varve.commandLine" . | nindent 16 }}
                 {{- if include "varve.secured" . }}
@@ -36,12 +36,8 @@ spec:
               {{- include "varve.backupAccess" . | nindent 14 }}
               volumeMounts:
                 {{- include "varve.mounts" . | nindent 16 }}
-                {{- if $backup.volume }}
-                - {name: backups, mountPath: /backups}
-                {{- end }}
+                {{- include "varve.backupMounts" . | indent 16 }}
           volumes:
             {{- include "varve.volumes" (list . (print $name "-client-tls")) | nindent 12 }}
-            {{- with $backup.volume }}
-            - {{ merge (dict "name" "backups") . | toJson }}
-            {{- end }}
+            {{- include "varve.backupVolumes" . | indent 12 }}
 {{- end }}

@@ -83,7 +83,7 @@ spec:
               fi
               exec varve "$@"
             - varve
-          args: {{ concat (list "restore" .Values.restore.from "--config" "/dev/null") $backup.flags .Values.restore.flags | toJson }}
+          args: {{ concat (list "restore" .Values.restore.from "--config" "/dev/null") (include "varve.backupFlags" . | fromJsonArray) .Values.restore.flags | toJson }}
           env:
             - {name: INSTALLED, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: varve.yaml, optional: true}}}
             - {name: VARVE_NODE_ID, value: {{ $name }}-0}
@@ -93,13 +93,9 @@ spec:
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             - {name: data, mountPath: /var/lib/varve}
-            {{- if $backup.volume }}
-            - {name: backups, mountPath: /backups}
-            {{- end }}
+            {{- include "varve.backupMounts" . | indent 12 }}
       volumes:
         - {name: tmp, emptyDir: {sizeLimit: 16Mi}}
         - {name: data, persistentVolumeClaim: {claimName: {{ $claim }}}}
-        {{- with $backup.volume }}
-        - {{ merge (dict "name" "backups") . | toJson }}
-        {{- end }}
+        {{- include "varve.backupVolumes" . | indent 8 }}
 {{- end }}

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Storage for backups: small files in one level of folders. Thread-safe.
+ * Storage for backups: small files in folders. Thread-safe.
  *
  * <p>Writes are atomic and immediately visible to all readers.
  */
@@ -30,7 +30,7 @@ public interface BackupTarget extends AutoCloseable {
    * Reads a file.
    *
    * @throws NoSuchFileException if the file does not exist
-   * @throws BrokenBackupException if the file is archived
+   * @throws BrokenBackupException if the file is archived, or cannot be decrypted
    */
   byte[] read(String name) throws IOException;
 

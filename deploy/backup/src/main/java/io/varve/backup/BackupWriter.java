@@ -59,10 +59,11 @@ public final class BackupWriter {
     long sequence = 1 + before.lastWritten(any -> true).map(Backup::sequence).orElse(0L);
     Backup backup = describe(copy, sequence, taken);
     List<BackupFile> files = new ArrayList<>();
-    // Written first, so that no backup is newer than the target's revocations and lineage.
-    writeKeptBeside(store, backup);
     try (TargetLease mark = TargetLease.writing(target);
         ChunkWriter chunks = new ChunkWriter(target)) {
+      TargetEncryption.claim(target);
+      // Written first, so that no backup is newer than the target's revocations and lineage.
+      writeKeptBeside(store, backup);
       Map<BackupFile, BackupFile> known = known(copy, before);
       for (StoreFile file : copy.getFilesList()) {
         BackupFile earlier = known.get(described(file, List.of()));

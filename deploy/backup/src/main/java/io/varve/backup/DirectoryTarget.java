@@ -67,7 +67,7 @@ final class DirectoryTarget implements BackupTarget {
   @Override
   public void write(String name, byte[] content) throws IOException {
     Path target = root.resolve(name);
-    Path folder = root.resolve(name.substring(0, name.indexOf('/')));
+    Path folder = root.resolve(name.substring(0, name.lastIndexOf('/') + 1));
     // A deletion empties PARTIAL, and only leases can be written while it runs.
     Path staging = folder.endsWith(TargetLease.MARKS) ? folder : root.resolve(PARTIAL);
     Path partial = staging.resolve(UUID.randomUUID().toString());

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which logs in a target were restored from which, as one file {@code logs/LOG.ANCESTOR}
@@ -24,7 +25,7 @@ import java.util.UUID;
  */
 public final class Lineage {
 
-  private static final String FOLDER = "logs";
+  static final String FOLDER = "logs";
 
   /** Stands for an unknown fork position. */
   private static final long UNLIMITED = Long.MAX_VALUE;
@@ -42,11 +43,8 @@ public final class Lineage {
     for (BackupTarget.Item item : target.list(FOLDER)) {
       String[] logs = item.name().substring(FOLDER.length() + 1).split("\\.", -1);
       if (logs.length == 2 && Ids.isOne(logs[0]) && Ids.isOne(logs[1])) {
-        Long position =
-            item.bytes() == 0 || item.archived()
-                ? null
-                : Longs.tryParse(new String(target.read(item.name()), StandardCharsets.UTF_8));
-        if (position == null && item.bytes() > 0) {
+        Long position = item.bytes() == 0 || item.archived() ? null : position(target, item.name());
+        if (position == null && item.bytes() != 0) {
           lineage.unreadable.add(item.name());
         }
         lineage.forks.put(
@@ -58,13 +56,23 @@ public final class Lineage {
     return lineage;
   }
 
+  private static @Nullable Long position(BackupTarget target, String name) throws IOException {
+    try {
+      return Longs.tryParse(new String(target.read(name), StandardCharsets.UTF_8));
+    } catch (BrokenBackupException e) {
+      return null;
+    }
+  }
+
   /** Without a fork's position, a restore would replay the drops of an abandoned history. */
   void requireReadable() throws BrokenBackupException {
     if (!unreadable.isEmpty()) {
       throw new BrokenBackupException(
           unreadable.get(0)
               + " is damaged or archived. It records where two histories fork: recover it, or"
-              + " replace it with an empty file to replay the erasures and drops of both");
+              + " replace it with an empty file to replay the erasures and drops of both. In an"
+              + " encrypted target, delete it instead, and repeat the other history's erasures and"
+              + " revocations after the restore");
     }
   }
 

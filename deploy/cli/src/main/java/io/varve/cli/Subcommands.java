@@ -6,6 +6,7 @@ import io.varve.cli.access.AccessListCommand;
 import io.varve.cli.access.AccessRevokeCommand;
 import io.varve.cli.backup.BackupCommand;
 import io.varve.cli.backup.BackupDeleteCommand;
+import io.varve.cli.backup.BackupKeygenCommand;
 import io.varve.cli.backup.BackupListCommand;
 import io.varve.cli.backup.BackupVerifyCommand;
 import io.varve.cli.backup.LogRestoreCommand;
@@ -239,7 +240,8 @@ final class Subcommands {
           new CommandLine(new BackupCommand(globals, console))
               .addSubcommand(new BackupListCommand(globals, console))
               .addSubcommand(new BackupVerifyCommand(globals, console))
-              .addSubcommand(new BackupDeleteCommand(globals, console));
+              .addSubcommand(new BackupDeleteCommand(globals, console))
+              .addSubcommand(new BackupKeygenCommand(globals, console));
       case "restore" -> new RestoreCommand(globals, console);
       case "certs" -> new CertsCommand(globals, console);
       case "access" ->

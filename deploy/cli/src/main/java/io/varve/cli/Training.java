@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.backup.BackupKeys;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.Lifetime;
@@ -60,6 +61,8 @@ public final class Training {
     try {
       if (args[0].equals("commands")) {
         COMMANDS.forEach(new Training(args[1])::run);
+        // Loads the classes of encrypted backups.
+        var unused = BackupKeys.generate();
       } else {
         servers(Path.of(args[1]), args[2], List.of(args).subList(3, args.length));
       }

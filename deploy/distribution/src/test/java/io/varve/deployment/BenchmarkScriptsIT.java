@@ -80,6 +80,7 @@ class BenchmarkScriptsIT {
           """
           recovery failover --kills 1                      | kill to append, s:
           recovery size --events 1000                      | --data restored:
+          recovery encryption --events 1000 --rounds 1     | restore speed, encrypted ÷ plain:
           recovery outages --rounds 1 --peers              | overload, Varve, s:
           recovery saturation --seconds 2                  | new terms:
           letting-go size --events 100 --kept 1000         | events that stay:

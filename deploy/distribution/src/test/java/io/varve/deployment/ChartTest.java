@@ -50,7 +50,7 @@ class ChartTest {
   private static final String EVERYTHING =
       "housekeeping=true,monitoring.enabled=true,monitoring.labels.release=stack,monitoring.alertLabels.team=data,"
           + "ingress.host=varve.example.com,ingress.className=nginx,ingress.tlsSecret=public,"
-          + "backup.target=s3://b/p,backup.secret=keys,backup.serviceAccountName=role,restore.from=s3://b/p,"
+          + "backup.target=s3://b/p,backup.secret=keys,backup.keySecret=key,backup.serviceAccountName=role,restore.from=s3://b/p,"
           + "imagePullSecrets={registry},nodes.storage.className=fast,nodes.nodeSelector.disk=ssd,"
           + "nodes.config.founding.dedupWindow=2000000,gateways.config.identity.audience=shop,"
           + "logins[0].issuer=https://login.example.com,logins[0].audience=shop,logins[0].read=public/";
@@ -99,6 +99,22 @@ class ChartTest {
     assertThat(essence(kustomized))
         .containsExactlyInAnyOrderElementsOf(
             essence(chart("varve", values + " --skip-tests").objects()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"backup, CronJob, backup.target", "restore, Job, restore.from"})
+  void chartAndComponentGiveTheJobItsKey(String job, String kind, String setting) throws Exception {
+    Path k8s = directory.toRealPath().relativize(Checkout.file("k8s").toRealPath());
+    Files.writeString(
+        directory.resolve("kustomization.yaml"),
+        "{resources: [%1$s/%2$s], components: [%1$s/backup-encryption]}".formatted(k8s, job));
+    String values =
+        GIVEN + VOLUME + ",backup.keySecret=varve-backup-key," + setting + "=/backups/varve";
+
+    assertThat(essence(List.of(chart("varve", values).named(kind, "varve-" + job))))
+        .anyMatch(line -> line.contains("--key-file=/etc/varve-backup-key/backup.key"))
+        .containsExactlyInAnyOrderElementsOf(
+            essence(Manifest.rendered("kubectl kustomize " + directory).ofKind(kind)));
   }
 
   /** Every value by its path, without what each tool adds for itself. */

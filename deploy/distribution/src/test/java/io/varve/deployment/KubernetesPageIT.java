@@ -95,6 +95,7 @@ class KubernetesPageIT {
     String history = history();
     loseTheMajority();
     operator.loseAllButTheBackups();
+    follow(PAGE, "Encrypt backups", 1);
     follow(PAGE, "Restore", 0);
     repeatHookJobs("varve-housekeeping", "varve-restore");
     assertThat(history()).isEqualTo(history);
@@ -272,9 +273,11 @@ class KubernetesPageIT {
 
   private void backUp() throws IOException {
     operator.claimBackups("");
+    follow(PAGE, "Encrypt backups", 0);
+    follow(PAGE, "Encrypt backups", 1);
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
-        Workplace.blocks(PAGE, "yaml").get(1),
+        Workplace.blocks(PAGE, "yaml").get(1) + "\n  keySecret: varve-backup-key\n",
         StandardOpenOption.APPEND);
     follow(PAGE, "Back up", 0);
     operator.type("kubectl delete job first-backup");

@@ -148,6 +148,11 @@ public final class BackupCommand extends ClientCommand {
       // List first, so that an unusable target fails before it puts load on the cluster.
       BackupCatalog before =
           new Backups(target).list(broken -> output.remark("varve: " + broken.getMessage()));
+      if (at.isEncrypted() && before.all().isEmpty()) {
+        output.remark(
+            "Warning: this starts an encrypted target. A restore from a former target misses later"
+                + " erasures and revocations, so delete it once you no longer need its backups.");
+      }
       Instant taken = Instant.now();
       String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
       try (CopiedStore store = data != null ? stopped(data) : running(client, last)) {

@@ -1,24 +1,30 @@
 package io.varve.cli.backup;
 
+import io.varve.backup.BackupKeys;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupTargets;
 import io.varve.backup.BrokenBackupException;
 import io.varve.backup.S3Options;
 import io.varve.backup.S3Options.Addressing;
 import io.varve.backup.S3Options.Credentials;
+import io.varve.backup.TargetEncryption;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.UsageException;
 import io.varve.client.text.Printable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Options that select the backup target. */
 final class BackupTargetOptions {
@@ -28,6 +34,16 @@ final class BackupTargetOptions {
       arity = "0..1",
       description = "Backup location: a directory, or s3://BUCKET/PREFIX.")
   private String name = "";
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
+  /** Has no environment variable, which older versions would ignore and write plain text. */
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "Key file of an encrypted target, from 'varve backup keygen'.")
+  private @Nullable Path keyFile;
 
   @Option(
       names = "--s3-addressing",
@@ -49,8 +65,32 @@ final class BackupTargetOptions {
    * Opens the target.
    *
    * @throws UsageException if the target is missing or invalid, or credentials are missing
+   * @throws IOException if the target is unreadable, or the key file does not fit it
    */
-  BackupTarget open(Console console) {
+  BackupTarget open(Console console) throws IOException {
+    // The parent command would consume the option, and this one would accept a plain target.
+    if (command != null
+        && command.parent().commandLine().getParseResult().hasMatchedOption("--key-file")) {
+      throw new UsageException("--key-file must come after '" + command.name() + "'");
+    }
+    Optional<BackupKeys> keys =
+        Optional.ofNullable(keyFile).map(file -> readKeys(file, "--key-file"));
+    return TargetEncryption.open(storage(console), keys);
+  }
+
+  static BackupKeys readKeys(Path file, String option) {
+    try {
+      return BackupKeys.read(file);
+    } catch (IOException e) {
+      throw new FileProblems("the key file " + file, option).unreadable(e);
+    }
+  }
+
+  boolean isEncrypted() {
+    return keyFile != null;
+  }
+
+  private BackupTarget storage(Console console) {
     if (name.isEmpty()) {
       throw new UsageException("TARGET is missing: a directory, or s3://BUCKET/PREFIX");
     }

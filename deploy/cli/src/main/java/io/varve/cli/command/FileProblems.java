@@ -8,7 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
 /**
- * Creates errors about an input file.
+ * Creates errors about a file that the user named.
  *
  * @param file the name to use in messages
  * @param field the option that named the file; empty if none
@@ -21,6 +21,12 @@ public record FileProblems(String file, String field) {
       return invalid(file + ": " + e.getMessage());
     }
     return invalid("cannot read " + file + ": " + reason(e));
+  }
+
+  /** Reports a failure to create or write the file. */
+  public CommandException unwritable(IOException e) {
+    String reason = e instanceof NoSuchFileException ? "its directory does not exist" : reason(e);
+    return invalid("cannot write " + file + ": " + reason);
   }
 
   /** Reports invalid content, with terminal control characters escaped. */

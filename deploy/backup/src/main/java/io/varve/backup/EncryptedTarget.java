@@ -1,0 +1,75 @@
+package io.varve.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Encrypts each file of another target, with its name as associated data. The files lie under
+ * {@code encrypted/}, where no program without a key reuses or prunes them.
+ */
+record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupTarget {
+
+  static final String PREFIX = "encrypted/";
+
+  private static String stored(String name) {
+    // The storage stages its writes there by itself.
+    return name.startsWith(DirectoryTarget.PARTIAL) ? name : PREFIX + name;
+  }
+
+  /**
+   * Lists plaintext lengths, with -1 for 0: callers would trust an empty file without reading it.
+   */
+  @Override
+  public List<Item> list(String folder) throws IOException {
+    if (folder.equals(DirectoryTarget.PARTIAL)) {
+      return storage.list(folder);
+    }
+    return storage.list(PREFIX + folder).stream()
+        .map(
+            item ->
+                new Item(
+                    item.name().substring(PREFIX.length()),
+                    item.bytes() > BackupKeys.OVERHEAD ? item.bytes() - BackupKeys.OVERHEAD : -1,
+                    item.modified(),
+                    item.archived()))
+        .toList();
+  }
+
+  @Override
+  public byte[] read(String name) throws IOException {
+    try {
+      return keys.aead().decrypt(storage.read(stored(name)), name.getBytes(UTF_8));
+    } catch (GeneralSecurityException e) {
+      throw new BrokenBackupException(
+          stored(name) + " is damaged, or was not encrypted under this name with this key file");
+    }
+  }
+
+  @Override
+  public void write(String name, byte[] content) throws IOException {
+    try {
+      storage.write(stored(name), keys.aead().encrypt(content, name.getBytes(UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot encrypt " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void delete(Collection<String> names) throws IOException {
+    storage.delete(names.stream().map(EncryptedTarget::stored).toList());
+  }
+
+  @Override
+  public void close() {
+    storage.close();
+  }
+
+  @Override
+  public String toString() {
+    return storage.toString();
+  }
+}

@@ -1,0 +1,263 @@
+package io.varve.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.statemachine.snapshot.FileTrees;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EncryptionTest {
+  private final BackupKeys keys = BackupKeys.generate();
+
+  @TempDir Path root;
+  @AutoClose private SmallStore store;
+  private CopiedStore copy;
+  private BackupTarget storage;
+  private int backups;
+
+  @BeforeEach
+  void fillStore() throws IOException {
+    store = new SmallStore(root, "n1", "0123456789abcdef");
+    store.append(20);
+    copy = store.copy();
+    storage = new DirectoryTarget(root.resolve("target"));
+  }
+
+  private BackupTarget open(BackupKeys with) throws IOException {
+    return TargetEncryption.open(storage, Optional.of(with));
+  }
+
+  private BackupWriter.Written backUp(BackupTarget target)
+      throws IOException, InterruptedException {
+    return SmallStore.backUp(copy, target, Instant.ofEpochSecond(backups++));
+  }
+
+  private void restore(BackupTarget target, Backup backup) throws IOException {
+    new Backups(target).materialise(backup, Files.createTempDirectory(root, "out"), bytes -> {});
+  }
+
+  @Test
+  void rotationKeepsBackupsIncrementalAndPrunable() throws Exception {
+    Backup first = backUp(open(keys)).backup();
+    BackupTarget rotated = open(keys.rotate());
+    assertThat(backUp(rotated).copied()).isZero();
+    restore(rotated, first);
+    assertThatThrownBy(() -> open(keys)).hasMessageContaining("which the key file lacks");
+
+    store.append(20);
+    copy = store.copy();
+    Backup last = backUp(rotated).backup();
+    storage.write("partial/abandoned", new byte[1]);
+    int chunks = rotated.list("files").size();
+    assertThat(new Retention(1, Optional.empty()).apply(rotated, last).orElseThrow().backups())
+        .hasSize(2);
+
+    assertThat(rotated.list("files")).hasSizeLessThan(chunks);
+    assertThat(storage.list("partial")).isEmpty();
+    restore(rotated, last);
+  }
+
+  @Test
+  void filesHaveTheDocumentedFormat() throws Exception {
+    Path file = root.resolve("key");
+    keys.write(file);
+    byte[] key =
+        new ObjectMapper().readTree(file.toFile()).at("/key/0/keyData/value").binaryValue();
+    open(keys).write("files/a", "secret".getBytes(UTF_8));
+    byte[] stored = storage.read("encrypted/files/a");
+
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(
+        Cipher.DECRYPT_MODE,
+        new SecretKeySpec(key, key.length - 32, 32, "AES"),
+        new GCMParameterSpec(128, stored, 5, 12));
+    cipher.updateAAD("files/a".getBytes(UTF_8));
+
+    assertThat(cipher.doFinal(stored, 17, stored.length - 17)).asString(UTF_8).isEqualTo("secret");
+    assertThat(stored).startsWith(1);
+    assertThat(ByteBuffer.wrap(stored).getInt(1))
+        .isEqualTo(Integer.parseUnsignedInt(keys.primaryId()));
+  }
+
+  @Test
+  void plainSwappedTruncatedAndAlteredFilesAreRejected() throws Exception {
+    BackupTarget target = open(keys);
+    Backup backup = backUp(target).backup();
+    Lineage.noteFork(target, backup.logIdentity(), new UUID(1, 1), 7);
+    for (String folder : List.of("files", "backups", "logs", "keys")) {
+      String name = target.list(folder).get(0).name();
+      byte[] plain = target.read(name);
+      byte[] stored = storage.read("encrypted/" + name);
+      byte[] altered = stored.clone();
+      altered[stored.length / 2] ^= 1;
+      target.write("other/name", plain);
+      byte[] swapped = storage.read("encrypted/other/name");
+      for (byte[] bad :
+          List.of(
+              plain,
+              swapped,
+              altered,
+              Arrays.copyOf(stored, stored.length - 1),
+              new byte[BackupKeys.OVERHEAD],
+              new byte[0])) {
+        storage.write("encrypted/" + name, bad);
+        assertThatThrownBy(
+                () -> {
+                  var unused = new Revocations(open(keys)).lackedBy(backup);
+                  restore(target, backup);
+                })
+            .isInstanceOf(BrokenBackupException.class)
+            .hasMessageContaining(name + " is damaged");
+      }
+      storage.write("encrypted/" + name, stored);
+    }
+  }
+
+  @Test
+  void nextBackupReplacesTruncatedChunk() throws Exception {
+    backUp(open(keys));
+    storage.write(storage.list("encrypted/files").get(0).name(), new byte[3]);
+
+    restore(open(keys), backUp(open(keys)).backup());
+  }
+
+  @Test
+  void interruptedFirstBackupFixesTheKeyEvenWithoutItsMarker() throws Exception {
+    BackupTarget target = open(keys);
+    AtomicInteger chunks = new AtomicInteger();
+    BackupCatalog none = new Backups(target).list(broken -> {});
+    assertThatThrownBy(
+            () ->
+                new BackupWriter(target, "a test")
+                    .write(
+                        copy,
+                        none,
+                        Instant.EPOCH,
+                        bytes -> {
+                          if (chunks.incrementAndGet() == 3) {
+                            throw new IllegalStateException("interrupted");
+                          }
+                        }))
+        .hasMessage("interrupted");
+    assertThatThrownBy(() -> open(BackupKeys.generate())).hasMessageContaining(keys.primaryId());
+
+    FileTrees.delete(root.resolve("target/encrypted/keys"));
+    assertThatThrownBy(() -> open(BackupKeys.generate())).hasMessageContaining("this key file");
+    assertThatThrownBy(() -> TargetEncryption.open(storage, Optional.empty()))
+        .hasMessageContaining("it is encrypted");
+
+    Backup resumed = backUp(open(keys)).backup();
+    restore(open(keys), resumed);
+    assertThat(target.list("keys")).hasSize(1);
+  }
+
+  @Test
+  void plainTargetIsNotReadUnderAKeyEvenWithAValidMarker() throws Exception {
+    backUp(storage);
+    assertThatThrownBy(() -> open(keys)).hasMessageContaining("unencrypted files");
+
+    new EncryptedTarget(storage, keys).write("keys/" + keys.primaryId(), new byte[0]);
+
+    assertThat(new Backups(open(keys)).names()).isEmpty();
+    assertThatThrownBy(() -> backUp(open(keys))).hasMessageContaining("unencrypted files");
+  }
+
+  /** Both have opened the empty target. The second runs before each access of the first in turn. */
+  @ParameterizedTest
+  @CsvSource({"key, key", "key, other", "key, none", "none, key"})
+  void racingFirstBackupsBothProceedOnlyWithTheSameKey(String first, String second)
+      throws Exception {
+    for (int access = 0; ; access++) {
+      BackupTarget shared = new DirectoryTarget(root.resolve("race-" + access));
+      BackupTarget rival = as(second, shared);
+      AtomicInteger countdown = new AtomicInteger(access);
+      AtomicBoolean secondWon = new AtomicBoolean();
+      BackupTarget own =
+          as(
+              first,
+              new Intercepted(
+                  shared,
+                  () -> {
+                    if (countdown.getAndDecrement() == 0) {
+                      secondWon.set(writesChunk(rival));
+                    }
+                  }));
+      boolean firstWon = writesChunk(own);
+      if (countdown.get() >= 0) {
+        assertThat(access).isGreaterThan(3);
+        return;
+      }
+      assertThat(firstWon && secondWon.get())
+          .as("both, at %d", access)
+          .isEqualTo(first.equals(second));
+      assertThat(writesChunk(firstWon ? own : rival)).as("the winner, at %d", access).isTrue();
+    }
+  }
+
+  private BackupTarget as(String key, BackupTarget shared) {
+    return key.equals("none")
+        ? shared
+        : new EncryptedTarget(shared, key.equals("key") ? keys : BackupKeys.generate());
+  }
+
+  private static boolean writesChunk(BackupTarget target) {
+    try (TargetLease lease = TargetLease.writing(target)) {
+      TargetEncryption.claim(target);
+      lease.requireKept();
+      target.write("files/a", new byte[1]);
+      return true;
+    } catch (IOException | InterruptedException e) {
+      assertThat(e).hasMessageContaining("encrypted");
+      return false;
+    }
+  }
+
+  /** Runs an action before each listing and write. Leaves out the guard against older versions. */
+  private record Intercepted(BackupTarget target, Runnable before) implements BackupTarget {
+    @Override
+    public List<Item> list(String folder) throws IOException {
+      before.run();
+      return folder.equals(Backups.MANIFESTS) ? List.of() : target.list(folder);
+    }
+
+    @Override
+    public byte[] read(String name) throws IOException {
+      return target.read(name);
+    }
+
+    @Override
+    public void write(String name, byte[] content) throws IOException {
+      before.run();
+      if (!name.startsWith(Backups.MANIFESTS)) {
+        target.write(name, content);
+      }
+    }
+
+    @Override
+    public void delete(Collection<String> names) throws IOException {
+      target.delete(names);
+    }
+  }
+}
