@@ -109,7 +109,7 @@ class SinceTest {
     Cli.Result result = cli.run("read", "--since=" + time);
 
     assertThat(result.exit()).isEqualTo(2);
-    assertThat(result.err()).contains("--since", "nor an age");
+    assertThat(result.err()).contains("--since", "nor a duration");
   }
 
   @ParameterizedTest
