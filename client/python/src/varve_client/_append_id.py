@@ -8,6 +8,7 @@ from uuid import UUID
 class AppendId:
     """Identifies an append across its retries. Store its fields, and pass them unchanged with every attempt."""
 
+    #: Unique to this append.
     id: UUID
     #: A head that was known before the first attempt.
     known_position: int

@@ -30,6 +30,7 @@ class AsyncClient(AsyncLog):
 
     `targets` are some nodes as `HOST:PORT`, in a list or separated by commas. The client learns of the others, unless
     `learn_addresses` is False, as behind a load balancer. `timeout` is the default for calls, in seconds.
+    `log` names the log that its own methods use. `tls` enables TLS, and `token` is the access token for every call.
     `log_identity` is the identity that the log must have; by default, the first that a node names.
     `tracing` adds spans, and stores the `traceparent` in the metadata of events that are appended within a trace.
     `causation` stores `causationId` and `correlationId` in the metadata of reactions, unless the caller has set them.
@@ -56,13 +57,13 @@ class AsyncClient(AsyncLog):
         self._handles: dict[str, AsyncLog] = {self.name: self}
 
     def log(self, name: str) -> AsyncLog:
-        """Returns the handle of a log, which shares this client's connections. A missing log shows when it is used."""
+        """Returns the handle of the log `name`, on this client's connections. A missing log shows when it is used."""
         return self._handles.get(name) or self._handles.setdefault(
             name, AsyncLog(self._cluster, self._batches, LogState(non_empty("log", name)))
         )
 
     def group(self, name: str, *, log: str | None = None, log_prefix: str | None = None) -> AsyncGroup:
-        """Returns the handle of a consumer group of the client's log, of another `log`, or of all with a `log_prefix`.
+        """Returns the handle of the group `name` of the client's log, of another `log`, or of all with a `log_prefix`.
 
         With both, calls concern only that log of the prefix's group.
         """
@@ -91,9 +92,12 @@ class AsyncClient(AsyncLog):
         """Returns a projection to `run`, which applies each event exactly once to PostgreSQL or SQLite.
 
         `transaction()` returns a context manager that yields a connection, and then commits, or rolls back after an
-        exception. Handlers get an event, that connection and the log's name, and must not commit or roll back.
-        The checkpoint commits with their writes,
-        under the `name`, in the table of `CHECKPOINT_DDL`. A failing event is retried until it succeeds, and holds up
+        exception. The `handler` gets an event, that connection and the log's name, and must not commit or roll back.
+        `on_erased` and `on_missing` get erasure notices and gap markers in the same way. The checkpoint commits with
+        their writes, under the `name`, in the table of `CHECKPOINT_DDL`.
+
+        It applies the events that match `filter` (by default, all) in the client's log, in another `log`, or in all
+        with a `log_prefix`. A failing event is retried until it succeeds, and holds up
         only its log; so do expired events without `on_missing`. For a connection without DB-API cursors,
         `query(connection, sql)` returns a statement's rows.
         """

@@ -13,7 +13,7 @@ from ._values import integer, text
 
 @dataclass(frozen=True)
 class ExpectedVersion:
-    """Holds if the source has exactly this version; 0 means that it has no event."""
+    """Holds if the `source` has exactly this `version`; 0 means that it has no event."""
 
     source: str
     version: int
@@ -21,14 +21,14 @@ class ExpectedVersion:
 
 @dataclass(frozen=True)
 class SourceExists:
-    """Holds if the source has any event."""
+    """Holds if the `source` has any event."""
 
     source: str
 
 
 @dataclass(frozen=True)
 class Scope:
-    """A concurrency scope: holds if no matching event has committed after this position."""
+    """A concurrency scope: holds if no event that matches `filter` has committed after the position `after`."""
 
     filter: Filter
     after: int

@@ -47,14 +47,14 @@ class AsyncDecision:
     def read(
         self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
     ) -> Coroutine[Any, Any, list[Event]]:
-        """Returns all events of a source, or all that match a filter, oldest first.
+        """Returns all events of a `source`, or all that match a `filter`, oldest first.
 
         Erased or expired events raise `EventsGoneError`; with `include_gone`, their stubs and gap markers are returned.
         """
         return self._reads.track(lambda: self._read(source, filter, include_gone))
 
     def version(self, source: str) -> Coroutine[Any, Any, int]:
-        """Returns a source's version without reading its events; 0 if it has none."""
+        """Returns the version of a `source` without reading its events; 0 if it has none."""
         return self._reads.track(lambda: self._version(source))
 
     def has_share(
@@ -65,7 +65,7 @@ class AsyncDecision:
         user: str | None = None,
         client: str | None = None,
     ) -> Coroutine[Any, Any, bool]:
-        """Returns whether a caller's shares give at least this access. See the log's `check_share`."""
+        """Returns whether a caller's shares give at least this `access`. Otherwise as `AsyncLog.check_share`."""
         return self._reads.track(lambda: self._has_share(source, access, user, client))
 
     async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:

@@ -29,16 +29,20 @@ class NewEvent:
 
     #: What the event is about: its stream or aggregate.
     source: str
+    #: What happened, such as `OrderPlaced`.
     type: str
-    #: At most 1 MiB.
+    #: The payload; at most 1 MiB.
     data: Payload = b""
     _: KW_ONLY
     #: At most 32 labels for filters, such as `order:42`.
     tags: Collection[str] = ()
     #: At most 16 KiB; by convention a JSON object.
     metadata: Payload = b""
+    #: A label for filters: the kind of source, such as `order`.
     source_type: str = ""
+    #: A label for filters: the kind of stream within the source, such as `Transactions`.
     stream_type: str = ""
+    #: A label for filters: which stream of that kind, such as `2026-11`.
     stream_id: str = ""
     #: The entity within the source that this event overwrites.
     key: str = ""
@@ -60,7 +64,7 @@ class NewEvent:
 class Timer:
     """Sets or cancels a timer, atomically with the append that it is part of. Needs format level 6.
 
-    A timer is identified by its log, source and name, and fires once, by appending its event.
+    A timer is identified by its log, `source` and `name`, and fires once, by appending its `event`.
     """
 
     source: str
@@ -71,17 +75,17 @@ class Timer:
 
     @staticmethod
     def after(delay: timedelta, name: str, event: NewEvent) -> "Timer":
-        """Sets or replaces a timer that is due up to 100 years after the append."""
+        """Sets or replaces the timer `name`, which appends `event` a `delay` of up to 100 years after the append."""
         return Timer(event.source, name, delay, event)
 
     @staticmethod
     def at(time: datetime, name: str, event: NewEvent) -> "Timer":
-        """Sets or replaces a timer that is due at a time; a past one fires at once."""
+        """Sets or replaces the timer `name`, which appends `event` at a `time`; a past one fires at once."""
         return Timer(event.source, name, time, event)
 
     @staticmethod
     def cancel(source: str, name: str) -> "Timer":
-        """Cancels a timer, if it is pending."""
+        """Cancels the timer `name` of a `source`, if it is pending."""
         return Timer(source, name, None, None)
 
 
@@ -116,6 +120,7 @@ class ErasureNotice:
     by: str
 
     def covers(self, version: int) -> bool:
+        """Returns whether the source's event with this `version` is erased."""
         return version <= self.up_to_version or version in self.versions
 
 
@@ -162,7 +167,7 @@ class Event:
     def decode(self, into: object) -> Any: ...
 
     def decode(self, into: object) -> Any:
-        """Converts the payload to a dataclass, a pydantic model, or a type such as `list[Decimal]`.
+        """Converts the payload `into` a dataclass, a pydantic model, or a type such as `list[Decimal]`.
 
         An empty payload counts as `{}`. Raises as `json` does, `ValueError` if the payload does not fit the type, and
         `TypeError` if the type is not supported.

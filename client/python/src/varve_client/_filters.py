@@ -24,7 +24,10 @@ _COLLECTIONS: dict[str, Callable[[str, object], list[Any]]] = {
 
 @dataclass(frozen=True, kw_only=True)
 class Filter:
-    """Selects the events that match everything that is set. At least one field must be."""
+    """Selects the events that match everything that is set. At least one field must be.
+
+    `source`, `source_type`, `stream_type` and `stream_id` must equal the event's.
+    """
 
     #: The event's type is any of these, 1 to 64.
     types: Collection[str] | None = None
@@ -72,6 +75,7 @@ class Filter:
             raise invalid("filter.any_of", "must have only Filters without any_of, except_types and source_prefixes")
 
     def matches(self, event: Event | NewEvent) -> bool:
+        """Returns whether this filter selects the `event`, without asking a node."""
         if index_names(self):
             raise invalid("filter.fields", "can be evaluated only by the server: read with this filter instead")
         return matches_labels(self, event)

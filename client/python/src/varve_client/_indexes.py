@@ -28,6 +28,7 @@ class IndexField:
     data: str | None = None
     #: A JSON pointer into the metadata.
     metadata: str | None = None
+    #: Whether the value is the event's `id`.
     event_id: bool = False
     #: 1 to 64 event types; by default, all.
     types: Collection[str] | None = None
@@ -77,13 +78,16 @@ class IndexStatus:
 
 
 class AsyncIndexes:
-    """A log's field indexes. Changes need format level 7 and the right `indexes`."""
+    """A log's field indexes. Changes need format level 7 and the right `indexes`.
+
+    A `timeout` is in seconds, and covers all retries; by default, it is the client's.
+    """
 
     def __init__(self, cluster: Cluster, log: str) -> None:
         self._cluster, self._log = cluster, log
 
     async def create(self, index: Index, *, timeout: float | None = None) -> IndexStatus:
-        """Creates an index unless it exists. It builds in the background.
+        """Creates the `index` unless it exists. It builds in the background.
 
         Raises `FailedPreconditionError` if its name has another definition.
         """
@@ -91,7 +95,7 @@ class AsyncIndexes:
         return _from_status((await self._cluster.call(rpc.CreateIndex, request, timeout)).status)
 
     async def ensure(self, index: Index, *, timeout: float | None = None) -> IndexStatus:
-        """Like `create`, but waits until it is ready. After the timeout it raises, and the build continues."""
+        """Like `create`, but waits until the `index` is ready. After the timeout it raises; the build continues."""
         deadline = monotonic() + self._cluster.timeout(timeout)
         status = await self.create(index, timeout=timeout)
         while status.state != "ready":
@@ -111,7 +115,7 @@ class AsyncIndexes:
         return [_from_status(status) for status in response.indexes]
 
     async def drop(self, name: str, *, timeout: float | None = None) -> bool:
-        """Drops an index, and frees its name. Returns False if there was none, possibly through an earlier attempt."""
+        """Drops an index, and frees its `name`. Returns False if there was none, possibly after an earlier attempt."""
         request = pb.DropIndexRequest(log=self._log, name=text("name", name))
         return (await self._cluster.call(rpc.DropIndex, request, timeout)).dropped
 

@@ -26,10 +26,11 @@ class AsyncLog(LogBase):
         append_id: AppendId | None = None,
         timeout: float | None = None,
     ) -> Appended | None:
-        """Appends what the decider returns, provided that nothing it has read has changed.
+        """Appends what the `decider` returns, provided that nothing it has read has changed.
 
         After a conflict it runs again, so it must have no other effect. Returns None if it returns nothing, and raises
         what it raises. If `append_id` has committed, returns that result. The timeout applies to each read and append.
+        After `attempts` runs that all conflict, it raises `ConflictError`.
         """
         return await decide(self, decider, attempts, append_id, None, timeout)
 
@@ -49,7 +50,7 @@ class AsyncLog(LogBase):
 
         Pass one of `source`, `prefix`, `filter` and `positions`. The `reason` and `by` stay in the log, so they must
         not contain personal data. It works in atomic steps of 4,096 events; after a failure, call it again. Needs the
-        rights `erase` and `read`. The timeout applies to each step.
+        rights `erase` and `read`. The timeout applies to each step. With `dry_run`, it only counts.
         """
         request = pb.EraseRequest(reason=text("reason", reason), by=text("by", by), dry_run=dry_run)
         return await erase(self, request, source, prefix, filter, positions, timeout)

@@ -102,9 +102,10 @@ class LogBase:
         append_id: AppendId | None = None,
         timeout: float | None = None,
     ) -> Coroutine[Any, Any, Appended]:
-        """Atomically appends up to 4,096 events, timers and shares of 4 MiB in total, and retries under one append id.
+        """Atomically appends up to 4,096 `events`, timers and shares of 4 MiB in total, and retries under one id.
 
         `expected_version` is the version that the events' only source must have; 0 means that it has no event.
+        `conditions` are further requirements, on any source or concurrency scope.
         Raises `ConflictError` if a condition does not hold, and `OutcomeUnknownError` if the append may have
         committed. An append that is cancelled or interrupted may commit too; with `append_id`, you can repeat it.
         """
@@ -115,7 +116,7 @@ class LogBase:
         return AppendId(uuid4(), await self.head(timeout=timeout))
 
     async def get_append(self, append_id: AppendId, *, timeout: float | None = None) -> Appended | None:
-        """Returns the result of the append with this id, or None if it has not committed so far."""
+        """Returns the result of the append with this `append_id`, or None if it has not committed so far."""
         request = pb.GetAppendRequest(append_id=to_append_id(append_id))
         response = await self._call(rpc.GetAppend, request, timeout)
         return from_appended(response.appended) if response.HasField("appended") else None
@@ -135,9 +136,11 @@ class LogBase:
         at_least: int = 0,
         timeout: float | None = None,
     ) -> AsyncReadStream:
-        """The events of a source, of a filter or of the whole log that exist when the iteration begins.
+        """The events of a `source`, of a `filter` or of the whole log that exist when the iteration begins.
 
-        The start is inclusive. Expired events raise `EventsGoneError`, unless `tell_missing` asks for gap markers.
+        It starts at `from_position` or a source's `from_version`, inclusive; by default, at the oldest event, or at the
+        newest if it reads `backward`. It ends after `limit` events, if set.
+        Expired events raise `EventsGoneError`, unless `tell_missing` asks for gap markers.
         `tell_erasures` lets erasure notices pass the filter. With `local`, a node may serve stale data, but not before
         it has the position `at_least`. The timeout applies to each wait for the nodes.
         """
@@ -163,8 +166,10 @@ class LogBase:
         tell_erasures: bool = False,
         name: str = "",
     ) -> AsyncStream[Event]:
-        """Existing and then new events, selected as in `read`, without gaps or duplicates.
+        """Existing and then new events of a `source`, of a `filter` or of the whole log, without gaps or duplicates.
 
+        It starts after `after_position` or a source's `after_version`; by default, at the oldest event. `tell_missing`
+        and `tell_erasures` work as in `read`.
         It retries through any outage and logs warnings meanwhile; other errors raise. For new events only, start after
         `head()`. Operators see the `name` in metrics.
         """
@@ -188,17 +193,17 @@ class LogBase:
         return (await self._call(rpc.GetHead, request, timeout)).head
 
     async def version(self, source: str, *, timeout: float | None = None) -> int:
-        """Returns a source's version; 0 if it has no event."""
+        """Returns the version of a `source`; 0 if it has no event."""
         request = pb.GetSourceRequest(source=text("source", source))
         return (await self._call(rpc.GetSource, request, timeout)).version
 
     async def position_at(self, time: datetime, *, timeout: float | None = None) -> int:
-        """Returns the newest position recorded at or before a time; 0 if there is none."""
+        """Returns the newest position recorded at or before a `time`, which needs a time zone; 0 if there is none."""
         request = pb.GetPositionRequest(recorded=to_timestamp("time", time))
         return (await self._call(rpc.GetPosition, request, timeout)).position
 
     def list_sources(self, prefix: str = "", *, timeout: float | None = None) -> AsyncStream[str]:
-        """The names of the sources that start with the prefix, sorted."""
+        """The names of the sources that start with the `prefix`, sorted."""
 
         async def pages() -> AsyncGenerator[list[str], None]:
             after, more = "", True
@@ -211,7 +216,7 @@ class LogBase:
         return AsyncStream(pages())
 
     def read_latest(self, source: str, *, key_prefix: str = "", timeout: float | None = None) -> AsyncStream[Event]:
-        """The newest event of each of a source's keys, sorted by key, without tombstones."""
+        """The newest event of each key of a `source` that starts with `key_prefix`, by key, without tombstones."""
 
         async def pages() -> AsyncGenerator[list[Event], None]:
             request = pb.ReadLatestRequest(source=text("source", source), key_prefix=text("key_prefix", key_prefix))
@@ -224,7 +229,7 @@ class LogBase:
         return AsyncStream(pages())
 
     def list_timers(self, source: str = "", *, timeout: float | None = None) -> AsyncStream[PendingTimer]:
-        """The pending timers of a source or of the whole log, soonest first."""
+        """The pending timers of a `source` or of the whole log, soonest first."""
 
         async def pages() -> AsyncGenerator[list[PendingTimer], None]:
             request = pb.ListTimersRequest(source=text("source", source))
@@ -248,7 +253,10 @@ class LogBase:
         client: str | EllipsisType = ...,
         timeout: float | None = None,
     ) -> AsyncStream[Share]:
-        """The shares whose prefixes start with `under`: a user's, a client's, or everyone's at a lookup per holder."""
+        """The shares whose prefixes start with `under`.
+
+        Pass the id of a `user` or of a `client`. Otherwise it lists everyone's, at a lookup per holder.
+        """
         # None, as left by a failed lookup, must not select everyone's.
         ids = {kind: id for kind, id in (("user", user), ("client", client)) if id is not ...}
         under, holder = text("under", under), to_holder(**ids) if ids else None
@@ -266,9 +274,9 @@ class LogBase:
     async def check_share(
         self, source: str, *, user: str | None = None, client: str | None = None, timeout: float | None = None
     ) -> ShareCheck:
-        """Returns what a caller's shares allow for a source, or for all under a prefix. It ignores other grants.
+        """Returns what a caller's shares allow for a `source`, or for all under a prefix. It ignores other grants.
 
-        Pass the caller's user, its client, or both.
+        Pass the caller's `user` id, its `client` id, or both.
         """
         holders = to_holders(user=user, client=client)
         request = pb.CheckShareRequest(holders=holders, source=text("source", source))

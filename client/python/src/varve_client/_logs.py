@@ -41,28 +41,31 @@ class LogChanges:
 
 
 class AsyncLogs:
-    """The cluster's logs, as far as the token may access them."""
+    """The cluster's logs, as far as the token may access them.
+
+    A `timeout` is in seconds, and covers all retries; by default, it is the client's.
+    """
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
 
     async def create(self, *names: str, timeout: float | None = None) -> None:
-        """Creates the logs that do not exist. A name has 1 to 128 of `A-Za-z0-9._-`, and does not start with `_`."""
+        """Creates the logs that do not exist. `names` have 1 to 128 of `A-Za-z0-9._-`, and do not start with `_`."""
         for start in range(0, len(names), _MAX_NAMES):
             request = pb.CreateLogsRequest(names=texts("names", names[start : start + _MAX_NAMES]))
             await self._cluster.call(rpc.CreateLogs, request, timeout)
 
     async def drop(self, name: str, *, timeout: float | None = None) -> None:
-        """Deletes a log and its events permanently. Its name cannot be reused."""
+        """Deletes the log `name` and its events permanently. Its name cannot be reused."""
         request = pb.DropLogRequest(name=text("name", name))
         await self._cluster.call(rpc.DropLog, request, timeout)
 
     def list(self, prefix: str = "", *, timeout: float | None = None) -> AsyncStream[LogInfo]:
-        """The logs whose names start with the prefix, sorted by name."""
+        """The logs whose names start with the `prefix`, sorted by name."""
         return AsyncStream(_list(self._cluster, text("prefix", prefix), timeout))
 
     def watch(self, prefix: str = "") -> AsyncStream[LogChanges]:
-        """Reports all logs with the prefix as changed, then their changes, coalesced. Retries through any outage."""
+        """Reports all logs with the `prefix` as changed, then their changes, coalesced. Retries through outages."""
         return AsyncStream(_watch(self._cluster, text("prefix", prefix)))
 
 

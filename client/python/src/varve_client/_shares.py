@@ -18,7 +18,7 @@ _ACCESS: dict[int, ShareAccess] = {
 
 @dataclass(frozen=True)
 class Share:
-    """Gives either a user or a client access, or withdraws it, atomically with the append that it is part of.
+    """Gives either a `user` or a `client` this `access`, or withdraws it, atomically with its append.
 
     A share is identified by its log, holder and prefix, and the newest one counts. Needs format level 7 and, with
     access tokens, the right `share`.
@@ -34,15 +34,17 @@ class Share:
 
     @staticmethod
     def read(prefix: str, *, user: str | None = None, client: str | None = None) -> "Share":
+        """Lets either a `user` or a `client` read the sources that start with `prefix`."""
         return Share(prefix, "read", user=user, client=client)
 
     @staticmethod
     def read_and_append(prefix: str, *, user: str | None = None, client: str | None = None) -> "Share":
+        """Lets either a `user` or a `client` read and append to the sources that start with `prefix`."""
         return Share(prefix, "read_and_append", user=user, client=client)
 
     @staticmethod
     def withdraw(prefix: str, *, user: str | None = None, client: str | None = None) -> "Share":
-        """Withdraws the share of exactly this prefix, if there is one."""
+        """Withdraws the share of exactly this `prefix` from either a `user` or a `client`, if there is one."""
         return Share(prefix, "none", user=user, client=client)
 
 

@@ -17,7 +17,7 @@ class Tracing:
         return None
 
     def project(self, name: str, event: Event) -> AbstractContextManager[object]:
-        """Runs a subscriber's `with` block in the event's trace, if it has one."""
+        """Runs a subscriber's `with` block in the trace of the `event`, if any. `name` labels the span."""
         return nullcontext()
 
     def _process(self, group: str, event: Event, log: str, attempt: int) -> AbstractContextManager[object]:

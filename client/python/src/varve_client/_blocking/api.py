@@ -133,7 +133,7 @@ class Log:
 
 
 class Logs:
-    """The cluster's logs, as far as the token may access them."""
+    """The cluster's logs, as far as the token may access them; see `AsyncLogs`."""
 
     def __init__(self, core: AsyncLogs) -> None:
         self._core = core
@@ -159,6 +159,7 @@ class Context:
     def decide(
         self, decider: Decider, *, log: str | None = None, attempts: int = 20, timeout: float | None = None
     ) -> Appended | None:
+        """As `AsyncContext.decide`. The decider runs on the calling thread."""
         return run(self._core.decide(_on_caller(decider), log=log, attempts=attempts, timeout=timeout))
 
 
@@ -189,7 +190,7 @@ class Consumer:
 
 
 class Group:
-    """The handle of a consumer group."""
+    """The handle of a consumer group; see `AsyncGroup`."""
 
     def __init__(self, core: AsyncGroup) -> None:
         self._core = core

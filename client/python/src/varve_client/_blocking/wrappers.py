@@ -109,7 +109,7 @@ def submitting(
     method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]],
 ) -> Callable[Concatenate[Any, P], Future[T]]:
     @_documented_like(
-        method, "Starts an `append`, and returns its future. Waits up to `timeout` while 2,048 are pending."
+        method, "As `AsyncLog.append`, but returns a future. Waits up to `timeout` while 2,048 are pending."
     )
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
         future: Future[T] = self._submissions.start(lambda: method(self._core, *args, **kwargs), kwargs.get("timeout"))

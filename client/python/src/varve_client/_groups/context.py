@@ -27,6 +27,8 @@ class AsyncContext:
 
     A *reaction* commits once, however often the event is delivered; a repeated one returns `done_before`. So an event
     has at most one reaction per log, and a second raises `FailedPreconditionError`.
+
+    A `timeout` is in seconds, and covers all retries; by default, it is the client's.
     """
 
     def __init__(self, logs: Callable[[str], AsyncLog], delivery: Delivery, event: Event) -> None:
@@ -62,14 +64,14 @@ class AsyncContext:
         conditions: Iterable[Condition] = (),
         timeout: float | None = None,
     ) -> Coroutine[Any, Any, Appended]:
-        """Reacts with an append, by default to the event's log."""
+        """Reacts with an append to `log`, by default the event's. Otherwise as `AsyncLog.append`."""
         entries, required = AsyncLog._conditional(events, expected_version, conditions)
         return self._react(log, lambda target: target._append(entries, required, None, self._reaction, timeout))
 
     def decide(
         self, decider: AsyncDecider, *, log: str | None = None, attempts: int = 20, timeout: float | None = None
     ) -> Coroutine[Any, Any, Appended | None]:
-        """Reacts with a decision, which reads the log that it appends to."""
+        """Reacts with a decision, as `AsyncLog.decide`. It reads and appends to `log`, by default the event's."""
         return self._react(log, lambda target: decide(target, decider, attempts, None, self._reaction, timeout))
 
     def _react(self, log: str | None, act: Callable[[AsyncLog], Awaitable[T]]) -> Coroutine[Any, Any, T]:

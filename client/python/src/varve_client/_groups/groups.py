@@ -50,7 +50,10 @@ class GroupStatus:
 
 
 class AsyncGroup:
-    """The handle of a consumer group. Calls other than `create` raise `GroupNotFoundError` if it does not exist."""
+    """The handle of a consumer group. Calls other than `create` raise `GroupNotFoundError` if it does not exist.
+
+    A `timeout` is in seconds, and covers all retries; by default, it is the client's.
+    """
 
     def __init__(self, cluster: Cluster, logs: Callable[[str], AsyncLog], name: pb.GroupName) -> None:
         self._cluster, self._logs, self._name = cluster, logs, name
@@ -71,6 +74,8 @@ class AsyncGroup:
     ) -> None:
         """Creates the group, unless it exists with the same settings, and the same or a wider filter.
 
+        It delivers the events that match `filter` (all). A new group's `start` is "first", "head" for new events only,
+        or the position or time after which it begins.
         A handler gets `ack_timeout` (30 s) per event. A failed event is retried after `backoff` (1 s), which doubles up
         to `max_backoff` (1 min). After `attempts` (10) its source is parked, and retried every `retry_parked` (never).
         At most `max_behind` (4,096) sources per log are in flight, failing or parked. With `update`, an existing group
@@ -110,7 +115,7 @@ class AsyncGroup:
         name: str | None = None,
         on_confirmed: Callable[[int], object] | None = None,
     ) -> AsyncConsumer:
-        """Returns a consumer to `run`. A handler acknowledges its event by returning, and fails it by raising.
+        """Returns a consumer to `run`. The `handler` acknowledges its event by returning, and fails it by raising.
 
         `on_erased` and `on_missing` get erasure notices and gap markers; without them, the handler does. Up to
         `concurrency` (1 to 1,024) handlers run at a time, each for another source. A delivery has up to `batch_events`
@@ -131,6 +136,7 @@ class AsyncGroup:
         return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
 
     async def describe(self, *, timeout: float | None = None) -> GroupStatus:
+        """Returns the group's backlog, consumers and failures."""
         request = pb.DescribeGroupRequest(group=self._name)
         status = await self._cluster.call(rpc.DescribeGroup, request, timeout)
         failing, parked = (
@@ -142,20 +148,20 @@ class AsyncGroup:
         )
 
     async def resume(self, source: str | None = None, *, timeout: float | None = None) -> int:
-        """Delivers a parked source again, or all of them. Returns how many were parked."""
+        """Delivers a parked `source` again, or all of them. Returns how many were parked."""
         source = None if source is None else text("source", source)
         request = pb.ResumeSourcesRequest(group=self._name, source=source)
         return (await self._cluster.call(rpc.ResumeSources, request, timeout)).resumed
 
     async def skip(self, source: str, up_to_version: int, *, timeout: float | None = None) -> bool:
-        """Skips a parked source's events up to a version. Returns False unless it is parked at or below it."""
+        """Skips a parked `source` through `up_to_version`. Returns False unless it is parked at or below it."""
         request = pb.SkipEventsRequest(
             group=self._name, source=text("source", source), up_to_version=integer("up_to_version", up_to_version)
         )
         return (await self._cluster.call(rpc.SkipEvents, request, timeout)).skipped
 
     async def rewind(self, start: GroupStart, *, timeout: float | None = None) -> None:
-        """Moves the group to an earlier or later start, and unparks all sources. Reactions do not commit again."""
+        """Moves the group to an earlier or later `start`, and unparks all sources. Reactions do not commit again."""
         request = pb.RewindGroupRequest(group=self._name, start=_to_start(start))
         await self._cluster.call(rpc.RewindGroup, request, timeout)
 

@@ -89,9 +89,9 @@ class AsyncProjection(Worker):
         return {name: max(0, info.head - self._applied(name)) for name, info in logs.items()}
 
     async def wait_for(self, position: int, *, log: str | None = None, timeout: float | None = None) -> None:
-        """Waits until the events up to a position are applied. A projection of a prefix needs the `log`.
+        """Waits until the events up to a `position` are applied. A projection of a prefix needs the `log`.
 
-        Raises `DeadlineExceededError` after the timeout, with the cause if known. If this object is not running, it
+        Raises `DeadlineExceededError` after `timeout` seconds, with the cause if known. If this is not running, it
         polls the checkpoint in the caller's thread or task. It cannot interrupt the `transaction` function itself, so
         give that a timeout for connecting.
         """

@@ -54,6 +54,7 @@ class Tls:
     ca: str | os.PathLike[str] | bytes | None = None
     #: The client's own certificate chain; needs `key`.
     certificate: str | os.PathLike[str] | bytes | None = None
+    #: The certificate's private key.
     key: str | os.PathLike[str] | bytes | None = field(default=None, repr=False)
 
 
