@@ -74,7 +74,8 @@ public interface CheckpointStore<T> {
    * @throws FencedException if the token or position does not match; the work did not run
    * @throws CheckpointStoreException if the store failed. A non-transient {@link
    *     java.sql.SQLException} after the work has run counts as a failure of the events
-   * @throws Exception any exception from the work, unchanged; nothing was stored
+   * @throws Exception any exception from the work, unchanged. The transaction is rolled back, but
+   *     {@linkplain TransactionalWork some of the work may remain}
    */
   void commit(CheckpointCommit commit, TransactionalWork<? super T> work) throws Exception;
 
@@ -101,7 +102,8 @@ public interface CheckpointStore<T> {
    * @throws ProjectionException if {@code from} is not live or {@code to} is unknown
    * @throws java.util.concurrent.TimeoutException if the new generation did not catch up in time;
    *     nothing has changed
-   * @throws Exception any exception from the work, unchanged; nothing has changed
+   * @throws Exception any exception from the work, unchanged. The old generation stays live, but
+   *     {@linkplain TransactionalWork some of the work may remain}
    */
   void switchOver(
       String projection, int from, int to, Duration deadline, TransactionalWork<? super T> work)

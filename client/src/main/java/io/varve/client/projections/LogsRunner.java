@@ -207,7 +207,8 @@ public final class LogsRunner<T> implements AutoCloseable {
    * @throws TimeoutException if this generation did not catch up; nothing has changed
    * @throws ProjectionException if the projections do not qualify, have parked sources or have
    *     failed; nothing has changed
-   * @throws Exception any exception from the work, unchanged; the old generation stays live
+   * @throws Exception any exception from the work, unchanged. The old generation stays live, but
+   *     {@linkplain TransactionalWork some of the work may remain}
    */
   public void switchOver(Duration deadline, TransactionalWork<? super T> work) throws Exception {
     switchOver(deadline, false, work);

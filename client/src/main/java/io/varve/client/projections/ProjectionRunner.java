@@ -274,7 +274,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws ProjectionException if this generation has parked sources, whose events readers would
    *     miss; nothing has changed
    * @throws RuntimeException this runner's failure, if it has failed; nothing has changed
-   * @throws Exception any exception from the work, unchanged; nothing has changed
+   * @throws Exception any exception from the work, unchanged. The old generation stays live, but
+   *     {@linkplain TransactionalWork some of the work may remain}
    */
   public void switchOver(Duration deadline, TransactionalWork<? super T> work) throws Exception {
     switchOverDespiteParked(
