@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,41 @@ class GatewayPageTest {
         assertThat(row.range()).as(key.path()).isEqualTo(key.range());
       }
     }
+  }
+
+  @Test
+  void pageListsExactlyTheRouteLabels() throws IOException {
+    String list = Files.readString(PAGE).split("The `route` values are:", -1)[1];
+
+    assertThat(matches("`([a-z-]+)`", list))
+        .hasSameElementsAs(
+            matches("\\bOperation(?:\\.of|\\.open)?\\(\\s*\"([^\"]+)\"", gatewaySources()));
+  }
+
+  @Test
+  void httpApiPageShowsEveryPath() throws IOException {
+    List<String> shown =
+        matches("(/v1/[\\w/-]+)", Files.readString(Checkout.file("docs/http-api.md")));
+
+    assertThat(matches("\"(/v1/[^\"]+)\"", gatewaySources()))
+        .isNotEmpty()
+        .allMatch(
+            path ->
+                shown.stream().anyMatch(one -> one.matches(path.replaceAll("\\{\\w+}", "[^/]+"))));
+  }
+
+  private static String gatewaySources() throws IOException {
+    StringBuilder sources = new StringBuilder();
+    try (Stream<Path> files = Files.walk(Checkout.file("gateway-http/src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        sources.append(Files.readString(file));
+      }
+    }
+    return sources.toString();
+  }
+
+  private static List<String> matches(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
   }
 
   @Test
