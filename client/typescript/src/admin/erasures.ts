@@ -27,11 +27,11 @@ export interface EraseOptions extends DryRunOptions {
 
 /** Where bytes of the cluster's erased events and dropped logs may remain. Does not cover devices or older backups. */
 export interface ErasureStatus {
-  /** Whether all members have purged them. */
+  /** Whether nothing is `pending`. Check `copies` and `formerClusters` too. */
   gone: boolean;
   /** The time of the latest erasure or drop. */
   newest: Date | undefined;
-  /** The members that have not, and former clusters that still have a moved log's copy. */
+  /** Members yet to purge, former clusters that still have a moved log's copy, and moved logs that were restored here. */
   pending: { id: string; reachable: boolean; state: string }[];
   /** Former members, whose disks the cluster cannot purge. */
   removedMembers: string[];

@@ -120,9 +120,10 @@ public interface Erasures {
   }
 
   /**
-   * A member whose files may still contain erased bytes, or a {@link FormerCluster} that still has
-   * its copy.
+   * A member whose files may still contain erased bytes, a {@link FormerCluster} that still has its
+   * copy, or a log that has moved away and whose copy a restore has brought back.
    *
+   * @param id the member's or cluster's id, or the log's name
    * @param state a human-readable description of its progress
    */
   record Pending(String id, boolean reachable, String state) {}
@@ -133,7 +134,7 @@ public interface Erasures {
    *
    * @param clusterId its id at the time of the move
    * @param hasCopy whether the move is unfinished. Once it is finished, that cluster's own status
-   *     shows when the copy is purged
+   *     shows when the copy is purged, and lists any {@linkplain Status#copies other copies}
    */
   record FormerCluster(String log, String clusterId, boolean hasCopy) {}
 
@@ -148,8 +149,8 @@ public interface Erasures {
    * @param formerClusters where the accessible logs were before; at most 1,000, those with a copy
    *     first
    * @param copies human-readable descriptions of the accessible logs' other copies that erasures
-   *     and drops do not reach, each with its remedy; at most 1,000. They do not affect {@link
-   *     #gone}
+   *     and drops do not reach, each with its remedy; at most 1,000. They may remain when the
+   *     status is {@link #gone}
    */
   record Status(
       Optional<Instant> newest,
@@ -197,7 +198,8 @@ public interface Erasures {
     }
 
     /**
-     * Returns whether all members have purged the erased bytes, and no former cluster keeps a copy.
+     * Returns whether all members have purged the erased bytes, and no copy of a moved log is
+     * {@link #pending}. Check {@link #copies} and {@link #formerClusters} too.
      */
     public boolean gone() {
       return pending.isEmpty();

@@ -1,8 +1,11 @@
 package io.varve.node.moves;
 
 import io.varve.node.records.MoveRecord;
+import io.varve.node.records.RestoreRecords;
 import io.varve.node.removal.RelatedLogs;
 import io.varve.proto.v1.LogMove;
+import io.varve.proto.v1.MoveState;
+import io.varve.proto.v1.PendingMember;
 import io.varve.statemachine.LogReader;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +22,7 @@ public final class KnownCopies {
 
   private final Supplier<List<MoveRecord>> leftByMoves;
   private final RelatedLogs related;
+  private final LogReader defaultLog;
 
   KnownCopies(LogReader defaultLog, RelatedLogs related) {
     this.leftByMoves =
@@ -27,6 +31,32 @@ public final class KnownCopies {
             all ->
                 all.filter(record -> describe(record.log(), record.move()).isPresent()).toList());
     this.related = related;
+    this.defaultLog = defaultLog;
+  }
+
+  /**
+   * The moved logs that a restore has brought back. Their new cluster reports a copy as pending
+   * only until the move is finished, so this one must.
+   */
+  List<PendingMember> restored(Predicate<String> visible) {
+    return leftByMoves.get().stream()
+        .filter(record -> record.move().getState() == MoveState.MOVE_STATE_RELEASED)
+        .filter(
+            record ->
+                visible.test(record.log())
+                    && RestoreRecords.isFromRestore(defaultLog, record.position()))
+        .limit(MAX_LISTED)
+        .map(
+            record ->
+                PendingMember.newBuilder()
+                    .setId(record.log())
+                    .setReachable(true)
+                    .setState(
+                        "a restore has brought back this moved log, which its new cluster's erasures do not reach: run 'varve log move "
+                            + record.log()
+                            + " --to HOST:PORT --finish'")
+                    .build())
+        .toList();
   }
 
   List<String> describe(Predicate<String> visible) {

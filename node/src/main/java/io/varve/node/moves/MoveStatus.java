@@ -182,6 +182,7 @@ public final class MoveStatus {
   public GetErasureStatusResponse withCopies(
       GetErasureStatusResponse status, Predicate<String> visible) {
     return formerClusters.addTo(status, visible).toBuilder()
+        .addAllPending(copies.restored(visible))
         .addAllCopies(copies.describe(visible))
         .build();
   }

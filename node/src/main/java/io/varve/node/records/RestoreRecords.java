@@ -90,6 +90,12 @@ public final class RestoreRecords {
     return RESTORES.last(reader).isPresent();
   }
 
+  /** Whether the default log's event at a position was restored, or written by a restore. */
+  public static boolean isFromRestore(LogReader defaultLog, long position) {
+    return isIncomplete(defaultLog)
+        || position < defaultLog.newest(SystemSource.RESTORES.source()).lastPosition();
+  }
+
   /**
    * The event that records a restore.
    *

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Exits with 0 if the purge is complete, and with 4 if not.",
+      "Exits with 0 if the purge is complete, and with 4 if not. Even with 0, check the copies and former clusters that it lists.",
       "",
       "Examples:",
       "  varve erase status --wait"
@@ -110,15 +110,18 @@ public final class EraseStatusCommand extends ClientCommand {
             ? ""
             : "\nCopies that no erasure or drop reaches:\n  "
                 + String.join("\n  ", status.copies());
-    if (status.newest().isEmpty()) {
-      return "gone: nothing was ever erased or dropped" + copies;
+    String gone = copies.isEmpty() ? "gone" : "gone, except for the copies below";
+    if (status.gone() && status.newest().isEmpty()) {
+      return gone + ": nothing was ever erased or dropped here" + copies;
     }
     List<String> lines = new ArrayList<>();
-    String newest = Json.time(status.newest().get());
+    String erased =
+        "what was erased or dropped"
+            + status.newest().map(time -> " up to " + Json.time(time)).orElse("");
     lines.add(
         status.gone()
-            ? "gone: no member's files have what was erased or dropped up to " + newest
-            : "pending: these members may still have what was erased or dropped up to " + newest);
+            ? gone + ": no member's files have " + erased
+            : "pending: these may still have " + erased);
     status.pending().forEach(member -> lines.add("  " + line(member)));
     if (!copies.isEmpty()) {
       lines.add(copies.strip());
@@ -144,12 +147,14 @@ public final class EraseStatusCommand extends ClientCommand {
             (cluster, logs) ->
                 lines.add(
                     ("  the backups of cluster %s, and its files until its own status says"
-                            + " gone; logs: %s")
+                            + " gone and lists no copy of these logs: %s")
                         .formatted(cluster, logs)));
-    lines.add(
-        status.backedUp()
-            ? "A backup has recorded it, so a restore from that target repeats it."
-            : "No backup has recorded it yet: until one has, a restore may bring it back.");
+    if (status.newest().isPresent()) {
+      lines.add(
+          status.backedUp()
+              ? "A backup has recorded it, so a restore from that target repeats it."
+              : "No backup has recorded it yet: until one has, a restore may bring it back.");
+    }
     return String.join("\n", lines);
   }
 }

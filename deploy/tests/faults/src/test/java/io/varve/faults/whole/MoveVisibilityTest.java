@@ -12,6 +12,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.proto.v1.MoveStep;
 import io.varve.testing.Eventually;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +25,7 @@ class MoveVisibilityTest {
   private static final String LOG = "tenant-a";
 
   @Test
-  void commandsShowEveryStage(@TempDir Path directory) {
+  void commandsShowEveryStage(@TempDir Path directory) throws IOException {
     try (InProcessNodes a = new InProcessNodes(directory.resolve("a"), 1);
         InProcessNodes b = new InProcessNodes(directory.resolve("b"), 1);
         World source = new World(a, 1);
@@ -34,6 +35,9 @@ class MoveVisibilityTest {
       appendAndErase(source.client.log(LOG));
       source.client.log(LOG).groups().create("mailer", GroupSettings.defaults());
       assertThat(source.run("log", "describe", LOG).done().has("move")).isFalse();
+
+      String backups = directory.resolve("backups").toString();
+      String beforeMove = source.run("backup", backups).done().get("backup").asText();
 
       stopBeforeRelease(source, target);
       assertState(source, "sealed", target);
@@ -45,6 +49,8 @@ class MoveVisibilityTest {
       source.run("log", "move", LOG, "--to=" + b.target(), "--yes").done();
       assertState(source, "released", target);
       assertSkipped(source);
+      assertThat(text(source, "erase", "status", "--wait"))
+          .startsWith("gone, except for the copies");
       Erasures erasures = target.client.log(LOG).erasures();
       appendAndErase(target.client);
       Eventually.holds(
@@ -64,7 +70,21 @@ class MoveVisibilityTest {
           .isEqualTo("false");
       assertThat(text(target, "erase", "status"))
           .startsWith("gone")
-          .contains("the backups of cluster " + id(source));
+          .contains("the backups of cluster " + id(source), "lists no copy of these logs: " + LOG);
+
+      source.run("backup", backups).done();
+      source.restore(List.of(backups, "--backup=" + beforeMove));
+      Eventually.holds(
+          "only the restored copy to be pending",
+          () ->
+              source.client.erasures().purge().pending().stream()
+                  .map(Erasures.Pending::id)
+                  .toList()
+                  .equals(List.of(LOG)));
+      assertThat(source.run("erase", "status").exit()).isEqualTo(4);
+      assertThat(text(source, "erase", "status")).startsWith("pending").contains("--finish");
+      source.run("log", "move", LOG, "--to=" + b.target(), "--finish", "--force").done();
+      assertThat(text(source, "erase", "status", "--wait")).startsWith("gone:");
     }
   }
 

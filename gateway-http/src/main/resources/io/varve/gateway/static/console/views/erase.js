@@ -42,14 +42,14 @@ function inWords({ outcome, events, unprovable, sources, examples, blockedGroups
 /** @param {Status} status */
 function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp, formerClusters, copies }) {
   const exceptions = copies && [h('p', {}, 'Copies that no erasure or drop reaches:'), h('ul', {}, copies.map((copy) => h('li', {}, label(copy))))];
-  if (!newest) return [h('p', {}, 'Nothing was ever erased or dropped.'), ...(exceptions ?? [])];
+  if (!newest) return [h('p', {}, gone ? 'Nothing was ever erased or dropped here.' : 'A copy may still have what another cluster has erased.'), ...(exceptions ?? [])];
   return [
-    h('p', {}, gone ? 'No member’s files have' : 'Some members’ files may still have', ' what was erased or dropped up to ', time(newest), '.'),
+    h('p', {}, gone ? 'No member’s files have' : 'Some members’ files may still have', ' what was erased or dropped up to ', time(newest), gone && copies ? ', except for the copies below.' : '.'),
     h('ul', {}, pending.map(({ id, state }) => h('li', {}, label(`${id}: ${state}`)))),
     ...(exceptions ?? []),
     h('p', { class: 'fine' }, 'Beyond reach: older backups and exports, devices that have not caught up', removedMembers.length > 0 && label(`, the disks of ${removedMembers.join(', ')}`), '. ',
       backedUp ? 'A backup has recorded it, so a restore repeats it.' : 'Until a backup has recorded it, a restore brings it back.'),
-    formerClusters && h('p', { class: 'fine' }, 'Also beyond reach: the backups and unpurged files of the clusters that logs moved here from: ', label([...new Set(formerClusters.map(({ clusterId }) => clusterId))].join(', ')), '.'),
+    formerClusters && h('p', { class: 'fine' }, 'Also beyond reach: the backups, restored copies and unpurged files of the clusters that logs moved here from: ', label([...new Set(formerClusters.map(({ clusterId }) => clusterId))].join(', ')), '.'),
   ];
 }
 
