@@ -3,9 +3,11 @@ package io.varve.cli.backup;
 import static io.varve.testing.Markdown.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.DocumentedCommands;
+import io.varve.cli.PageCommands;
 import io.varve.cli.SharedCluster;
 import io.varve.testing.Checkout;
 import io.varve.testing.nodes.TestCluster;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,6 +62,46 @@ class RestorePageTest {
       nodes.startAll();
       assertThat(nodes.cli().run("source", source, "--json").onlyJson().get("version").asLong())
           .isEqualTo(1);
+    }
+  }
+
+  @Test
+  void forkKeepsItsErasuresButNotItsDropsOnceDeleted() throws Exception {
+    String backups = directory.resolve("backups").toString();
+    try (TestCluster production =
+            TestCluster.whole(directory.resolve("production"), 1).start().awaitReady();
+        CliNodes trial = new CliNodes(Files.createDirectory(directory.resolve("trial")));
+        CliNodes next = new CliNodes(Files.createDirectory(directory.resolve("next")))) {
+      Cli cli = new Cli().with("VARVE_TARGET", production.target());
+      cli.run("log", "create", "tenant-acme", "--json").done();
+      cli.run("append", "--source=person", "--type=T", "--json").done();
+      String monday = cli.run("backup", backups, "--json").done().get("backup").asText();
+      String identity =
+          cli.run("restore", backups, "--config=" + trial.config(0), "--json")
+              .done()
+              .get("logIdentity")
+              .asText();
+      trial.startAll();
+      trial.cli().run("erase", "--source=person", "--reason=trial", "--yes", "--json").done();
+      PageCommands page = new PageCommands("docs/restore.md", directory);
+      UnaryOperator<String> adapt =
+          line ->
+              line.replace("trial:4520", trial.addresses())
+                  .replace("production:4520", production.target())
+                  .replace("IDENTITY", identity)
+                  .replace("node-1.yaml", next.config(0).toString());
+
+      assertThat(page.run(cli, 1, adapt).get(3)).contains(identity);
+      String config = "--config=" + next.config(1);
+      assertThat(cli.run("restore", backups, config).err()).contains("forks of one history");
+      JsonNode ofMonday =
+          cli.run("restore", backups, config, "--backup=" + monday, "--json").done();
+      assertThat(ofMonday.get("droppedAgain")).hasToString("[\"tenant-acme\"]");
+
+      String kept =
+          "Logs that are kept, although a fork of this history has dropped them: tenant-acme.";
+      assertThat(PAGE).content().contains(kept);
+      assertThat(page.run(cli, 2, adapt).get(1)).contains(kept, "are erased again: 1.");
     }
   }
 

@@ -24,12 +24,18 @@ class GroupsPageTest {
             "1 parked source with 1 event",
             "exit code 1: no address",
             "1 parked source resumed",
+            "thumbnails: created",
+            "\"source\":\"photo-2\"",
+            "1 parked source with 1 event",
+            "was lost before it answered",
+            "skipped",
             "appended at position",
             "done before",
             "\"source\":\"order-3\"",
             "\"late\":[]",
             "the filter applies after position",
             "mailer: deleted")
+        .containsPattern("photo-1 .* 4 .*was lost")
         .containsPattern("\"confirmed\":\\[\\d+]");
   }
 }

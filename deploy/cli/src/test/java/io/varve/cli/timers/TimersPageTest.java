@@ -21,6 +21,12 @@ class TimersPageTest {
             "order-7  payment  PaymentTimedOut",
             "no timer payment of order-7 is pending now",
             "\"versions\":{\"order-8\":1}",
-            "\"timers\":[{\"source\":\"order-8\",\"name\":\"payment\"");
+            "\"timers\":[{\"source\":\"order-8\",\"name\":\"payment\"",
+            "no timer payment of order-9 is pending now",
+            "Pending timers: 1, of which 0 are overdue",
+            "Timers are paused in 1 log",
+            "order-9  payment  PaymentTimedOut",
+            "no timer payment of order-9 is pending now",
+            "the timers of shop-2 are resumed");
   }
 }
