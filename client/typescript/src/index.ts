@@ -1,3 +1,5 @@
+/** @module varve-client */
+
 export type { ErasureReport } from './admin/erasure-steps.js';
 export type { EraseOptions, Erasures, ErasureSelection, ErasureStatus } from './admin/erasures.js';
 export type { Index, Indexes, IndexField, IndexStatus } from './admin/indexes.js';

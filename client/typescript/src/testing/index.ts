@@ -1,4 +1,9 @@
-// The entry point varve-client/testing, for any test runner.
+/**
+ * Helpers for any test runner.
+ *
+ * @module varve-client/testing
+ */
+
 import { randomUUID } from 'node:crypto';
 import { invalid } from '../checks.js';
 import type { ClientOptions } from '../client-options.js';

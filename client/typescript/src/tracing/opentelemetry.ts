@@ -1,4 +1,6 @@
-// The entry point varve-client/opentelemetry. No other module may import the optional @opentelemetry/api.
+/** @module varve-client/opentelemetry */
+
+// No other module may import the optional @opentelemetry/api.
 import {
   type Attributes,
   type Context,
