@@ -31,6 +31,8 @@ RUN ln -s /opt/varve/varve /usr/local/bin/varve
 ARG PREPARE=true
 RUN if [ "$PREPARE" = true ]; then varve prepare; fi
 
+COPY target/packages-parts/docs /opt/varve/docs
+
 # For a shell in a node's container.
 ENV VARVE_TARGET=127.0.0.1:4520
 

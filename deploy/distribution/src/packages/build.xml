@@ -67,12 +67,17 @@
 
   <target name="packages" depends="one-platform">
     <property name="top" value="varve-${project.version}"/>
+    <!-- Alerts and messages refer to the manual's pages as docs/PAGE. -->
+    <copy todir="${parts}/docs" preservelastmodified="true">
+      <fileset dir="${basedir}/../../docs" includes="*.md,images/*,examples/*/README.md"/>
+    </copy>
     <mkdir dir="${packages}"/>
     <tar destfile="${packages}/${top}-linux-${varve.architecture}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${one}" excludes="varve" prefix="${top}"/>
       <tarfileset dir="${one}" includes="varve" prefix="${top}" filemode="755"/>
       <tarfileset dir="${whole}" includes="THIRD-PARTY.txt" prefix="${top}"/>
       <tarfileset dir="${basedir}/src/packages/etc" prefix="${top}/examples"/>
+      <tarfileset dir="${parts}/docs" prefix="${top}/docs"/>
     </tar>
 
     <copy todir="${parts}/debian">
@@ -91,6 +96,9 @@
       </data>
       <data type="file" src="${whole}/THIRD-PARTY.txt">
         <mapper type="perm" prefix="/usr/share/doc/varve"/>
+      </data>
+      <data type="directory" src="${parts}/docs">
+        <mapper type="perm" prefix="/usr/share/doc/varve/docs"/>
       </data>
       <link name="/usr/bin/varve" target="../lib/varve/varve"/>
       <data type="directory" src="${basedir}/src/packages/systemd">

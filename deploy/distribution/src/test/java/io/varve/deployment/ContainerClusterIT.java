@@ -48,6 +48,7 @@ class ContainerClusterIT {
         cluster.start();
         isConfined(cluster);
         assertThat(cluster.execute(0, "cat", "/opt/varve/THIRD-PARTY.txt")).contains("RocksDB");
+        assertThat(cluster.execute(0, "cat", "/opt/varve/docs/runbook.md")).contains("# No leader");
         losesItsLeader(cluster);
       } catch (Exception | Error e) {
         System.err.println(cluster.logs());

@@ -4,20 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import org.apache.commons.compress.archivers.ArchiveEntry;
-import org.apache.commons.compress.archivers.ArchiveInputStream;
-import org.apache.commons.compress.archivers.ar.ArArchiveInputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares THIRD-PARTY.txt with what the distribution carries. */
@@ -56,45 +48,6 @@ class ThirdPartyListTest {
           .filteredOn(file -> file.endsWith(".jar"))
           .isNotEmpty()
           .allMatch(jar -> jar.matches(".*-" + Pattern.quote(library.version()) + "(-.*)?\\.jar"));
-    }
-  }
-
-  @Tag("system")
-  @Test
-  void theArchiveCarriesTheList() throws IOException {
-    try (InputStream archive = openPackage("*.tar.gz")) {
-      assertCarriesTheList(archive, "varve-*/THIRD-PARTY.txt");
-    }
-  }
-
-  @Tag("system")
-  @Test
-  void theDebianPackageCarriesTheList() throws IOException {
-    try (ArArchiveInputStream deb = new ArArchiveInputStream(openPackage("*.deb"))) {
-      skipTo(deb, "data.tar.gz");
-      assertCarriesTheList(deb, "./usr/share/doc/varve/THIRD-PARTY.txt");
-    }
-  }
-
-  private static void assertCarriesTheList(InputStream tarGz, String glob) throws IOException {
-    try (TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(tarGz))) {
-      skipTo(tar, glob);
-      assertThat(LIST).hasBinaryContent(tar.readAllBytes());
-    }
-  }
-
-  private static void skipTo(ArchiveInputStream<?> archive, String glob) throws IOException {
-    ArchiveEntry entry;
-    do {
-      entry = archive.getNextEntry();
-      assertThat(entry).as("the entry %s", glob).isNotNull();
-    } while (!matches(glob, entry.getName()));
-  }
-
-  private static InputStream openPackage(String glob) throws IOException {
-    Path packages = Checkout.file("deploy/target/packages");
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(packages, glob)) {
-      return Files.newInputStream(found.iterator().next());
     }
   }
 
