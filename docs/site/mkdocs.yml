@@ -26,8 +26,6 @@ plugins:
   - search:
       # Also splits at punctuation, so that names in code are found.
       separator: '[\s\-.,:;=/()\[\]{}"]+'
-      # By default, one word in a heading outranks all words in the text.
-      fields: {title: {boost: 2.0}}
 
 # hooks.py puts the sections of README.md before these.
 nav:
