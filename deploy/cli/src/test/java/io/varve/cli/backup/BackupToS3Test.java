@@ -77,7 +77,9 @@ class BackupToS3Test {
     assertThat(done(cli.run("backup", "verify", TARGET, "--json")).get("backup"))
         .isEqualTo(third.get("backup"));
     assertThat(s3.listObjectsV2(list -> list.bucket("backups")).contents())
-        .allMatch(object -> object.key().matches("varve/one/(files|backups)/[^/]+"));
+        .allMatch(
+            object ->
+                object.key().matches("varve/one/(files|backups|revocations|withdrawals)/[^/]+"));
   }
 
   @Tag("system")
