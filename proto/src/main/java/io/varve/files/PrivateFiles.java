@@ -1,17 +1,14 @@
 package io.varve.files;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /**
- * Creates files and directories that give no access to anyone but their owner and group. Existing
- * ones are not changed, and file systems without POSIX permissions use their defaults.
+ * Creates directories that give no access to anyone but their owner and group. Existing ones are
+ * not changed, and file systems without POSIX permissions use their defaults.
  *
  * <p>The mode is passed to the call that creates them. A later chmod would leave them open for a
  * moment, ignore the umask, and clear an inherited setgid bit.
@@ -37,18 +34,13 @@ public final class PrivateFiles {
     if (parent != null && !Files.isDirectory(parent)) {
       Files.createDirectories(parent);
     }
-    Files.createDirectories(directory, mode(directory, "rwxrwx---"));
+    Files.createDirectories(directory, mode(directory));
   }
 
-  /** Opens a file, which is private if this call creates it. */
-  public static FileChannel open(Path file, OpenOption... options) throws IOException {
-    return FileChannel.open(file, Set.of(options), mode(file, "rw-rw----"));
-  }
-
-  private static FileAttribute<?>[] mode(Path path, String mode) {
+  private static FileAttribute<?>[] mode(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---"))
         }
         : new FileAttribute<?>[0];
   }

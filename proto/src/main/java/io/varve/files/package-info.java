@@ -1,4 +1,4 @@
-/** Permissions of the files and directories that hold events. */
+/** Permissions of the directories that hold events. */
 @NullMarked
 package io.varve.files;
 

@@ -1,7 +1,5 @@
 package io.varve.files;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,18 +56,6 @@ class PrivateFilesTest {
 
     assertThatThrownBy(() -> PrivateFiles.createDirectory(file))
         .isInstanceOf(FileAlreadyExistsException.class);
-  }
-
-  @Test
-  void onlyANewFileExcludesOthers() throws IOException {
-    Path existing = Files.createFile(root.resolve("existing"));
-    int usual = mode(existing);
-
-    PrivateFiles.open(existing, CREATE, WRITE).close();
-    PrivateFiles.open(root.resolve("new"), CREATE, WRITE).close();
-
-    assertThat(mode(existing)).isEqualTo(usual);
-    assertThat(mode(root.resolve("new"))).isEqualTo(usual & ~OTHERS);
   }
 
   @Test

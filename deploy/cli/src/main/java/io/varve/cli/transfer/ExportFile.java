@@ -3,7 +3,6 @@ package io.varve.cli.transfer;
 import io.varve.cli.command.CommandException;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.JsonSyntaxException;
-import io.varve.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -45,7 +44,7 @@ final class ExportFile implements Closeable {
    */
   static ExportFile open(Path path) throws IOException {
     FileChannel file =
-        PrivateFiles.open(
+        FileChannel.open(
             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       long end = newlineBefore(file, file.size()) + 1;

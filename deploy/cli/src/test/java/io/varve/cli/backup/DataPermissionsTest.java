@@ -20,16 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 class DataPermissionsTest {
 
   @Test
-  void otherUsersCannotReadDataExportsBackupsOrRestores(@TempDir Path root) throws Exception {
-    Path export = root.resolve("events.jsonl");
+  void otherUsersCannotReadDataBackupsOrRestores(@TempDir Path root) throws Exception {
+
     Path backup = root.resolve("backup");
     try (CliNodes nodes = new CliNodes(root)) {
       nodes.startAll();
       Cli cli = nodes.cli();
       assertPrivate(nodes.data(0));
-
-      cli.run("export", export.toString(), "--deadline=1m", "--json").done();
-      assertPrivate(export);
 
       cli.run("backup", backup.toString(), "--deadline=1m", "--json").done();
       assertPrivate(backup);
