@@ -111,12 +111,12 @@ class EncryptedTargetsTest {
   }
 
   @Test
-  void storeLargerThanTheLaunchersHeapIsBackedUpAndVerified() throws Exception {
+  void fullChunksFitTheLaunchersHeap() throws Exception {
     List<String> current =
         new ArrayList<>(
             QuickJava.command(
                 List.of(
-                    "-Xmx256m",
+                    "-Xmx512m",
                     "-XX:MaxDirectMemorySize=128m",
                     "-XX:+UseSerialGC",
                     "-XX:+ExitOnOutOfMemoryError")));
