@@ -120,6 +120,7 @@ class DocumentationTest {
             "doctor",
             "backup",
             "backup delete",
+            "backup keygen",
             "backup list",
             "backup verify",
             "restore",
