@@ -1,5 +1,6 @@
 package io.varve.cli.entries;
 
+import com.google.common.collect.Streams;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +71,11 @@ public record Columns(
       json = List.copyOf(json);
       texts = List.copyOf(texts);
     }
+
+    Stream<String> columns() {
+      return Stream.concat(
+          Stream.of(data, numbers, json, texts).flatMap(List::stream), metadata.stream());
+    }
   }
 
   public Columns {
@@ -91,25 +97,15 @@ public record Columns(
             NONE.version));
   }
 
-  /** Whether a flag or a default would use a column of this name. */
-  boolean maps(String column) {
+  /** Whether the flags name this column, or need it for the source or type. */
+  boolean names(String column) {
     String name = column.toLowerCase(Locale.ROOT);
     return !name.isEmpty()
-        && Stream.of(
-                List.of(
-                    source.orElse("source"),
-                    type.orElse("type"),
-                    key.orElse("key"),
-                    id.orElse(""),
-                    version.orElse(""),
-                    payload.metadata.orElse("")),
-                time.map(List::of).orElse(RowLabels.TIMES),
-                payload.data.isEmpty() ? List.of("data") : payload.data,
-                tags,
-                payload.numbers,
-                payload.json,
-                payload.texts)
-            .flatMap(List::stream)
+        && Streams.concat(
+                Stream.of(source.orElse("source"), type.orElse("type")),
+                Stream.of(time, key, id, version).flatMap(Optional::stream),
+                tags.stream(),
+                payload.columns())
             .map(flag -> flag.toLowerCase(Locale.ROOT))
             .anyMatch(
                 flag ->

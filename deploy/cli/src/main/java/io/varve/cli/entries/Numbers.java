@@ -39,7 +39,7 @@ final class Numbers {
   }
 
   private static Optional<String> json(Pattern syntax, String text) {
-    Matcher parts = syntax.matcher(text);
+    Matcher parts = syntax.matcher(text.replace('−', '-'));
     return parts.matches()
         ? Optional.of(
             GROUPING.matcher(parts.group(1)).replaceAll("")
@@ -85,7 +85,10 @@ final class Numbers {
               + " and "
               + EntryException.quote(assumedPoint)
               + ": "
-              + FLAG);
+              + FLAG
+              + (twoReadings
+                  ? ""
+                  : ". If the row with the latter is already imported, it was read with a decimal point"));
     }
     if ((!number.equals(text) || (twoReadings && semicolons)) && reported.add(column)) {
       onMapping.accept(

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Maps a row to all event fields except payload and metadata. */
 final class RowLabels {
-  static final List<String> TIMES = List.of("occurred", "time", "timestamp");
+  private static final List<String> TIMES = List.of("occurred", "time", "timestamp");
 
   /** An array as PostgreSQL writes it, of elements that need no quotes. */
   private static final Pattern SQL_ARRAY = Pattern.compile("\\{[^\"\\\\{}]*\\}");

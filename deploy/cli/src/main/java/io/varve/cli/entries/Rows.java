@@ -46,7 +46,7 @@ final class Rows implements Entries {
       throw new FileFormatException(
           first.map(row -> "line " + row.line() + " is the header: ").orElse("--columns: ")
               + e.getMessage()
-              + (first.isPresent() && first.get().cells().stream().noneMatch(columns::maps)
+              + (first.isPresent() && first.get().cells().stream().noneMatch(columns::names)
                   ? ". If the header is another line, pass --skip-lines"
                   : ""));
     }
@@ -140,7 +140,10 @@ final class Rows implements Entries {
       throw new EntryException(has + ": it may be truncated");
     }
     if (row.filled() > columns) {
-      throw new EntryException(has + ": put cells that hold the separator in double quotes");
+      throw new EntryException(
+          has
+              + ": put cells that hold the separator in double quotes"
+              + (columns == 1 ? ", or pass --skip-lines if that is a title" : ""));
     }
   }
 }

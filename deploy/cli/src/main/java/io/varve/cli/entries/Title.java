@@ -5,12 +5,16 @@ import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Finds and skips the lines above a table's header. */
 final class Title {
   private static final int MAX_LINES = 20;
   private static final int MAX_BYTES = 64 << 10;
+  private static final Pattern QUOTED_CELL = Pattern.compile("(^|[,;\t|]) *\"");
 
   private Title() {}
 
@@ -33,8 +37,7 @@ final class Title {
   }
 
   /**
-   * Peeks at the lines above the header; none if the table starts with it. The header is the first
-   * line that names a mapped column, if it is wider than all lines above. Reads no further than
+   * Peeks at the lines above the header; none if the table starts with it. Reads no further than
    * needed, since the input may be a slow pipe.
    */
   static List<String> find(BufferedInputStream text, Columns columns) throws IOException {
@@ -50,30 +53,74 @@ final class Title {
   private static List<String> find(BufferedReader in, Columns columns) throws IOException {
     List<String> above = new ArrayList<>();
     List<String> byShape = List.of();
-    for (String line;
-        above.size() <= MAX_LINES
-            && (line = in.readLine()) != null
-            && !line.stripLeading().startsWith("{");
-        above.add(line)) {
-      char separator = Separator.in(line).orElse(',');
-      int width = width(line, separator);
+    // A flag that names no column is literal text, so a title may fit the flags too.
+    boolean anyFits = false;
+    while (above.size() <= MAX_LINES) {
+      String row = readRow(in);
+      if (row == null || row.stripLeading().startsWith("{")) {
+        break;
+      }
+      char separator = Separator.in(row).orElse(',');
+      List<String> cells = Separator.split(row, separator);
+      int width = width(row, separator);
       int widest = above.stream().mapToInt(one -> width(one, separator)).max().orElse(0);
-      if (width > widest && Separator.split(line, separator).stream().anyMatch(columns::maps)) {
+      boolean fits = width > 0 && fits(cells, columns);
+      if (fits && cells.stream().anyMatch(columns::names) && (!anyFits || width > widest)) {
         return above;
       }
-      // Without padding, semicolons may be text in a table of one column.
       if (byShape.isEmpty()
           && widest == 1
           && width > 1
-          && above.stream()
-              .allMatch(one -> one.isBlank() || Separator.in(one).orElse(',') == separator)) {
+          && isOneCellTitle(above, separator, width)) {
         byShape = List.copyOf(above);
       }
-      if (width > 2 && width == widest) {
-        break; // These are rows, so the flags name no column.
+      if (anyFits && width > 2 && width == widest) {
+        break; // These are data rows, so the flags name no column.
       }
+      anyFits |= fits;
+      above.addAll(List.of(row.split("\n", -1)));
     }
     return byShape;
+  }
+
+  /**
+   * Rules out a header with one unnamed column, and a single column with semicolons in its text.
+   */
+  private static boolean isOneCellTitle(List<String> lines, char separator, int headerWidth) {
+    return lines.stream()
+        .filter(line -> !line.isBlank())
+        .allMatch(
+            line ->
+                Separator.in(line)
+                    .map(padding -> padding == separator && headerWidth > 2)
+                    .orElse(separator == ','));
+  }
+
+  private static @Nullable String readRow(BufferedReader in) throws IOException {
+    String row = in.readLine();
+    for (int lines = 1; row != null && lines < MAX_LINES && endsInQuotes(row); lines++) {
+      String more = in.readLine();
+      if (more == null) {
+        break;
+      }
+      row = row + "\n" + more;
+    }
+    return row;
+  }
+
+  private static boolean endsInQuotes(String row) {
+    return row.chars().filter(c -> c == '"').count() % 2 == 1 && QUOTED_CELL.matcher(row).find();
+  }
+
+  /** Whether a header has all columns that the flags require. */
+  private static boolean fits(List<String> names, Columns columns) {
+    try {
+      Header header = new Header(new LinkedHashSet<>(names));
+      RowLabels unused = new RowLabels(header, columns);
+      return columns.payload().columns().allMatch(name -> header.find(name).isPresent());
+    } catch (FileFormatException e) {
+      return false;
+    }
   }
 
   /** The number of cells up to the last one that is not empty. */

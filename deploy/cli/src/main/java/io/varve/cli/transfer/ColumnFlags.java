@@ -173,4 +173,8 @@ final class ColumnFlags {
           "--zone must be a time zone such as UTC, +01:00 or Europe/Oslo: " + zone);
     }
   }
+
+  boolean detectsDecimal() {
+    return decimal == null && !numbers.isEmpty();
+  }
 }

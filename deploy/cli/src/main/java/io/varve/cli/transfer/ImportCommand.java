@@ -216,7 +216,8 @@ public final class ImportCommand extends EventsCommand {
     Set<String> printed = new HashSet<>();
     Entries entries;
     try {
-      if (!file.equals("-") && Files.isRegularFile(Path.of(file))) {
+      boolean rereadable = !file.equals("-") && Files.isRegularFile(Path.of(file));
+      if (rereadable) {
         try (InputStream ahead = Files.newInputStream(Path.of(file))) {
           streams.scan(eventFile().open(ahead, file, mapping -> {}));
         }
@@ -228,6 +229,15 @@ public final class ImportCommand extends EventsCommand {
                       in,
                       file,
                       mapping -> lines(mapping).filter(printed::add).forEach(output::remark)));
+      if (columnFlags.detectsDecimal() && !dryRun) {
+        if (rereadable) {
+          try (InputStream ahead = Files.newInputStream(Path.of(file))) {
+            UnambiguousEntries.scan(eventFile().open(ahead, file, mapping -> {}));
+          }
+        } else {
+          entries = new UnambiguousEntries(entries);
+        }
+      }
     } catch (IOException e) {
       throw problems().unreadable(e);
     }

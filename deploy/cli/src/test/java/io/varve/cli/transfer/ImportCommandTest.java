@@ -73,6 +73,21 @@ class ImportCommandTest {
   }
 
   @Test
+  void ambiguousNumberStopsAFileBeforeItsFirstRowAndAPipeOnEveryRetry() throws IOException {
+    String flags = "import --type T --numbers n --source " + source + " --as " + source;
+    Path file = Files.writeString(directory.resolve("n.csv"), "id;n\n1;1.200\n2;7\n3;3,5\n");
+
+    assertThat(cli.run((flags + " " + file).split(" ", -1)).err()).contains("the file has both");
+    assertThat(cli.run("read", "--json", "--source", source).json()).isEmpty();
+
+    for (int run = 0; run < 2; run++) {
+      Cli.Result piped = cli.input("id;n\n1;3,5\n2;7\n3;2.400\n").run(flags.split(" ", -1));
+      assertThat(piped.err()).contains("line 4: the file has both");
+      assertThat(cli.run("read", "--json", "--source", source).json()).hasSize(2);
+    }
+  }
+
+  @Test
   void everyEventSaysFromWhichLineOfWhatItCame() {
     cli.input(line("", "1") + "\n" + line("", "2") + "\n").run("import", "--as", source);
 

@@ -32,6 +32,8 @@ class SpreadsheetsTest {
         "Orders\n",
         "Orders;;\r\n;;\r\n",
         "Orders\r\r",
+        "Data;;\n",
+        "Report;;Page 1\nTime;10:00;\n\n",
         "Orders, by day, in EUR, net\n",
         "Account;7\nPeriod;May\n\n",
         "sep=;\nZoë's 5\" disks\n",
@@ -53,7 +55,10 @@ class SpreadsheetsTest {
       delimiter = '|',
       textBlock =
           """
-    Orders;/a;b/1;2 | ''                           | {"a":"1","b":"2"}
+    X;;/a;b;c/1;2;  | ''                           | {"a":"1","b":"2"}
+          a,/x,1          | ''                           | {"a":"x","column 2":"1"}
+          a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
+          "a/b",c/1,2     | --format csv --numbers c     | "c":2}
     Orders/a,b/1,2  | ''                           | {"a":"1","b":"2"}
     x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
     Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
@@ -73,7 +78,7 @@ class SpreadsheetsTest {
       textBlock =
           """
     1200,5    | ''          | 1200.5  | assuming a decimal comma
-    -0,125    | ''          | -0.125  | assuming a decimal comma
+    −0,125    | ''          | -0.125  | assuming a decimal comma
     1.200,50  | ''          | 1200.50 | assuming a decimal comma
     1 200,5   | ''          | 1200.5  | assuming a decimal comma
     1,5E+20   | ''          | 1.5E+20 | assuming a decimal comma

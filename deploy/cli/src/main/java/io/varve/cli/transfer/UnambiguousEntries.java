@@ -1,0 +1,57 @@
+package io.varve.cli.transfer;
+
+import io.varve.cli.entries.Entries;
+import io.varve.cli.entries.Entry;
+import io.varve.cli.entries.EntryException;
+import io.varve.cli.entries.FileFormatException;
+import io.varve.client.NewEvent;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Fails at the first entry that needs a flag, even if a resumed import skips it. Whether 1.200 is
+ * ambiguous depends on all other rows.
+ */
+record UnambiguousEntries(Entries entries) implements Entries {
+  /** Checks a whole file, so that no row is appended with a guess that a later one disproves. */
+  static void scan(Entries entries) throws FileFormatException {
+    for (Optional<Entry> entry = nextOrEnd(entries);
+        entry.isPresent();
+        entry = nextOrEnd(entries)) {
+      check(entry.get());
+    }
+  }
+
+  private static Optional<Entry> nextOrEnd(Entries entries) {
+    try {
+      return entries.next();
+    } catch (IOException e) {
+      // The import reports this itself, after the earlier entries have committed.
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Optional<Entry> next() throws IOException {
+    Optional<Entry> entry = entries.next();
+    if (entry.isPresent()) {
+      check(entry.get());
+    }
+    return entry;
+  }
+
+  private static void check(Entry entry) throws FileFormatException {
+    try {
+      Optional<NewEvent> unused = entry.content().event();
+    } catch (EntryException e) {
+      if (e.isAmbiguous()) {
+        throw new FileFormatException(entry.place() + ": " + e.getMessage());
+      }
+    }
+  }
+
+  @Override
+  public String noun() {
+    return entries.noun();
+  }
+}
