@@ -1,7 +1,5 @@
 package io.varve.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.Configuration;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
@@ -12,8 +10,11 @@ import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
 import com.google.crypto.tink.aead.AeadConfig2026;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
 import io.varve.client.files.DurableFiles;
+import io.varve.text.NotTextException;
+import io.varve.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A Tink keyset for backups. Its primary key encrypts, and all its keys decrypt. Immutable. */
 public final class BackupKeys {
@@ -77,10 +79,10 @@ public final class BackupKeys {
    */
   public static BackupKeys read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      String json = new String(in.readNBytes(MAX_FILE_BYTES), UTF_8);
+      String json = SavedText.decode(in.readNBytes(MAX_FILE_BYTES));
       return new BackupKeys(
           TinkJsonProtoKeysetFormat.parseKeyset(json, TINK, InsecureSecretKeyAccess.get()));
-    } catch (GeneralSecurityException | IllegalStateException e) {
+    } catch (GeneralSecurityException | IllegalStateException | NotTextException e) {
       throw new IOException(
           "not a Tink keyset of AES256_GCM keys, as 'varve backup keygen' writes");
     }
@@ -113,6 +115,14 @@ public final class BackupKeys {
 
   boolean has(String id) {
     return ids.contains(id);
+  }
+
+  /** The id of the key that a ciphertext names, if this keyset lacks it. */
+  Optional<String> missingFor(byte[] ciphertext) {
+    return ciphertext.length < OVERHEAD || ciphertext[0] != 1
+        ? Optional.empty()
+        : Optional.of(Integer.toUnsignedString(ByteBuffer.wrap(ciphertext).getInt(1)))
+            .filter(id -> !has(id));
   }
 
   Aead aead() {

@@ -41,11 +41,16 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
 
   @Override
   public byte[] read(String name) throws IOException {
+    byte[] ciphertext = storage.read(stored(name));
     try {
-      return keys.aead().decrypt(storage.read(stored(name)), name.getBytes(UTF_8));
+      return keys.aead().decrypt(ciphertext, name.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
       throw new BrokenBackupException(
-          stored(name) + " is damaged, or was not encrypted under this name with this key file");
+          stored(name)
+              + " is damaged, or "
+              + keys.missingFor(ciphertext)
+                  .map(id -> "needs the key " + id + ", which the key file lacks")
+                  .orElse("the key file is: try another copy of that before you delete anything"));
     }
   }
 

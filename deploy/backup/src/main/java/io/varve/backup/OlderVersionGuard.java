@@ -14,6 +14,8 @@ final class OlderVersionGuard {
 
   private static final String NOTICE =
       "This target is encrypted. Use Varve 0.6 or newer with --key-file.";
+  private static final String NOTICE_FILE = Backups.manifest("encrypted-1-notice");
+  private static final String GUARD_FILE = Backups.manifest("encrypted-2-guard");
 
   private OlderVersionGuard() {}
 
@@ -31,6 +33,8 @@ final class OlderVersionGuard {
     } catch (NotDirectoryException installed) {
       return;
     }
+    // A directory that was copied from a bucket has these.
+    directory.delete(List.of(NOTICE_FILE, GUARD_FILE));
     directory.delete(List.of(Backups.MANIFESTS));
     directory.write(Backups.MANIFESTS, (NOTICE + "\n").getBytes(UTF_8));
   }
@@ -40,14 +44,14 @@ final class OlderVersionGuard {
    * tree exceeds their heap of 256 MiB. The manifest before it makes them print the reason.
    */
   private static void addUnreadableManifest(BackupTarget bucket) throws IOException {
-    String guard = Backups.manifest("encrypted-2-guard");
+
     if (bucket.list(Backups.MANIFESTS).stream()
-        .noneMatch(item -> item.name().equals(guard) && !item.archived())) {
+        .noneMatch(item -> item.name().equals(GUARD_FILE) && !item.archived())) {
       bucket.write(
-          Backups.manifest("encrypted-1-notice"),
+          NOTICE_FILE,
           ("{\"format\":1,\"files\":[{\"pieces\":[\"" + NOTICE + "\"]}]}").getBytes(UTF_8));
       String nested = "[".repeat(100) + "]".repeat(100) + ",";
-      bucket.write(guard, ("[" + nested.repeat(40_000) + "0]").getBytes(UTF_8));
+      bucket.write(GUARD_FILE, ("[" + nested.repeat(40_000) + "0]").getBytes(UTF_8));
     }
   }
 }

@@ -2,6 +2,8 @@ package io.varve.backup;
 
 import com.google.common.collect.Iterables;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,7 @@ import java.util.Optional;
 public final class TargetEncryption {
 
   private static final String MARKERS = "keys";
+  private static final String MARKER = MARKERS + "/\\d+";
 
   /** The folders that a backup fills before it writes its manifest. */
   private static final Iterable<String> CONTENT =
@@ -31,6 +34,7 @@ public final class TargetEncryption {
   public static BackupTarget open(BackupTarget storage, Optional<BackupKeys> keys)
       throws IOException {
     try {
+      requireTop(storage);
       if (keys.isEmpty()) {
         requirePlain(storage);
         return storage;
@@ -76,6 +80,20 @@ public final class TargetEncryption {
     OlderVersionGuard.install(encrypted.storage());
   }
 
+  /** The folder of encrypted files looks like a target, but a backup would overwrite its chunks. */
+  private static void requireTop(BackupTarget storage) throws IOException {
+    List<BackupTarget.Item> items;
+    try {
+      items = storage.list(MARKERS);
+    } catch (FileSystemException e) {
+      return; // The operator's own file or folder of that name.
+    }
+    if (items.stream()
+        .anyMatch(item -> item.name().matches(MARKER) && item.bytes() == BackupKeys.OVERHEAD)) {
+      throw new IOException("it is a folder of an encrypted target; use its parent");
+    }
+  }
+
   private static void requirePlain(BackupTarget storage) throws IOException {
     for (String folder : List.of(MARKERS, Backups.CHUNKS)) {
       if (!storage.list(EncryptedTarget.PREFIX + folder).isEmpty()) {
@@ -84,32 +102,37 @@ public final class TargetEncryption {
     }
   }
 
-  /** Returns the markers' names. Every key is required, since new backups reuse old files. */
+  /**
+   * Returns the names of the markers that are not archived. Every key is required, since new
+   * backups reuse old files.
+   */
   private static List<String> checkMarkers(EncryptedTarget target) throws IOException {
-    List<String> markers =
-        target.list(MARKERS).stream()
-            .map(BackupTarget.Item::name)
-            .filter(name -> name.matches(MARKERS + "/\\d+"))
-            .toList();
-    for (String marker : markers) {
-      String id = marker.substring(MARKERS.length() + 1);
+    List<String> markers = new ArrayList<>();
+    for (BackupTarget.Item marker : target.list(MARKERS)) {
+      if (!marker.name().matches(MARKER)) {
+        continue;
+      }
+      String id = marker.name().substring(MARKERS.length() + 1);
       if (!target.keys().has(id)) {
         throw new IOException(
             "it is encrypted with the key "
                 + id
                 + ", which the key file lacks. After a rotation, use the newest key file");
       }
-      target.read(marker);
+      if (!marker.archived()) {
+        target.read(marker.name());
+        markers.add(marker.name());
+      }
     }
     return markers;
   }
 
   /** Without markers, a target is new or plain, or has lost them. Then a file tests the keys. */
   private static void checkUnmarked(EncryptedTarget target) throws IOException {
-    Optional<String> sample =
+    Optional<BackupTarget.Item> sample =
         lastFile(target, Iterables.concat(List.of(Backups.MANIFESTS), CONTENT));
-    if (sample.isPresent()) {
-      target.read(sample.get());
+    if (sample.isPresent() && !sample.get().archived()) {
+      target.read(sample.get().name());
     } else {
       requireNoPlainFiles(target, CONTENT);
     }
@@ -117,22 +140,22 @@ public final class TargetEncryption {
 
   private static void requireNoPlainFiles(EncryptedTarget target, Iterable<String> folders)
       throws IOException {
-    Optional<String> plain = lastFile(target.storage(), folders);
+    Optional<BackupTarget.Item> plain = lastFile(target.storage(), folders);
     if (plain.isPresent()) {
       throw new IOException(
           "it holds unencrypted files, such as "
-              + plain.get()
+              + plain.get().name()
               + ". A target is encrypted from its creation or never: use --key-file with a new one");
     }
   }
 
   /** Returns the last file of the first folder that has any. */
-  private static Optional<String> lastFile(BackupTarget target, Iterable<String> folders)
+  private static Optional<BackupTarget.Item> lastFile(BackupTarget target, Iterable<String> folders)
       throws IOException {
     for (String folder : folders) {
       List<BackupTarget.Item> items = target.list(folder);
       if (!items.isEmpty()) {
-        return Optional.of(Iterables.getLast(items).name());
+        return Optional.of(Iterables.getLast(items));
       }
     }
     return Optional.empty();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -15,7 +16,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.crypto.Cipher;
@@ -77,6 +80,88 @@ class EncryptionTest {
     assertThat(rotated.list("files")).hasSizeLessThan(chunks);
     assertThat(storage.list("partial")).isEmpty();
     restore(rotated, last);
+  }
+
+  @Test
+  void folderOfEncryptedFilesIsNoTarget() throws Exception {
+    backUp(open(keys));
+    storage = new DirectoryTarget(root.resolve("target/encrypted"));
+
+    assertThatThrownBy(() -> TargetEncryption.open(storage, Optional.empty()))
+        .hasMessageContaining("use its parent");
+    assertThatThrownBy(() -> open(keys)).hasMessageContaining("use its parent");
+  }
+
+  @Test
+  void formerKeyRestoresItsBackupsWithoutTheLostKeysMarker() throws Exception {
+    Backup first = backUp(open(keys)).backup();
+    BackupKeys lost = keys.rotate();
+    Backup second = backUp(open(lost)).backup();
+
+    storage.delete(List.of("encrypted/keys/" + lost.primaryId()));
+
+    restore(open(keys), first);
+    assertThatThrownBy(() -> restore(open(keys), second))
+        .hasMessageContaining("needs the key " + lost.primaryId());
+  }
+
+  @Test
+  void bucketWithArchivedMarkerTakesBackupsAndSoDoesItsCopyInADirectory() throws Exception {
+    BackupTarget directory = storage;
+    Set<String> archived = ConcurrentHashMap.newKeySet();
+    storage =
+        new BackupTarget() {
+          @Override
+          public List<Item> list(String folder) throws IOException {
+            return directory.list(folder).stream()
+                .map(
+                    item ->
+                        new Item(
+                            item.name(),
+                            item.bytes(),
+                            item.modified(),
+                            archived.contains(item.name())))
+                .toList();
+          }
+
+          @Override
+          public byte[] read(String name) throws IOException {
+            assertThat(archived).doesNotContain(name);
+            return directory.read(name);
+          }
+
+          @Override
+          public void write(String name, byte[] content) throws IOException {
+            archived.remove(name);
+            directory.write(name, content);
+          }
+
+          @Override
+          public void delete(Collection<String> names) throws IOException {
+            directory.delete(names);
+          }
+
+          @Override
+          public void close() {}
+        };
+    backUp(open(keys));
+    archived.add("encrypted/keys/" + keys.primaryId());
+
+    backUp(open(keys));
+    assertThat(archived).isEmpty();
+
+    storage = directory;
+    restore(open(keys), backUp(open(keys)).backup());
+    assertThat(root.resolve("target/backups")).isRegularFile();
+  }
+
+  @Test
+  void keyFileMayBeUtf16() throws Exception {
+    Path file = root.resolve("key");
+    keys.write(file);
+    Files.writeString(file, Files.readString(file), StandardCharsets.UTF_16);
+
+    assertThat(BackupKeys.read(file).primaryId()).isEqualTo(keys.primaryId());
   }
 
   @Test
@@ -164,7 +249,8 @@ class EncryptionTest {
     assertThatThrownBy(() -> open(BackupKeys.generate())).hasMessageContaining(keys.primaryId());
 
     FileTrees.delete(root.resolve("target/encrypted/keys"));
-    assertThatThrownBy(() -> open(BackupKeys.generate())).hasMessageContaining("this key file");
+    assertThatThrownBy(() -> open(BackupKeys.generate()))
+        .hasMessageContaining("which the key file lacks");
     assertThatThrownBy(() -> TargetEncryption.open(storage, Optional.empty()))
         .hasMessageContaining("it is encrypted");
 

@@ -50,8 +50,8 @@ public final class BackupKeygenCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (file == null || file.toString().isEmpty()) {
-      throw new UsageException("--out is missing: the key file to create");
+    if (file == null || file.toString().isEmpty() || file.toString().equals("-")) {
+      throw new UsageException("--out must name the key file to create");
     }
     BackupKeys keys =
         current == null

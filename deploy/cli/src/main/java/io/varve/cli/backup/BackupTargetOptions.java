@@ -79,6 +79,9 @@ final class BackupTargetOptions {
   }
 
   static BackupKeys readKeys(Path file, String option) {
+    if (file.toString().isEmpty()) {
+      throw new UsageException(option + " must not be empty");
+    }
     try {
       return BackupKeys.read(file);
     } catch (IOException e) {

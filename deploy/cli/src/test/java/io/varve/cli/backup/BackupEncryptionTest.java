@@ -61,7 +61,7 @@ class BackupEncryptionTest {
       restored.startAll();
       assertThat(run(restored.cli(), 0, "read --source encrypted-page").out()).contains("Restored");
     }
-    assertThat(run(cli, 1, "backup list ~/encrypted --key-file ~/backup.key").err())
+    assertThat(run(cli, 1, "backup list ~/vault --key-file ~/backup.key").err())
         .contains("use the newest key file");
   }
 
