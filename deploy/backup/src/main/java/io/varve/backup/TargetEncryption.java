@@ -80,6 +80,13 @@ public final class TargetEncryption {
     OlderVersionGuard.install(encrypted.storage());
   }
 
+  /** Names a plain file in an encrypted target, which an older version may have written. */
+  public static Optional<String> strayPlainFile(BackupTarget target) throws IOException {
+    return target instanceof EncryptedTarget encrypted
+        ? lastFile(encrypted.storage(), CONTENT).map(BackupTarget.Item::name)
+        : Optional.empty();
+  }
+
   /** The folder of encrypted files looks like a target, but a backup would overwrite its chunks. */
   private static void requireTop(BackupTarget storage) throws IOException {
     List<BackupTarget.Item> items;

@@ -75,7 +75,22 @@ final class BackupTargetOptions {
     }
     Optional<BackupKeys> keys =
         Optional.ofNullable(keyFile).map(file -> readKeys(file, "--key-file"));
-    return TargetEncryption.open(storage(console), keys);
+    BackupTarget target = TargetEncryption.open(storage(console), keys);
+    try {
+      TargetEncryption.strayPlainFile(target)
+          .ifPresent(
+              file ->
+                  console
+                      .err()
+                      .println(
+                          "Warning: this encrypted target also holds plain text, such as "
+                              + Printable.line(file)
+                              + ". See docs/backup-encryption.md#older-versions"));
+    } catch (IOException e) {
+      target.close();
+      throw e;
+    }
+    return target;
   }
 
   static BackupKeys readKeys(Path file, String option) {

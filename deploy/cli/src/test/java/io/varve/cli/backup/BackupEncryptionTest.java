@@ -124,6 +124,20 @@ class BackupEncryptionTest {
   }
 
   @Test
+  void plainFilesAreReportedAndStopBackupsUntilDeleted(Cli cli) throws Exception {
+    run(cli, 0, "backup keygen --out ~/key");
+    run(cli, 0, "backup ~/target --key-file ~/key");
+    Path plain = Files.createFile(Files.createDirectory(root.resolve("target/files")).resolve("a"));
+
+    assertThat(run(cli, 0, "backup list ~/target --key-file ~/key").err())
+        .contains("plain text, such as files/a");
+    run(cli, 1, "backup ~/target --key-file ~/key");
+
+    Files.delete(plain);
+    assertThat(run(cli, 0, "backup ~/target --key-file ~/key").err()).doesNotContain("plain text");
+  }
+
+  @Test
   void keyFileIsPrivateAndNeverOverwrittenOrQuoted(Cli cli) throws Exception {
     run(cli, 0, "backup keygen --out ~/key");
     Path file = root.resolve("key");
