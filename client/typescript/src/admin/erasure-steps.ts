@@ -85,7 +85,8 @@ export class ErasureSteps {
     const planned = await this.call({ ...next, dryRun: true });
     next.mayMatchExpired ||= planned.mayMatchExpired;
     const response = next.dryRun ? planned : await this.call(next);
-    if ((planned.mayMatchExpired || response.mayMatchExpired) && total.expired === 'none') total.expired = 'unidentified';
+    if ((planned.mayMatchExpired || response.mayMatchExpired) && total.expired === 'none')
+      total.expired = 'unidentified';
     total.events += planned.erased;
     for (const names of ['blockedGroups', 'relatedLogs'] as const)
       total[names] = [...new Set([...total[names], ...planned[names], ...response[names]])].sort();
