@@ -3,6 +3,7 @@ package io.varve.backup;
 import io.varve.client.files.DurableFiles;
 import io.varve.files.PrivateFiles;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -29,6 +30,9 @@ final class DirectoryTarget implements BackupTarget {
 
   @Override
   public List<Item> list(String folder) throws IOException {
+    if (Files.isDirectory(root) && !Files.isExecutable(root)) {
+      throw new AccessDeniedException(root.toString());
+    }
     List<Item> items = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
       for (Path file : files) {

@@ -13,9 +13,9 @@ final class Separator {
   /** Returns the header's most frequent unquoted separator, if any. */
   static Optional<Character> in(String header) {
     Optional<Character> best = Optional.empty();
-    long max = 0;
+    int max = 0;
     for (char separator : KNOWN) {
-      long count = split(header, separator).size() - 1;
+      int count = split(header, separator).size() - 1;
       if (count > max) {
         max = count;
         best = Optional.of(separator);
