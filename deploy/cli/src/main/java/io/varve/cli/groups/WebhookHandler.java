@@ -107,7 +107,8 @@ final class WebhookHandler implements ConsumerCommand.Handler {
                 + (response.status / 100 == 3 ? ", redirects are not followed" : "")
                 + (delay.isZero()
                     ? ""
-                    : ", retry after " + DurationText.format(delay.withNanos(0))));
+                    : ", retry after "
+                        + DurationText.format(Duration.ofSeconds(delay.toSeconds()))));
     if (response.status == GONE && stopIfGone) {
       gone = true;
     } else {
