@@ -5,9 +5,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
-import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackReader;
 import java.io.Reader;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +25,10 @@ final class QuotedRows implements TableRow.Reader {
    */
   private static final char MASK = Character.MIN_LOW_SURROGATE;
 
-  /** The end-of-file mark that DOS programs put on a line of its own. */
-  private static final List<String> CONTROL_Z = List.of("\032");
+  /** The end-of-file mark of DOS programs: the last character, or a line of its own. */
+  private static final char CONTROL_Z = '\032';
+
+  private static final List<String> END_ROW = List.of(String.valueOf(CONTROL_Z));
 
   private final CsvParser in;
   private final int skippedLines;
@@ -50,17 +52,25 @@ final class QuotedRows implements TableRow.Reader {
       while (in.nextToken() == JsonToken.VALUE_STRING) {
         row.add(unmask(in.getText()));
       }
-      return Optional.of(row.cells().equals(CONTROL_Z) ? new TableRow(line) : row);
+      return Optional.of(row.cells().equals(END_ROW) ? new TableRow(line) : row);
     } catch (JsonProcessingException e) {
       throw new FileFormatException("line " + line + ": " + e.getOriginalMessage());
     }
   }
 
   private static Reader masking(Reader text, char separator) {
-    return new FilterReader(text) {
+    return new PushbackReader(text) {
       @Override
       public int read(char[] into, int offset, int length) throws IOException {
-        int count = in.read(into, offset, length);
+        int count = super.read(into, offset, length);
+        if (count > 0 && into[offset + count - 1] == CONTROL_Z) {
+          int next = super.read();
+          if (next < 0) {
+            into[offset + count - 1] = '\n';
+          } else {
+            unread(next);
+          }
+        }
         for (int i = offset; i < offset + count; i++) {
           if (into[i] < ' ' && (into[i] < '\t' || into[i] > '\r') && into[i] != separator) {
             into[i] = (char) (into[i] + MASK);

@@ -84,16 +84,18 @@ final class Title {
   }
 
   /**
-   * Rules out a header with one unnamed column, and a single column with semicolons in its text.
+   * Requires padding or an empty line below the title. Without them, it could be the header of a
+   * single column whose text has separators.
    */
   private static boolean isOneCellTitle(List<String> lines, char separator, int headerWidth) {
+    boolean setApart = lines.get(lines.size() - 1).isBlank();
     return lines.stream()
         .filter(line -> !line.isBlank())
         .allMatch(
             line ->
                 Separator.in(line)
                     .map(padding -> padding == separator && headerWidth > 2)
-                    .orElse(separator == ','));
+                    .orElse(setApart && separator == ','));
   }
 
   private static @Nullable String readRow(BufferedReader in) throws IOException {

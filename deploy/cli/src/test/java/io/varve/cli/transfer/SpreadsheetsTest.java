@@ -59,7 +59,7 @@ class SpreadsheetsTest {
           a,/x,1          | ''                           | {"a":"x","column 2":"1"}
           a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
           "a/b",c/1,2     | --format csv --numbers c     | "c":2}
-    Orders/a,b/1,2  | ''                           | {"a":"1","b":"2"}
+    Orders//a,b/1,2 | ''                           | {"a":"1","b":"2"}
     x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
     Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
     a,/1,2          | --skip-lines 0               | {"a":"1","column 2":"2"}
@@ -121,5 +121,22 @@ class SpreadsheetsTest {
     assertThat(result.exit()).isZero();
     assertThat(result.out())
         .contains("{\"a\":\"\\u0001x\\u0002\",\"b\":\" \\u0003 \",\"c\":\"🐁\"}");
+  }
+
+  @Test
+  void singleColumnWithCommasIsNotTakenForATitle() throws IOException {
+    Cli.Result result = dryRun("name\nDoe, John\nRoe, Jane\n", "--source s --type T --format csv");
+
+    assertThat(result.exit()).isOne();
+    assertThat(result.err()).contains("line 2", "--skip-lines");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5\032", "\"5\"\032", "5\r\n\032\r\n"})
+  void endOfFileMarkIsDropped(String end) throws IOException {
+    Cli.Result result = dryRun("a,b\r\nx\032," + end, "--source s --type T");
+
+    assertThat(result.exit()).isZero();
+    assertThat(result.out()).containsIgnoringCase("{\"a\":\"x\\u001a\",\"b\":\"5\"}");
   }
 }
