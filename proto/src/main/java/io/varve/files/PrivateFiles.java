@@ -34,13 +34,14 @@ public final class PrivateFiles {
     if (parent != null && !Files.isDirectory(parent)) {
       Files.createDirectories(parent);
     }
-    Files.createDirectories(directory, mode(directory));
+    Files.createDirectories(directory, mode(directory, "rwxrwx---"));
   }
 
-  private static FileAttribute<?>[] mode(Path path) {
+  /** Returns the attributes that create a path with permissions such as {@code rw-------}. */
+  public static FileAttribute<?>[] mode(Path path, String permissions) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---"))
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
         }
         : new FileAttribute<?>[0];
   }

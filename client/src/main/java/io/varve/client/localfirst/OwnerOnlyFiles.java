@@ -1,13 +1,13 @@
 package io.varve.client.localfirst;
 
 import io.varve.client.files.DurableFiles;
+import io.varve.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** Files that only their owner may read (mode 600, where the file system has such modes). */
 final class OwnerOnlyFiles {
@@ -29,10 +29,6 @@ final class OwnerOnlyFiles {
   }
 
   private static FileAttribute<?>[] mode(Path file) {
-    return DurableFiles.hasPosixModes(file)
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-        }
-        : new FileAttribute<?>[0];
+    return PrivateFiles.mode(file, "rw-------");
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.gateway.identity;
 
 import io.varve.client.files.DurableFiles;
+import io.varve.files.PrivateFiles;
 import io.varve.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,13 +32,7 @@ final class KeyFile {
       return;
     }
     try {
-      if (DurableFiles.hasPosixModes(directory)) {
-        Files.createDirectories(
-            directory,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      } else {
-        Files.createDirectories(directory);
-      }
+      Files.createDirectories(directory, PrivateFiles.mode(directory, "rwx------"));
     } catch (IOException e) {
       throw new IdentityFormatException("", "cannot create " + directory + ": " + reason(e));
     }
