@@ -1,5 +1,8 @@
 package io.varve.backup;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.Configuration;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
@@ -10,6 +13,7 @@ import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
 import com.google.crypto.tink.aead.AeadConfig2026;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
 import io.varve.client.files.DurableFiles;
+import io.varve.files.PrivateFiles;
 import io.varve.text.NotTextException;
 import io.varve.text.SavedText;
 import java.io.IOException;
@@ -19,7 +23,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +83,14 @@ public final class BackupKeys {
   public static BackupKeys read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       String json = SavedText.decode(in.readNBytes(MAX_FILE_BYTES));
+      // Tink would ignore the second of two concatenated keysets.
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(json);
       return new BackupKeys(
           TinkJsonProtoKeysetFormat.parseKeyset(json, TINK, InsecureSecretKeyAccess.get()));
-    } catch (GeneralSecurityException | IllegalStateException | NotTextException e) {
+    } catch (GeneralSecurityException
+        | IllegalStateException
+        | NotTextException
+        | JsonProcessingException e) {
       throw new IOException(
           "not a Tink keyset of AES256_GCM keys, as 'varve backup keygen' writes");
     }
@@ -94,8 +102,7 @@ public final class BackupKeys {
    * @throws FileAlreadyExistsException if the file exists
    */
   public void write(Path file) throws IOException {
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.createFile(file, PrivateFiles.mode(file, "rw-------"));
     try {
       Files.writeString(
           file,

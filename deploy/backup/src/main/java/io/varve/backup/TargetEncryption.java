@@ -138,7 +138,8 @@ public final class TargetEncryption {
   private static void checkUnmarked(EncryptedTarget target) throws IOException {
     Optional<BackupTarget.Item> sample =
         lastFile(target, Iterables.concat(List.of(Backups.MANIFESTS), CONTENT));
-    if (sample.isPresent() && !sample.get().archived()) {
+    if (sample.isPresent()) {
+      // Fails if it is archived: an unchecked key would overwrite archived chunks.
       target.read(sample.get().name());
     } else {
       requireNoPlainFiles(target, CONTENT);

@@ -126,7 +126,9 @@ class EncryptionTest {
 
           @Override
           public byte[] read(String name) throws IOException {
-            assertThat(archived).doesNotContain(name);
+            if (archived.contains(name)) {
+              throw new BrokenBackupException(name + " is archived");
+            }
             return directory.read(name);
           }
 
@@ -150,9 +152,25 @@ class EncryptionTest {
     backUp(open(keys));
     assertThat(archived).isEmpty();
 
+    for (String folder : List.of("encrypted/keys", "encrypted/backups")) {
+      storage.list(folder).forEach(item -> archived.add(item.name()));
+    }
+    assertThatThrownBy(() -> open(keys))
+        .as("a key that no file can confirm")
+        .hasMessageEndingWith(".json is archived");
+
     storage = directory;
     restore(open(keys), backUp(open(keys)).backup());
     assertThat(root.resolve("target/backups")).isRegularFile();
+  }
+
+  @Test
+  void concatenatedKeyFilesAreRejected() throws Exception {
+    Path file = root.resolve("key");
+    keys.write(file);
+    Files.writeString(file, Files.readString(file).repeat(2));
+
+    assertThatThrownBy(() -> BackupKeys.read(file)).hasMessageStartingWith("not a Tink keyset");
   }
 
   @Test
