@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -33,20 +34,49 @@ final class BackupOperations {
       Set<String> destroyed) {}
 
   private final World world;
-  final String target;
+  private final String target;
+  private final boolean encrypted;
+  private Optional<String> keyFile = Optional.empty();
   private final List<Saved> backups = new ArrayList<>();
   private final Removals recorded = new Removals();
 
   /** By log, the identities of the histories that have recorded its drop. */
   private final SetMultimap<String, String> droppedIn = HashMultimap.create();
 
-  BackupOperations(World world, Path target) {
+  BackupOperations(World world, Path target, boolean encrypted) {
+    this.encrypted = encrypted;
     this.world = world;
     this.target = target.toString();
   }
 
+  /** Adds the key of an encrypted target to a command's arguments. */
+  private List<String> withKey(String... arguments) {
+    return Stream.concat(Stream.of(arguments), keyFile.stream().map("--key-file="::concat))
+        .toList();
+  }
+
+  private Cli.Result run(String... arguments) {
+    return world.run(withKey(arguments).toArray(String[]::new));
+  }
+
+  private void rotateKey() {
+    String next = target + "-" + backups.size() + ".key";
+    List<String> command = new ArrayList<>(List.of("backup", "keygen", "--out=" + next));
+    keyFile.ifPresent(former -> command.add("--rotate=" + former));
+    world.run(command.toArray(String[]::new)).done();
+    keyFile = Optional.of(next);
+  }
+
+  /** Restores a backup without updating the model, and returns the report. */
+  JsonNode restoreNamed(String backup) throws IOException {
+    return world.restore(withKey(target, "--backup=" + backup));
+  }
+
   String backUp() {
-    JsonNode made = world.run("backup", target).done();
+    if (encrypted && backups.size() % 3 == 0) {
+      rotateKey();
+    }
+    JsonNode made = run("backup", target).done();
     String name = made.get("backup").asText();
     String identity = made.get("logIdentity").asText();
     world.unrecorded.dropped.forEach(log -> droppedIn.put(log, identity));
@@ -59,7 +89,7 @@ final class BackupOperations {
             Map.copyOf(world.schemas),
             Set.copyOf(world.destroyed)));
     world.unrecorded.moveTo(recorded);
-    world.run("backup", "verify", target, "--backup=" + name).done();
+    run("backup", "verify", target, "--backup=" + name).done();
     return name;
   }
 
@@ -76,9 +106,9 @@ final class BackupOperations {
     world.nodes.start();
     new WriteOperations(world).push(log);
     String newest = backUp();
-    world.run("backup", target, "--data=" + lagging).done();
+    run("backup", target, "--data=" + lagging).done();
 
-    assertThat(world.run("backup", "verify", target).done().get("backup").asText())
+    assertThat(run("backup", "verify", target).done().get("backup").asText())
         .as("the newest backup")
         .isEqualTo(newest);
   }
@@ -97,9 +127,9 @@ final class BackupOperations {
     }
     boolean newest = world.random.nextBoolean();
     Saved backup = newest ? backups.get(backups.size() - 1) : world.pick(backups);
-    List<String> command = new ArrayList<>(List.of(target));
+    List<String> command = new ArrayList<>(withKey(target));
     if (newest && hasForks()) {
-      assertThat(world.run("log", "restore", target, "--from=default", "--as=either").err())
+      assertThat(run("log", "restore", target, "--from=default", "--as=either").err())
           .as("the refusal to choose a fork")
           .contains("forks of one history");
     }
@@ -280,7 +310,7 @@ final class BackupOperations {
     world.note(" ", log.name, "of backup", backups.indexOf(backup), "up to position", until);
     boolean exact = !log.name.equals("default") && world.random.nextInt(4) > 0;
     Cli.Result result =
-        world.run(
+        run(
             "log",
             "restore",
             target,

@@ -51,8 +51,7 @@ final class MoveOperations {
       if (before.isPresent()) {
         home.note("  restores the source from before the move");
         backups.backUp();
-        assertThat(home.restore(List.of(backups.target, "--backup=" + before.get())).get("moved"))
-            .hasSize(1);
+        assertThat(backups.restoreNamed(before.get()).get("moved")).hasSize(1);
         check(home, away, log);
       }
       new WriteOperations(away).react(log, true);

@@ -27,11 +27,11 @@ final class RandomHistory {
   private final RemovalOperations removals;
   private final List<Operation> weighted = new ArrayList<>();
 
-  private RandomHistory(World world, Path directory) {
+  private RandomHistory(World world, Path directory, boolean encrypted) {
     this.world = world;
     writes = new WriteOperations(world);
     removals = new RemovalOperations(world);
-    BackupOperations backups = new BackupOperations(world, directory.resolve("backups"));
+    BackupOperations backups = new BackupOperations(world, directory.resolve("backups"), encrypted);
     add(2, "move", false, new MoveOperations(world, backups, directory)::thereAndBack);
     add(30, "append", true, writes::append);
     add(14, "push", true, writes::push);
@@ -77,7 +77,7 @@ final class RandomHistory {
   static void run(Deployment nodes, Path directory, long seed, int steps) {
     try (World world = new World(nodes, seed)) {
       try {
-        new RandomHistory(world, directory).run(steps);
+        new RandomHistory(world, directory, /* encrypted= */ seed % 2 == 0).run(steps);
       } catch (AssertionError | IOException | RuntimeException e) {
         throw world.failure(seed, e);
       }

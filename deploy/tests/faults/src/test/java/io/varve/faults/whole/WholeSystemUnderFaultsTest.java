@@ -73,7 +73,9 @@ class WholeSystemUnderFaultsTest {
       }
       MoveOperations moves =
           new MoveOperations(
-              world, new BackupOperations(world, directory.resolve("backups")), directory);
+              world,
+              new BackupOperations(world, directory.resolve("backups"), /* encrypted= */ true),
+              directory);
 
       assertThatThrownBy(() -> moves.thereAndBack(tenant))
           .hasMessageContaining("[pending timers of tenant-1]");
