@@ -29,6 +29,9 @@ class TokenPermissionsTest {
           append | a/ | Append | append {events {source: "a/1"}} |
           append | a/ | AppendStream | append {events {source: "a/1"} events {source: "ab/1"}} | append.events[1].source
           append | a/ | Append | append {conditions {expected_version {source: "b"}}} | append.conditions[0]
+          append | a/ | Append | append {conditions {expected_version {source: "_varve/indexes"}}} |
+          append | a/ | Append | append {conditions {expected_version {source: "_varve/access"}}} | append.conditions[0]
+          read | a/ | Read | source: "_varve/indexes" | source
           append | a/ | Append | append {conditions {concurrency_scope {filter {any_of {source: "a/1"}}}}} |
           append | a/ | Append | append {conditions {concurrency_scope {filter {any_of {tags: "t"}}}}} | append.conditions[0]
           append | | Append | append {conditions {concurrency_scope {filter {any_of {tags: "t"}}}}} |
