@@ -2,6 +2,7 @@
 import { closedError, VarveError } from '../errors.js';
 import { uuid } from '../login/identity.js';
 import { withTimeout } from '../waiting.js';
+import { becomesUnused, markInUse } from './database-use.js';
 import { createObjectStores, IndexedDbTables, OBJECT_STORES, resultOf } from './indexed-db-tables.js';
 import { Store } from './store.js';
 /** @import { StoreBackend, StoreTransaction } from '../varve-local.js' */
@@ -49,6 +50,7 @@ class IndexedDbBackend {
   constructor(name) {
     this.#name = name;
     const { signal } = this.#closed;
+    markInUse(name, signal);
     globalThis.document?.addEventListener('freeze', () => this.#suspend(document, 'resume'), { signal });
     // WebKit has no `freeze` event: it suspends a page for the back/forward cache right after `pagehide`.
     globalThis.addEventListener?.('pagehide', ({ persisted }) => persisted && !('onfreeze' in document) && this.#suspend(globalThis, 'pageshow'), { capture: true, signal });
@@ -109,10 +111,13 @@ class IndexedDbBackend {
     this.#disconnect();
   }
 
-  /** The tables are empty by now, so a tab that delays the deletion does not delay the caller. */
+  /**
+   * The tables are empty by now, so the database may stay. A tab that shows a dialog, or froze during a transaction, cannot
+   * close its connection, and a deletion that waits for it blocks every later open.
+   */
   async destroy() {
     await this.close();
-    await withTimeout(resultOf(globalThis.indexedDB.deleteDatabase(this.#name)), DELETE_TIMEOUT_MS);
+    if (await becomesUnused(this.#name)) await withTimeout(resultOf(globalThis.indexedDB.deleteDatabase(this.#name)), DELETE_TIMEOUT_MS);
   }
 
   /**

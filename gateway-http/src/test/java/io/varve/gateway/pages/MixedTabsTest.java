@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.WindowType;
 
 /** Tests a tab beside a frozen one, and beside one of the last release without a replica. */
@@ -129,12 +131,45 @@ class MixedTabsTest {
   }
 
   @Test
-  void frozenTabNeitherBlocksASignOutNorWritesAsTheNextUser() {
+  void tabWithADialogDoesNotBlockTheNextUser() {
+    browser.run(
+        "await openTab(current); window.channel = new BroadcastChannel('test'); channel.onmessage = () => { channel.postMessage('shown'); alert('saved'); };");
+    browser.driver().switchTo().newWindow(WindowType.TAB);
+    load();
     browser.run(
         """
-        const tab = await openTab(current);
-        document.addEventListener('freeze', () => tab.append(unit('late')).catch(({ code }) => (window.code = code)));
+        const [tab, channel] = [await openTab(current), new BroadcastChannel('test')];
+        channel.postMessage('show');
+        await new Promise((shown) => (channel.onmessage = shown));
+        await tab.signOut();
+        const next = await openTab(current);
+        await next.append(unit('next'));
+        await next.drained();
         """);
+
+    assertLog("next");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"idle", "reading", "committing"})
+  void frozenTabNeitherBlocksASignOutNorWritesAsTheNextUser(String activity) {
+    browser.run(
+        """
+        const store = current.indexedDbStore();
+        const { transaction } = IDBDatabase.prototype;
+        let latest;
+        IDBDatabase.prototype.transaction = function (...given) {
+          return (latest = transaction.apply(this, given));
+        };
+        // Added first, so that it runs before the library's listener.
+        document.addEventListener('freeze', () => {
+          if (args[0] !== 'idle') store.transaction('read', (tx) => tx.get('meta', 'buffer')).catch(() => {});
+          if (args[0] === 'committing') latest.commit();
+        });
+        const tab = await current.openVarve({ store });
+        document.addEventListener('freeze', () => tab.append(unit('late')).catch(({ code }) => (window.code = code)));
+        """,
+        activity);
     String frozen = browser.driver().getWindowHandle();
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "frozen"));
     browser.driver().switchTo().newWindow(WindowType.TAB);
