@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setImmediate } from 'node:timers/promises';
 import { MemoryBackend } from '../src/store/memory-store.js';
 import { customStore, memoryStore, VarveError } from '../target/varve-local.js';
 import { eventually } from './fake-gateway.mjs';
@@ -154,7 +155,10 @@ scenario('uploading reads each buffered event a few times', async (gateway, open
   const store = customStore(() => ({ close() {}, transaction: (mode, work) => backend.transaction(mode, (tx) => work({ ...tx, get: counted(tx.get), scan: counted(tx.scan) })) }));
   const varve = await open('a', { store });
   varve.simulateOffline(true);
-  for (let n = 0; n < 400; n++) await varve.append([set('photos', 'x'.repeat(50_000), `k${n}`)]);
+  for (let n = 0; n < 400; n++) {
+    await varve.append([set('photos', 'x'.repeat(50_000), `k${n}`)]);
+    await setImmediate(); // a client whose timers starve assumes that it has slept, and rereads its buffer
+  }
   varve.simulateOffline(false);
   await varve.drained();
   await varve.close();

@@ -29,7 +29,7 @@ def event(code, type="T", **more):
     return NewEvent("s", type, {"code": code}, **more)
 
 
-def test_index_builds_over_old_events_and_is_listed_until_dropped(client, settings):
+def test_index_builds_over_old_events_and_is_listed_until_dropped(client, settings, monkeypatch):
     index = Index("code", [IndexField(event_id=True, types=["T"])], ignore_case=True)
     for _ in range(3):
         client.append([event(0, id="A")] * 4000)
@@ -38,8 +38,9 @@ def test_index_builds_over_old_events_and_is_listed_until_dropped(client, settin
         async with AsyncClient(**settings) as log:
             return await log.indexes.ensure(index)
 
-    with pytest.raises(DeadlineExceededError):
-        client.indexes.ensure(index, timeout=0.19)
+    with monkeypatch.context() as patch, pytest.raises(DeadlineExceededError, match="still building"):
+        patch.setattr("varve_client._indexes._POLL_SECONDS", 60)
+        client.indexes.ensure(index, timeout=60)
     status = asyncio.run(ensure())
 
     assert (status.definition, status.state, status.indexed_events) == (index, "ready", 12_000)

@@ -22,12 +22,15 @@ async function indexedLog(name: string) {
   return client.log(name);
 }
 
-test('an index builds over old events, and is listed until it is dropped', async () => {
+test('an index builds over old events, and is listed until it is dropped', async (t) => {
   const { indexes } = client;
   const index: Index = { name: 'code', fields: [{ eventId: true, types: ['T'] }], ignoreCase: true };
   for (let n = 0; n < 3; n++) await client.append(Array.from({ length: 4_000 }, () => ({ ...event(0), id: 'A' })));
 
-  await assert.rejects(indexes.ensure(index, { timeoutMs: 190 }), { code: 'DEADLINE_EXCEEDED' });
+  // The short timeout must not apply to the creation.
+  const building = await indexes.create(index);
+  t.mock.method(indexes, 'create', () => Promise.resolve(building), { times: 1 });
+  await assert.rejects(indexes.ensure(index, { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
   await assert.rejects(indexes.ensure(index, index as object), /one index per call/);
   const status = await indexes.ensure(index);
 
