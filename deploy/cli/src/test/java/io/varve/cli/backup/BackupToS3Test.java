@@ -10,19 +10,14 @@ import io.varve.testing.Checkout;
 import io.varve.testing.Markdown;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.gaul.s3proxy.junit.S3ProxyExtension;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /** Backups in an S3-compatible store on this machine, which checks signatures. */
 @ExtendWith(SharedCluster.class)
@@ -30,29 +25,10 @@ import software.amazon.awssdk.services.s3.S3Client;
 class BackupToS3Test {
   private static final String TARGET = "s3://backups/varve/one";
 
-  @RegisterExtension
-  private final S3ProxyExtension store =
-      S3ProxyExtension.builder().withCredentials("a-key", "a-secret").build();
-
-  private S3Client s3;
-
-  @BeforeEach
-  void makeABucket() {
-    s3 =
-        S3Client.builder()
-            .endpointOverride(store.getUri())
-            .region(Region.US_EAST_1)
-            .forcePathStyle(true)
-            .credentialsProvider(
-                StaticCredentialsProvider.create(AwsBasicCredentials.create("a-key", "a-secret")))
-            .build();
-    s3.createBucket(bucket -> bucket.bucket("backups"));
-  }
+  @RegisterExtension private final TestBucket store = new TestBucket();
 
   private Cli configured(Cli cli) {
-    return cli.with("AWS_ACCESS_KEY_ID", "a-key")
-        .with("AWS_SECRET_ACCESS_KEY", "a-secret")
-        .with("AWS_ENDPOINT_URL", store.getUri().toString());
+    return cli.with(store.environment());
   }
 
   private static JsonNode done(Cli.Result result) {
@@ -76,7 +52,7 @@ class BackupToS3Test {
     assertThat(third.get("deleted")).hasSize(2);
     assertThat(done(cli.run("backup", "verify", TARGET, "--json")).get("backup"))
         .isEqualTo(third.get("backup"));
-    assertThat(s3.listObjectsV2(list -> list.bucket("backups")).contents())
+    assertThat(store.s3.listObjectsV2(list -> list.bucket("backups")).contents())
         .allMatch(
             object ->
                 object.key().matches("varve/one/(files|backups|revocations|withdrawals)/[^/]+"));
@@ -85,27 +61,16 @@ class BackupToS3Test {
   @Tag("system")
   @Test
   void theManualsCommandsWork(TestCluster cluster, @TempDir Path directory) throws Exception {
-    s3.createBucket(bucket -> bucket.bucket("company-backups"));
+    store.s3.createBucket(bucket -> bucket.bucket("company-backups"));
     String commands =
         Markdown.blocks(Checkout.file("docs/backup.md"), "sh").stream()
             .filter(block -> block.contains("s3://"))
             .collect(Collectors.joining());
 
-    String printed =
-        new DocumentedCommands(directory)
-            .run(
-                commands,
-                Map.of(
-                    "VARVE_TARGET",
-                    cluster.target(),
-                    "AWS_ACCESS_KEY_ID",
-                    "a-key",
-                    "AWS_SECRET_ACCESS_KEY",
-                    "a-secret",
-                    "AWS_ENDPOINT_URL",
-                    store.getUri().toString(),
-                    "PATH",
-                    directory + ":" + System.getenv("PATH")));
+    Map<String, String> environment = new HashMap<>(store.environment());
+    environment.put("VARVE_TARGET", cluster.target());
+    environment.put("PATH", directory + ":" + System.getenv("PATH"));
+    String printed = new DocumentedCommands(directory).run(commands, environment);
 
     assertThat(printed).contains(" is complete: ").contains("BACKUP");
   }
@@ -115,11 +80,13 @@ class BackupToS3Test {
     Cli cli = configured(unconfigured);
     done(cli.run("backup", TARGET, "--json"));
     String key =
-        s3.listObjectsV2(list -> list.bucket("backups").prefix("varve/one/files/"))
+        store
+            .s3
+            .listObjectsV2(list -> list.bucket("backups").prefix("varve/one/files/"))
             .contents()
             .get(0)
             .key();
-    s3.deleteObject(delete -> delete.bucket("backups").key(key));
+    store.s3.deleteObject(delete -> delete.bucket("backups").key(key));
 
     Cli.Result result = cli.run("backup", "verify", TARGET);
 

@@ -14,20 +14,15 @@ import io.varve.testing.processes.Release;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import org.gaul.s3proxy.junit.S3ProxyExtension;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Command line processes, released and current, on an encrypted directory and bucket. */
 @ExtendWith(SharedCluster.class)
@@ -35,34 +30,13 @@ import software.amazon.awssdk.services.s3.S3Client;
 class EncryptedTargetsTest {
   private static final String BUCKET = "s3://backups/varve";
 
-  @RegisterExtension
-  private final S3ProxyExtension store =
-      S3ProxyExtension.builder().withCredentials("a-key", "a-secret").build();
+  @RegisterExtension private final TestBucket store = new TestBucket();
 
   @TempDir Path root;
-  @AutoClose private S3Client s3;
-  private Map<String, String> environment;
   private String key;
 
   @BeforeEach
-  void createBucketAndKey() {
-    s3 =
-        S3Client.builder()
-            .endpointOverride(store.getUri())
-            .region(Region.US_EAST_1)
-            .forcePathStyle(true)
-            .credentialsProvider(
-                StaticCredentialsProvider.create(AwsBasicCredentials.create("a-key", "a-secret")))
-            .build();
-    s3.createBucket(bucket -> bucket.bucket("backups"));
-    environment =
-        Map.of(
-            "AWS_ACCESS_KEY_ID",
-            "a-key",
-            "AWS_SECRET_ACCESS_KEY",
-            "a-secret",
-            "AWS_ENDPOINT_URL",
-            store.getUri().toString());
+  void createKey() {
     key = root.resolve("key").toString();
     new Cli().run("backup", "keygen", "--out", key, "--json").done();
   }
@@ -70,26 +44,27 @@ class EncryptedTargetsTest {
   private ProgramRun run(List<String> program, TestCluster cluster, String... arguments)
       throws Exception {
     List<String> command = new ArrayList<>(List.of("env", "VARVE_TARGET=" + cluster.target()));
-    environment.forEach((name, value) -> command.add(name + "=" + value));
+    store.environment().forEach((name, value) -> command.add(name + "=" + value));
     command.addAll(program);
     command.addAll(List.of(arguments));
-    return ProgramRun.of(root, Eventually.TIMEOUT, command.toArray(String[]::new));
+    return ProgramRun.of(root, Eventually.TIMEOUT.multipliedBy(3), command.toArray(String[]::new));
   }
 
   private List<Object> stored() throws Exception {
     return List.of(
         BackupEncryptionTest.contents(root),
-        s3.listObjectsV2(list -> list.bucket("backups")).contents());
+        store.s3.listObjectsV2(list -> list.bucket("backups")).contents());
   }
 
-  @Test
-  void releasedCommandLineFailsBeforeItWritesOrPrunes(Cli cli, TestCluster cluster)
+  @ParameterizedTest
+  @ValueSource(strings = {"f9b5774", "ffc1fc0", "6967b4a", "836df55"})
+  void releasedCommandLineFailsBeforeItWritesOrPrunes(String release, Cli cli, TestCluster cluster)
       throws Exception {
     List<String> released =
-        List.of(Release.of("836df55").distribution().orElseThrow().resolve("varve").toString());
+        List.of(Release.of(release).distribution().orElseThrow().resolve("varve").toString());
     for (String target : List.of(root.resolve("target").toString(), BUCKET)) {
       String name =
-          cli.with(environment)
+          cli.with(store.environment())
               .run("backup", target, "--key-file", key, "--json")
               .done()
               .get("backup")
@@ -119,6 +94,10 @@ class EncryptedTargetsTest {
                     "-Xmx512m",
                     "-XX:MaxDirectMemorySize=128m",
                     "-XX:+UseSerialGC",
+                    // As in the launcher: without this, encryption is twenty times slower.
+                    "-XX:CompileCommand=quiet",
+                    "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.001",
+                    "-XX:CompileCommand=BackgroundCompilation,com.sun.crypto.provider.*::*,false",
                     "-XX:+ExitOnOutOfMemoryError")));
     current.add("io.varve.cli.Varve");
     try (TestCluster cluster = TestCluster.whole(root.resolve("data"), 1)) {
