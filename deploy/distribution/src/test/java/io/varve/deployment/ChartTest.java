@@ -83,8 +83,9 @@ class ChartTest {
                     .replace("k8s/chart", Checkout.file("k8s/chart").toString())
                     .split(" ")));
     assertThat(Markdown.blocks(Checkout.file("docs/rules.md"), "sh").get(2).lines())
-        .hasSize(3)
-        .allMatch(rendered::contains);
+        .as("only the first three: an upgrade must not expire more")
+        .map(rendered::contains)
+        .containsExactly(true, true, true, false);
     assertThat(Checkout.file("k8s/chart/values.yaml")).content().contains("housekeeping: false");
   }
 
