@@ -102,7 +102,9 @@ public record Columns(
     String name = column.toLowerCase(Locale.ROOT);
     return !name.isEmpty()
         && Streams.concat(
-                Stream.of(source.orElse("source"), type.orElse("type")),
+                Stream.of(source.orElse("source")),
+                // A capitalized type is usually literal text, which data rows may contain.
+                Stream.of(type.orElse("type")).filter(flag -> !flag.matches("[A-Z][^{]*")),
                 Stream.of(time, key, id, version).flatMap(Optional::stream),
                 tags.stream(),
                 payload.columns())

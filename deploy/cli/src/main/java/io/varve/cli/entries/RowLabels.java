@@ -76,7 +76,7 @@ final class RowLabels {
             one -> one.getValue().literal().matches(one.getKey().equals("type") ? "[a-z_]+" : ".+"))
         .map(
             one ->
-                "--%s: there is no column %s, so every event gets that text; there %s"
+                "--%s: there is no column %s, so every event gets that text; there %s. If a table's header is another line, pass --skip-lines"
                     .formatted(
                         one.getKey(), EntryException.quote(one.getValue().literal()), header))
         .toList();

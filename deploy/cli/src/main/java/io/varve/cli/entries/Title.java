@@ -15,6 +15,7 @@ final class Title {
   private static final int MAX_LINES = 20;
   private static final int MAX_BYTES = 64 << 10;
   private static final Pattern QUOTED_CELL = Pattern.compile("(^|[,;\t|]) *\"");
+  private static final Pattern NUMBER = Pattern.compile("-?[\\d.,]+");
 
   private Title() {}
 
@@ -71,6 +72,7 @@ final class Title {
       if (byShape.isEmpty()
           && widest == 1
           && width > 1
+          && cells.stream().noneMatch(NUMBER.asMatchPredicate())
           && isOneCellTitle(above, separator, width)) {
         byShape = List.copyOf(above);
       }

@@ -57,6 +57,8 @@ class SpreadsheetsTest {
           """
     X;;/a;b;c/1;2;  | ''                           | {"a":"1","b":"2"}
           a,/x,1          | ''                           | {"a":"x","column 2":"1"}
+          a,,/x,1,2       | ''                           | {"a":"x","column 2":"1","column 3":"2"}
+          a,b,/1,T,x      | ''                           | {"a":"1","b":"T","column 3":"x"}
           a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
           "a/b",c/1,2     | --format csv --numbers c     | "c":2}
     Orders//a,b/1,2 | ''                           | {"a":"1","b":"2"}
