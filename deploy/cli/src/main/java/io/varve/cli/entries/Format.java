@@ -26,6 +26,9 @@ public enum Format {
       Pattern.compile(
           "--\\s*\\n|-- (MySQL|MariaDB) dump|/\\*M?!\\d|PGDMP|(?i:INSERT INTO|CREATE TABLE) ");
 
+  /** Such as "[Confidential]": no JSON value starts with a capital. */
+  private static final Pattern BRACKETED_TITLE = Pattern.compile("\\[\\p{Lu}");
+
   private static final JsonFactory PARSER = new JsonFactory();
 
   public static Optional<Format> named(String name) {
@@ -60,7 +63,7 @@ public enum Format {
       throw new FileFormatException(
           "this is MySQL's boxed table output: export it with mysql --batch");
     }
-    if (text.startsWith("[")) {
+    if (text.startsWith("[") && !BRACKETED_TITLE.matcher(text).lookingAt()) {
       return JSON;
     }
     if (text.startsWith("{")) {

@@ -33,6 +33,7 @@ class SpreadsheetsTest {
         "Orders;;\r\n;;\r\n",
         "Orders\r\r",
         "Data;;\n",
+        "[Confidential] Orders;;\n",
         "Report;;Page 1\nTime;10:00;\n\n",
         "Orders, by day, in EUR, net\n",
         "Account;7\nPeriod;May\n\n",
