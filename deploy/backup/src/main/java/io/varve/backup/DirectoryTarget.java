@@ -73,7 +73,7 @@ final class DirectoryTarget implements BackupTarget {
     Path target = root.resolve(name);
     Path folder = root.resolve(name.substring(0, name.lastIndexOf('/') + 1));
     // A deletion empties PARTIAL, and only leases can be written while it runs.
-    Path staging = folder.endsWith(TargetLease.MARKS) ? folder : root.resolve(PARTIAL);
+    Path staging = name.contains(TargetLease.MARKS + "/") ? folder : root.resolve(PARTIAL);
     Path partial = staging.resolve(UUID.randomUUID().toString());
     PrivateFiles.createDirectory(root);
     Files.createDirectories(folder);

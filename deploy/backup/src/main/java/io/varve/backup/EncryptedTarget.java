@@ -8,12 +8,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Encrypts each file of another target, with its name as associated data. The files lie under
- * {@code encrypted/}, where no program without a key reuses or prunes them.
+ * Encrypts each file of another target, with its name as associated data. Its folders have a
+ * prefix, so that no program without a key reuses or prunes their files. A common parent folder
+ * would look like a plain target.
  */
 record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupTarget {
 
-  static final String PREFIX = "encrypted/";
+  static final String PREFIX = "encrypted-";
 
   private static String stored(String name) {
     // The storage stages its writes there by itself.

@@ -2,7 +2,6 @@ package io.varve.backup;
 
 import com.google.common.collect.Iterables;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,6 @@ public final class TargetEncryption {
   public static BackupTarget open(BackupTarget storage, Optional<BackupKeys> keys)
       throws IOException {
     try {
-      requireTop(storage);
       if (keys.isEmpty()) {
         requirePlain(storage);
         return storage;
@@ -85,20 +83,6 @@ public final class TargetEncryption {
     return target instanceof EncryptedTarget encrypted
         ? lastFile(encrypted.storage(), CONTENT).map(BackupTarget.Item::name)
         : Optional.empty();
-  }
-
-  /** The folder of encrypted files looks like a target, but a backup would overwrite its chunks. */
-  private static void requireTop(BackupTarget storage) throws IOException {
-    List<BackupTarget.Item> items;
-    try {
-      items = storage.list(MARKERS);
-    } catch (FileSystemException e) {
-      return; // The operator's own file or folder of that name.
-    }
-    if (items.stream()
-        .anyMatch(item -> item.name().matches(MARKER) && item.bytes() == BackupKeys.OVERHEAD)) {
-      throw new IOException("it is a folder of an encrypted target; use its parent");
-    }
   }
 
   private static void requirePlain(BackupTarget storage) throws IOException {

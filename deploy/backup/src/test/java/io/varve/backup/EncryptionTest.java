@@ -83,13 +83,23 @@ class EncryptionTest {
   }
 
   @Test
-  void folderOfEncryptedFilesIsNoTarget() throws Exception {
-    backUp(open(keys));
-    storage = new DirectoryTarget(root.resolve("target/encrypted"));
+  void plainBackupIntoAnyFolderLeavesTheTargetIntact() throws Exception {
+    Backup backup = backUp(open(keys)).backup();
 
-    assertThatThrownBy(() -> TargetEncryption.open(storage, Optional.empty()))
-        .hasMessageContaining("use its parent");
-    assertThatThrownBy(() -> open(keys)).hasMessageContaining("use its parent");
+    for (Path child : FileTrees.children(root.resolve("target"))) {
+      if (Files.isDirectory(child)) {
+        backUp(new DirectoryTarget(child));
+      }
+    }
+
+    restore(open(keys), backup);
+  }
+
+  @Test
+  void leaseIsNotStagedWhereADeletionRemovesIt() throws Exception {
+    TargetLease.writing(open(keys)).close();
+
+    assertThat(root.resolve("target/partial")).doesNotExist();
   }
 
   @Test
@@ -98,7 +108,7 @@ class EncryptionTest {
     BackupKeys lost = keys.rotate();
     Backup second = backUp(open(lost)).backup();
 
-    storage.delete(List.of("encrypted/keys/" + lost.primaryId()));
+    storage.delete(List.of("encrypted-keys/" + lost.primaryId()));
 
     restore(open(keys), first);
     assertThatThrownBy(() -> restore(open(keys), second))
@@ -147,12 +157,12 @@ class EncryptionTest {
           public void close() {}
         };
     backUp(open(keys));
-    archived.add("encrypted/keys/" + keys.primaryId());
+    archived.add("encrypted-keys/" + keys.primaryId());
 
     backUp(open(keys));
     assertThat(archived).isEmpty();
 
-    for (String folder : List.of("encrypted/keys", "encrypted/backups")) {
+    for (String folder : List.of("encrypted-keys", "encrypted-backups")) {
       storage.list(folder).forEach(item -> archived.add(item.name()));
     }
     assertThatThrownBy(() -> open(keys))
@@ -189,7 +199,7 @@ class EncryptionTest {
     byte[] key =
         new ObjectMapper().readTree(file.toFile()).at("/key/0/keyData/value").binaryValue();
     open(keys).write("files/a", "secret".getBytes(UTF_8));
-    byte[] stored = storage.read("encrypted/files/a");
+    byte[] stored = storage.read("encrypted-files/a");
 
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
@@ -212,11 +222,11 @@ class EncryptionTest {
     for (String folder : List.of("files", "backups", "logs", "keys")) {
       String name = target.list(folder).get(0).name();
       byte[] plain = target.read(name);
-      byte[] stored = storage.read("encrypted/" + name);
+      byte[] stored = storage.read("encrypted-" + name);
       byte[] altered = stored.clone();
       altered[stored.length / 2] ^= 1;
       target.write("other/name", plain);
-      byte[] swapped = storage.read("encrypted/other/name");
+      byte[] swapped = storage.read("encrypted-other/name");
       for (byte[] bad :
           List.of(
               plain,
@@ -225,7 +235,7 @@ class EncryptionTest {
               Arrays.copyOf(stored, stored.length - 1),
               new byte[BackupKeys.OVERHEAD],
               new byte[0])) {
-        storage.write("encrypted/" + name, bad);
+        storage.write("encrypted-" + name, bad);
         assertThatThrownBy(
                 () -> {
                   var unused = new Revocations(open(keys)).lackedBy(backup);
@@ -234,14 +244,14 @@ class EncryptionTest {
             .isInstanceOf(BrokenBackupException.class)
             .hasMessageContaining(name + " is damaged");
       }
-      storage.write("encrypted/" + name, stored);
+      storage.write("encrypted-" + name, stored);
     }
   }
 
   @Test
   void nextBackupReplacesTruncatedChunk() throws Exception {
     backUp(open(keys));
-    storage.write(storage.list("encrypted/files").get(0).name(), new byte[3]);
+    storage.write(storage.list("encrypted-files").get(0).name(), new byte[3]);
 
     restore(open(keys), backUp(open(keys)).backup());
   }
@@ -266,7 +276,7 @@ class EncryptionTest {
         .hasMessage("interrupted");
     assertThatThrownBy(() -> open(BackupKeys.generate())).hasMessageContaining(keys.primaryId());
 
-    FileTrees.delete(root.resolve("target/encrypted/keys"));
+    FileTrees.delete(root.resolve("target/encrypted-keys"));
     assertThatThrownBy(() -> open(BackupKeys.generate()))
         .hasMessageContaining("which the key file lacks");
     assertThatThrownBy(() -> TargetEncryption.open(storage, Optional.empty()))
