@@ -14,20 +14,9 @@ import java.util.Optional;
  */
 record UnambiguousEntries(Entries entries) implements Entries {
   /** Checks a whole file, so that no row is appended with a guess that a later one disproves. */
-  static void scan(Entries entries) throws FileFormatException {
-    for (Optional<Entry> entry = nextOrEnd(entries);
-        entry.isPresent();
-        entry = nextOrEnd(entries)) {
+  static void scan(Entries entries) throws IOException {
+    for (Optional<Entry> entry = entries.next(); entry.isPresent(); entry = entries.next()) {
       check(entry.get());
-    }
-  }
-
-  private static Optional<Entry> nextOrEnd(Entries entries) {
-    try {
-      return entries.next();
-    } catch (IOException e) {
-      // The import reports this itself, after the earlier entries have committed.
-      return Optional.empty();
     }
   }
 

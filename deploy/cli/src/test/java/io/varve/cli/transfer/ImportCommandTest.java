@@ -78,6 +78,8 @@ class ImportCommandTest {
     Path file = Files.writeString(directory.resolve("n.csv"), "id;n\n1;1.200\n2;7\n3;3,5\n");
 
     assertThat(cli.run((flags + " " + file).split(" ", -1)).err()).contains("the file has both");
+    Files.writeString(file, "id;n\n1;1.200\n\"2\" x;7\n3;3,5\n");
+    assertThat(cli.run((flags + " " + file).split(" ", -1)).err()).contains("line 3");
     assertThat(cli.run("read", "--json", "--source", source).json()).isEmpty();
 
     for (int run = 0; run < 2; run++) {
