@@ -1,7 +1,7 @@
 // @ts-check
 
 const USE_POLL_MS = 50;
-const USE_TIMEOUT_MS = 1_000;
+const USE_TIMEOUT_MS = 3_000;
 
 /**
  * Shows other tabs, with a shared Web Lock, that this page uses a database. The lock is released on `pagehide`, since it
@@ -21,7 +21,7 @@ const markInUse = (database, closed) => {
 };
 
 /**
- * Whether all pages stop using a database within about a second.
+ * Whether all pages stop using a database before the timeout.
  * @param {string} database
  */
 const becomesUnused = async (database) => {
