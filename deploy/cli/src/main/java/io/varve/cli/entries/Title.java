@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -51,53 +52,63 @@ final class Title {
     }
   }
 
+  /**
+   * The header is the first line with the flags' columns. A title can pass for one, by chance or
+   * because a flag that names no column is literal text, so a wider line with them replaces it.
+   */
   private static List<String> find(BufferedReader in, Columns columns) throws IOException {
     List<String> above = new ArrayList<>();
-    List<String> byShape = List.of();
-    // A flag that names no column is literal text, so a title may fit the flags too.
+    List<String> title = List.of();
+    Optional<Character> headerSeparator = Optional.empty();
+    long headerMatches = 0;
     boolean anyFits = false;
     while (above.size() <= MAX_LINES) {
       String row = readRow(in);
       if (row == null || row.stripLeading().startsWith("{")) {
         break;
       }
-      char separator = Separator.in(row).orElse(',');
+      char separator = headerSeparator.or(() -> Separator.in(row)).orElse(',');
       List<String> cells = Separator.split(row, separator);
       int width = width(row, separator);
       int widest = above.stream().mapToInt(one -> width(one, separator)).max().orElse(0);
       boolean fits = width > 0 && fits(cells, columns);
-      if (fits && cells.stream().anyMatch(columns::names) && (!anyFits || width > widest)) {
-        return above;
-      }
-      if (byShape.isEmpty()
+      long matches = fits ? cells.stream().filter(columns::names).count() : 0;
+      boolean replaces = width > widest && matches >= headerMatches && !isNumber(cells.get(0));
+      if (matches > 0 && (!anyFits || replaces)) {
+        title = List.copyOf(above);
+        headerSeparator = Optional.of(separator);
+        headerMatches = matches;
+        if (width == cells.size()) {
+          break; // No line of this table is wider.
+        }
+      } else if (headerMatches == 0
           && widest == 1
           && width > 1
-          && cells.stream().noneMatch(NUMBER.asMatchPredicate())
-          && isOneCellTitle(above, separator, width)) {
-        byShape = List.copyOf(above);
-      }
-      if (anyFits && width > 2 && width == widest) {
-        break; // These are data rows, so the flags name no column.
+          && isOneCellTitle(above, separator, row)) {
+        title = List.copyOf(above);
+      } else if (anyFits && width > 2 && width == widest) {
+        break; // These are data rows.
       }
       anyFits |= fits;
       above.addAll(List.of(row.split("\n", -1)));
     }
-    return byShape;
+    return title;
   }
 
   /**
    * Requires padding or an empty line below the title. Without them, it could be the header of a
    * single column whose text has separators.
    */
-  private static boolean isOneCellTitle(List<String> lines, char separator, int headerWidth) {
+  private static boolean isOneCellTitle(List<String> lines, char separator, String header) {
     boolean setApart = lines.get(lines.size() - 1).isBlank();
-    return lines.stream()
-        .filter(line -> !line.isBlank())
-        .allMatch(
-            line ->
-                Separator.in(line)
-                    .map(padding -> padding == separator && headerWidth > 2)
-                    .orElse(setApart && separator == ','));
+    return Separator.split(header, separator).stream().noneMatch(Title::isNumber)
+        && lines.stream()
+            .filter(line -> !line.isBlank())
+            .allMatch(
+                line ->
+                    Separator.in(line)
+                        .map(padding -> padding == separator && width(header, separator) > 2)
+                        .orElse(setApart && separator == ','));
   }
 
   private static @Nullable String readRow(BufferedReader in) throws IOException {
@@ -127,13 +138,14 @@ final class Title {
     }
   }
 
-  /** The number of cells up to the last one that is not empty. */
+  /** Counts the filled cells. The first may be empty, as it is above a column of row labels. */
   private static int width(String line, char separator) {
     List<String> cells = Separator.split(line, separator);
-    int width = cells.size();
-    while (width > 0 && cells.get(width - 1).isEmpty()) {
-      width--;
-    }
-    return width;
+    int others = (int) cells.stream().skip(1).filter(cell -> !cell.isEmpty()).count();
+    return others == 0 && cells.get(0).isEmpty() ? 0 : others + 1;
+  }
+
+  private static boolean isNumber(String cell) {
+    return NUMBER.matcher(cell).matches();
   }
 }

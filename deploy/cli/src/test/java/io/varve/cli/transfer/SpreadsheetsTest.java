@@ -57,11 +57,11 @@ class SpreadsheetsTest {
       textBlock =
           """
     X;;/a;b;c/1;2;  | ''                           | {"a":"1","b":"2"}
-          a,/x,1          | ''                           | {"a":"x","column 2":"1"}
-          a,,/x,1,2       | ''                           | {"a":"x","column 2":"1","column 3":"2"}
-          a,b,/1,T,x      | ''                           | {"a":"1","b":"T","column 3":"x"}
-          a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
-          "a/b",c/1,2     | --format csv --numbers c     | "c":2}
+    a,/x,1          | ''                           | {"a":"x","column 2":"1"}
+    a,,/x,1,2       | ''                           | {"a":"x","column 2":"1","column 3":"2"}
+    a,b,/1,T,x      | ''                           | {"a":"1","b":"T","column 3":"x"}
+    a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
+    "a/b",c/1,2     | --format csv --numbers c     | "c":2}
     Orders//a,b/1,2 | ''                           | {"a":"1","b":"2"}
     x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
     Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
@@ -72,6 +72,27 @@ class SpreadsheetsTest {
     """)
   void onlyTitlesAreSkipped(String lines, String flags, String data) throws IOException {
     assertThat(dryRun(lines.replace('/', '\n'), "--source s --type T " + flags).out())
+        .contains(data);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    Sorted by;id;//id;a;b/1;x;y       | o{id}  | {"id":"1","a":"x","b":"y"}
+    Sorted by;id;/By;me;/id;a;b/1;x;y | o{id}  | {"id":"1","a":"x","b":"y"}
+    Orders;;Page 1/id;a;b/1;x;y       | id     | {"a":"x","b":"y"}
+    Orders;;/id;2025;2026/1;x;y       | id     | {"2025":"x","2026":"y"}
+    id,,/k,x,y                        | id     | {"column 2":"x","column 3":"y"}
+    id,a,/1,id,x                      | id     | {"a":"id","column 3":"x"}
+    id,a,/k,w;x;id;y,z                | id     | {"a":"w;x;id;y","column 3":"z"}
+    ,a/k,orders                       | orders | {"column 1":"k","a":"orders"}
+    a,b/orders,x                      | orders | {"a":"orders","b":"x"}
+    """)
+  void widerLineWithTheColumnsIsTheHeader(String lines, String source, String data)
+      throws IOException {
+    assertThat(dryRun(lines.replace('/', '\n'), "--type T --source " + source).out())
         .contains(data);
   }
 
