@@ -12,6 +12,7 @@ const markInUse = (database, closed) => {
   let release = () => {};
   const acquire = () => {
     const released = new Promise((resolve) => (release = () => resolve(undefined)));
+    // This fails in a page that is unloading or has no storage, which cannot open the database either.
     globalThis.navigator?.locks?.request(`${database}:in-use`, { mode: 'shared' }, () => released).catch(() => {});
   };
   acquire();

@@ -45,12 +45,13 @@ class IndexedDbBackend {
   /** @type {Promise<unknown> | undefined} while the page is suspended */
   #resumed;
   #closed = new AbortController();
+  #unused = new AbortController();
 
   /** @param {string} name */
   constructor(name) {
     this.#name = name;
     const { signal } = this.#closed;
-    markInUse(name, signal);
+    markInUse(name, this.#unused.signal);
     globalThis.document?.addEventListener('freeze', () => this.#suspend(document, 'resume'), { signal });
     // WebKit has no `freeze` event: it suspends a page for the back/forward cache right after `pagehide`.
     globalThis.addEventListener?.('pagehide', ({ persisted }) => persisted && !('onfreeze' in document) && this.#suspend(globalThis, 'pageshow'), { capture: true, signal });
@@ -97,6 +98,7 @@ class IndexedDbBackend {
 
   /** @param {string} why */
   #lose(why) {
+    this.#unused.abort();
     this.#disconnect();
     return (this.#lost ??= new VarveError('STORE_LOST', `the browser's database ${this.#name} cannot be used any more: ${why}`));
   }
@@ -108,6 +110,7 @@ class IndexedDbBackend {
   async close() {
     this.#lost ??= closedError();
     this.#closed.abort();
+    this.#unused.abort();
     this.#disconnect();
   }
 
@@ -116,8 +119,16 @@ class IndexedDbBackend {
    * close its connection, and a deletion that waits for it blocks every later open.
    */
   async destroy() {
+    this.#unused.abort();
+    const mayDelete = (await becomesUnused(this.#name)) && (await this.#isStillEmpty());
     await this.close();
-    if (await becomesUnused(this.#name)) await withTimeout(resultOf(globalThis.indexedDB.deleteDatabase(this.#name)), DELETE_TIMEOUT_MS);
+    if (mayDelete) await withTimeout(resultOf(globalThis.indexedDB.deleteDatabase(this.#name)), DELETE_TIMEOUT_MS);
+  }
+
+  /** The next user may have opened the emptied database, written to it and closed it. False if that cannot be checked. */
+  #isStillEmpty() {
+    this.#instance = undefined;
+    return this.transaction('write', async (tx) => (await tx.get('meta', 'instance')) === undefined).catch(() => false);
   }
 
   /**

@@ -150,6 +150,31 @@ class MixedTabsTest {
     assertLog("next");
   }
 
+  @Test
+  void signOutKeepsWhatTheNextUserWritesWhileItWaitsForOtherTabs() {
+    browser.run(
+        """
+        const tab = await openTab(current);
+        const { locks } = navigator;
+        const { clear } = IDBObjectStore.prototype;
+        IDBObjectStore.prototype.clear = function () {
+          locks.query = async () => {
+            delete locks.query;
+            IDBObjectStore.prototype.clear = clear;
+            const next = await openTab(current, 'before');
+            await next.append(unit('next'));
+            await next.close();
+            return { held: [] };
+          };
+          return clear.call(this);
+        };
+        await tab.signOut();
+        await (await openTab(current)).drained();
+        """);
+
+    assertLog("next");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"idle", "reading", "committing"})
   void frozenTabNeitherBlocksASignOutNorWritesAsTheNextUser(String activity) {
