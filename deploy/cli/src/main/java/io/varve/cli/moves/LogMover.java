@@ -193,9 +193,9 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
     }
     if (!there.getBackedUp() && !there.getDropped()) {
       throw CommandException.refused(
-          "no backup of the target has "
+          "no backup of the target is newer than the last step of the move of "
               + source.log()
-              + " yet. Run 'varve backup' there first; --force deletes this copy anyway");
+              + ". Run 'varve backup' there first; --force deletes this copy anyway");
     }
   }
 

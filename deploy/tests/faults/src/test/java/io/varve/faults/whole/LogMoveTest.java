@@ -272,6 +272,22 @@ class LogMoveTest {
   }
 
   @Test
+  void restoredCopyIsDeletedAfterAnotherBackupOfTheTarget() throws IOException {
+    move("--yes").done();
+    String backups = backUp(source);
+    backUp(target);
+    move("--finish").done();
+    source.restore(List.of(backups));
+
+    assertThat(move("--finish").err()).contains("is newer than the last step", "'varve backup'");
+    backUp(target);
+    move("--finish").done();
+
+    log.written.forEach(event -> source.destroyed.add(event.marker()));
+    new RemovalOperations(source).purge();
+  }
+
+  @Test
   void restoredSourceOfASealedLogNamesTheWayOut() throws IOException {
     stopBefore(MoveStep.MOVE_STEP_RELEASE);
     source.restore(List.of(backUp(source)));
