@@ -71,6 +71,9 @@
     <copy todir="${parts}/docs" preservelastmodified="true">
       <fileset dir="${basedir}/../../docs" includes="*.md,images/*,examples/*/README.md"/>
     </copy>
+    <copy todir="${parts}/deploy" preservelastmodified="true">
+      <fileset dir="${basedir}/.." includes="monitoring/alerts.yaml,monitoring/dashboard.json,compose/prometheus.yaml"/>
+    </copy>
     <mkdir dir="${packages}"/>
     <tar destfile="${packages}/${top}-linux-${varve.architecture}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${one}" excludes="varve" prefix="${top}"/>
@@ -78,6 +81,7 @@
       <tarfileset dir="${whole}" includes="THIRD-PARTY.txt" prefix="${top}"/>
       <tarfileset dir="${basedir}/src/packages/etc" prefix="${top}/examples"/>
       <tarfileset dir="${parts}/docs" prefix="${top}/docs"/>
+      <tarfileset dir="${parts}/deploy" prefix="${top}/deploy"/>
     </tar>
 
     <copy todir="${parts}/debian">
@@ -99,6 +103,9 @@
       </data>
       <data type="directory" src="${parts}/docs">
         <mapper type="perm" prefix="/usr/share/doc/varve/docs"/>
+      </data>
+      <data type="directory" src="${parts}/deploy">
+        <mapper type="perm" prefix="/usr/share/doc/varve/deploy"/>
       </data>
       <link name="/usr/bin/varve" target="../lib/varve/varve"/>
       <data type="directory" src="${basedir}/src/packages/systemd">

@@ -50,6 +50,11 @@ class PackagedDocumentsTest {
         .containsAll(matches("deploy/monitoring/alerts.yaml", "runbook: ([^#\\s]+)"));
     assertThat(Checkout.file("deploy/target/varve/THIRD-PARTY.txt"))
         .hasBinaryContent(files.get("THIRD-PARTY.txt"));
+    assertThat(
+            matches(
+                "docs/production.md", "\\.\\./(deploy/(monitoring|compose)/\\w+\\.(yaml|json))"))
+        .isNotEmpty()
+        .allSatisfy(file -> assertCarries(files, file));
     assertCarries(files, "docs/README.md");
     for (String name : matches("docs/README.md", "\\]\\(([^)#]+)")) {
       String page = "docs/" + name;
