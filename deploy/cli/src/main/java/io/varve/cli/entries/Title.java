@@ -16,7 +16,7 @@ final class Title {
   private static final int MAX_LINES = 20;
   private static final int MAX_BYTES = 64 << 10;
   private static final Pattern QUOTED_CELL = Pattern.compile("(^|[,;\t|]) *\"");
-  private static final Pattern NUMBER = Pattern.compile("-?[\\d.,]+");
+  private static final Pattern NUMBER_OR_TIME = Pattern.compile("-?[\\d.,][\\d.,:/ TZ+-]*");
 
   private Title() {}
 
@@ -73,7 +73,8 @@ final class Title {
       int widest = above.stream().mapToInt(one -> width(one, separator)).max().orElse(0);
       boolean fits = width > 0 && fits(cells, columns);
       long matches = fits ? cells.stream().filter(columns::names).count() : 0;
-      boolean replaces = width > widest && matches >= headerMatches && !isNumber(cells.get(0));
+      boolean replaces =
+          width > widest && matches >= headerMatches && (widest == 1 || !looksLikeData(cells));
       if (matches > 0 && (!anyFits || replaces)) {
         title = List.copyOf(above);
         headerSeparator = Optional.of(separator);
@@ -84,7 +85,8 @@ final class Title {
       } else if (headerMatches == 0
           && widest == 1
           && width > 1
-          && isOneCellTitle(above, separator, row)) {
+          && !looksLikeData(cells)
+          && isOneCellTitle(above, separator, width)) {
         title = List.copyOf(above);
       } else if (anyFits && width > 2 && width == widest) {
         break; // These are data rows.
@@ -99,16 +101,15 @@ final class Title {
    * Requires padding or an empty line below the title. Without them, it could be the header of a
    * single column whose text has separators.
    */
-  private static boolean isOneCellTitle(List<String> lines, char separator, String header) {
+  private static boolean isOneCellTitle(List<String> lines, char separator, int headerWidth) {
     boolean setApart = lines.get(lines.size() - 1).isBlank();
-    return Separator.split(header, separator).stream().noneMatch(Title::isNumber)
-        && lines.stream()
-            .filter(line -> !line.isBlank())
-            .allMatch(
-                line ->
-                    Separator.in(line)
-                        .map(padding -> padding == separator && width(header, separator) > 2)
-                        .orElse(setApart && separator == ','));
+    return lines.stream()
+        .filter(line -> !line.isBlank())
+        .allMatch(
+            line ->
+                Separator.in(line)
+                    .map(padding -> padding == separator && headerWidth > 2)
+                    .orElse(setApart && separator == ','));
   }
 
   private static @Nullable String readRow(BufferedReader in) throws IOException {
@@ -145,7 +146,7 @@ final class Title {
     return others == 0 && cells.get(0).isEmpty() ? 0 : others + 1;
   }
 
-  private static boolean isNumber(String cell) {
-    return NUMBER.matcher(cell).matches();
+  private static boolean looksLikeData(List<String> cells) {
+    return cells.stream().anyMatch(NUMBER_OR_TIME.asMatchPredicate());
   }
 }

@@ -88,6 +88,7 @@ class SpreadsheetsTest {
     id,a,/1,id,x                      | id     | {"a":"id","column 3":"x"}
     id,a,/k,w;x;id;y,z                | id     | {"a":"w;x;id;y","column 3":"z"}
     ,a/k,orders                       | orders | {"column 1":"k","a":"orders"}
+    a,,c/k,orders,2026-05-01          | orders | {"a":"k","column 2":"orders","c":"2026-05-01"}
     a,b/orders,x                      | orders | {"a":"orders","b":"x"}
     """)
   void widerLineWithTheColumnsIsTheHeader(String lines, String source, String data)
