@@ -103,8 +103,8 @@ public record Columns(
     return !name.isEmpty()
         && Streams.concat(
                 Stream.of(source.orElse("source")),
-                Stream.of(type.orElse("type"))
-                    .filter(flag -> flag.contains("{") || looksLikeColumn(flag)),
+                // A capitalized type is usually literal text, which data rows may contain.
+                Stream.of(type.orElse("type")).filter(flag -> !flag.matches("[A-Z][^{]*")),
                 Stream.of(time, key, id, version).flatMap(Optional::stream),
                 tags.stream(),
                 payload.columns())
@@ -114,11 +114,6 @@ public record Columns(
                     flag.equals(name)
                         || flag.contains("{" + name + "}")
                         || flag.contains("{" + name + "."));
-  }
-
-  /** Distinguishes a {@code --type} such as event_type from literal text such as OrderPlaced. */
-  static boolean looksLikeColumn(String type) {
-    return type.matches("[a-z_]+");
   }
 
   /** Returns a copy with defaults for unset mappings; an empty string means none. */

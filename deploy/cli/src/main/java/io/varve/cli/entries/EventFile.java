@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -139,6 +140,14 @@ public record EventFile(
             .orElse("");
     char detected = found == Format.TSV ? '\t' : Separator.in(header).orElse(',');
     char separator = declared ? separatorLine.group(1).charAt(0) : detected;
+    if (layout.detectsHeader()
+        && Collections.frequency(Separator.split(header, separator), "") > 1) {
+      onMapping.accept(
+          ColumnMapping.warning(
+              "the header "
+                  + EntryException.quote(header)
+                  + " has unnamed columns. If it is a title, pass --skip-lines"));
+    }
     return new Rows(
         new QuotedRows(text, separator, above),
         layout,
@@ -148,10 +157,7 @@ public record EventFile(
   }
 
   private List<String> title(BufferedInputStream text) throws IOException {
-    List<String> lines =
-        layout.skipLines().isEmpty() && layout.names().isEmpty()
-            ? Title.find(text, columns)
-            : List.of();
+    List<String> lines = layout.detectsHeader() ? Title.find(text, columns) : List.of();
     // The parser skips empty lines by itself.
     return lines.stream().allMatch(String::isEmpty) ? List.of() : lines;
   }

@@ -17,4 +17,9 @@ public record Layout(List<String> names, Optional<String> nullText, Optional<Int
   public Layout {
     names = List.copyOf(names);
   }
+
+  /** Whether no flag says where the header is. */
+  boolean detectsHeader() {
+    return skipLines.isEmpty() && names.isEmpty();
+  }
 }

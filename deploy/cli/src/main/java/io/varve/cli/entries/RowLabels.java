@@ -67,13 +67,13 @@ final class RowLabels {
     return templates().filter(one -> one.getValue().uses(column)).map(Map.Entry::getKey).distinct();
   }
 
-  /** A flag that names no column is literal text, but may be misspelled. */
+  /**
+   * A flag that names no column is literal text, but may be misspelled. A capitalized type is not.
+   */
   List<String> literalWarnings() {
     return templates()
-        .filter(one -> !one.getValue().literal().isEmpty())
         .filter(
-            one ->
-                !one.getKey().equals("type") || Columns.looksLikeColumn(one.getValue().literal()))
+            one -> one.getValue().literal().matches(one.getKey().equals("type") ? "[a-z_]+" : ".+"))
         .map(
             one ->
                 "--%s: there is no column %s, so every event gets that text; there %s. If a table's header is another line, pass --skip-lines"

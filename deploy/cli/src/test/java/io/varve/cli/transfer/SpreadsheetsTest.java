@@ -6,6 +6,8 @@ import io.varve.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,7 @@ class SpreadsheetsTest {
     a,b,/1,T,x      | ''                           | {"a":"1","b":"T","column 3":"x"}
     a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
     "a/b",c/1,2     | --format csv --numbers c     | "c":2}
+    ;;/a;b;c/1;2;   | ''                           | {"a":"1","b":"2"}
     Orders//a,b/1,2 | ''                           | {"a":"1","b":"2"}
     x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
     Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
@@ -84,6 +87,9 @@ class SpreadsheetsTest {
     Sorted by;id;/By;me;/id;a;b/1;x;y | o{id}  | {"id":"1","a":"x","b":"y"}
     Orders;;Page 1/id;a;b/1;x;y       | id     | {"a":"x","b":"y"}
     Orders;;/id;2025;2026/1;x;y       | id     | {"2025":"x","2026":"y"}
+    Report;May;/id;2025;2026/k;x;y    | id     | {"2025":"x","2026":"y"}
+    Report;May;;/id;1;2;3/k;x;y;      | id     | {"1":"x","2":"y"}
+    a,b,/k,orders,x/j,orders,y        | orders | {"a":"k","b":"orders","column 3":"x"}
     id,,/k,x,y                        | id     | {"column 2":"x","column 3":"y"}
     id,a,/1,id,x                      | id     | {"a":"id","column 3":"x"}
     id,a,/k,w;x;id;y,z                | id     | {"a":"w;x;id;y","column 3":"z"}
@@ -95,6 +101,51 @@ class SpreadsheetsTest {
       throws IOException {
     assertThat(dryRun(lines.replace('/', '\n'), "--type T --source " + source).out())
         .contains(data);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eventType", "event_type", "event-type"})
+  void typeColumnIdentifiesTheHeader(String name) throws IOException {
+    assertThat(
+            dryRun("Report;May;\n" + name + ";a;b\nX;1;2\n", "--source orders --type " + name)
+                .out())
+        .contains("{\"a\":\"1\",\"b\":\"2\"}");
+  }
+
+  @Test
+  void headerThatNamesEveryColumnIsNeverSkipped() throws IOException {
+    List<String> values =
+        List.of("", "x", "7", "2026", "id", "orders", "x|orders|y|z|id", "\"x\ny\"");
+    Random random = new Random(1);
+    for (int table = 0; table < 100; table++) {
+      String separator = random.nextBoolean() ? "," : ";";
+      List<String> names =
+          List.of("id", random.nextBoolean() ? "a" : "\"a\nb\"", "2026", "c")
+              .subList(0, 2 + random.nextInt(3));
+      StringBuilder text = new StringBuilder(String.join(separator, names));
+      for (int row = 0; row < 3; row++) {
+        text.append("\nk");
+        random
+            .ints(names.size() - 1, 0, values.size())
+            .forEach(i -> text.append(separator).append(values.get(i)));
+      }
+      String flags = "--type T --source " + (random.nextBoolean() ? "id" : "orders");
+
+      assertThat(dryRun(text.toString(), flags).out())
+          .as("%s%n%s", flags, text)
+          .isNotEmpty()
+          .isEqualTo(dryRun(text.toString(), flags + " --skip-lines 0").out());
+    }
+  }
+
+  @Test
+  void titleThatPassesForTheHeaderGetsAWarning() throws IOException {
+    String text = "Orders;;\nid;a;b\n1;x;y\n";
+
+    assertThat(dryRun(text, "--source orders --type T").err())
+        .contains("'Orders;;' has unnamed columns", "--skip-lines");
+    assertThat(dryRun(text, "--source orders --type T --skip-lines 0").err())
+        .doesNotContain("Warning");
   }
 
   @ParameterizedTest
