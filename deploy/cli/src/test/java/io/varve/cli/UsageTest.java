@@ -120,6 +120,7 @@ class UsageTest {
             "--warmup must be auto, a number of seconds or", "bench", "command", "--warmup", "x"),
         mistake("--deadline must be 1ms to 1d: 25h", "head", "--deadline=25h"),
         mistake("'--deadline': must be a number of seconds or a duration", "head", "--deadline=1w"),
+        mistake("from 1ms to 1d: -1", "head", "--deadline=-1"),
         mistake("100 years: 999999999d", "cluster", "replace", "a", "b", "--wait=999999999d"),
         mistake(
             "--max-age must be whole seconds: 60500ms",

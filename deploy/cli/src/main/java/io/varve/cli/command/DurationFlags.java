@@ -11,8 +11,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class DurationFlags {
 
   /** Describes what {@link #parseOrSeconds} accepts, to follow "must be" in an error message. */
-  public static final String SECONDS_SYNTAX =
-      "a number of seconds or " + DurationText.SYNTAX + ", from 0 to 100 years";
+  public static final String SECONDS_SYNTAX = syntax("0 to 100 years");
 
   /** The sum of two such durations still fits a {@code long} in nanoseconds. */
   private static final Duration MAX = Duration.ofDays(36_525);
@@ -46,6 +45,15 @@ public final class DurationFlags {
         .filter(duration -> duration.compareTo(MAX) <= 0);
   }
 
+  static String syntax(String range) {
+    return "a number of seconds or " + DurationText.SYNTAX + ", from " + range;
+  }
+
+  static Duration convertOrSeconds(String text, String syntax) {
+    return parseOrSeconds(text)
+        .orElseThrow(() -> new TypeConversionException("must be " + syntax + ": " + text));
+  }
+
   private static Optional<Duration> seconds(String text) {
     // Java takes the d of "1.5d" for a type suffix, which would turn days into seconds.
     if (text.endsWith("d") || text.endsWith("D")) {
@@ -60,9 +68,7 @@ public final class DurationFlags {
   public static final class OrSeconds implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      return parseOrSeconds(text)
-          .orElseThrow(
-              () -> new TypeConversionException("must be " + SECONDS_SYNTAX + ": " + text));
+      return convertOrSeconds(text, SECONDS_SYNTAX);
     }
   }
 }

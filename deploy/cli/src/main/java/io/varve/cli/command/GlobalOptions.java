@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -21,6 +22,7 @@ public final class GlobalOptions {
 
   private static final Duration MIN_DEADLINE = Duration.ofMillis(1);
   private static final Duration MAX_DEADLINE = Duration.ofDays(1);
+  private static final String DEADLINE_RANGE = "1ms to 1d";
 
   @Option(
       names = "--target",
@@ -38,7 +40,7 @@ public final class GlobalOptions {
   @Option(
       names = "--deadline",
       paramLabel = "DURATION",
-      converter = DurationFlags.OrSeconds.class,
+      converter = DeadlineConverter.class,
       scope = ScopeType.INHERIT,
       description = "Timeout for each call, including retries. Default: 10s.")
   private @Nullable Duration deadline;
@@ -141,7 +143,8 @@ public final class GlobalOptions {
       return otherwise;
     }
     if (deadline.compareTo(MIN_DEADLINE) < 0 || deadline.compareTo(MAX_DEADLINE) > 0) {
-      throw new UsageException("--deadline must be 1ms to 1d: " + DurationText.format(deadline));
+      throw new UsageException(
+          "--deadline must be " + DEADLINE_RANGE + ": " + DurationText.format(deadline));
     }
     return deadline;
   }
@@ -181,5 +184,13 @@ public final class GlobalOptions {
   private static Optional<Path> file(@Nullable Path flag, @Nullable String variable) {
     return Optional.ofNullable(flag)
         .or(() -> Optional.ofNullable(variable).filter(text -> !text.isEmpty()).map(Path::of));
+  }
+
+  /** Leaves the range check to the commands that use the deadline. */
+  static final class DeadlineConverter implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return DurationFlags.convertOrSeconds(text, DurationFlags.syntax(DEADLINE_RANGE));
+    }
   }
 }
