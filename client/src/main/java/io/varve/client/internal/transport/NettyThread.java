@@ -40,11 +40,14 @@ record NettyThread(EventLoop loop) implements TaskThread {
   }
 
   /** Logs unexpected exceptions, which the event loop would swallow. */
-  private static Runnable guarded(Runnable task) {
+  private Runnable guarded(Runnable task) {
     return () -> {
       try {
         task.run();
       } catch (RuntimeException | AssertionError fault) {
+        if (fault instanceof RejectedExecutionException && loop.isShuttingDown()) {
+          return; // The client was closed during the task, and its other threads have stopped.
+        }
         LOG.error("unexpected error on a client thread", fault);
         throw fault;
       }

@@ -1,0 +1,63 @@
+package io.varve.client.internal.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+class NettyThreadTest {
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 1"})
+  void rejectedTaskIsAnErrorUnlessTheClientIsClosing(boolean closing, int errors) {
+    EventLoop loop = newLoop();
+    EventLoop stopped = newLoop();
+    stop(stopped);
+    Logger logger = (Logger) LoggerFactory.getLogger(NettyThread.class);
+    ListAppender<ILoggingEvent> logged =
+        new ListAppender<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (loop.inEventLoop()) {
+              super.append(event);
+            }
+          }
+        };
+    logged.start();
+    logger.addAppender(logged);
+    CompletableFuture<Void> ran = new CompletableFuture<>();
+    try {
+      Runnable task =
+          () -> {
+            var unusedNext = loop.submit(() -> ran.complete(null));
+            if (closing) {
+              var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            }
+            stopped.execute(() -> {});
+          };
+      assertThat(new NettyThread(loop).execute(task)).isTrue();
+      ran.join();
+    } finally {
+      stop(loop);
+      logger.detachAppender(logged);
+    }
+
+    assertThat(logged.list).hasSize(errors);
+  }
+
+  private static void stop(EventLoop loop) {
+    loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+  }
+
+  private static EventLoop newLoop() {
+    return new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
+  }
+}
