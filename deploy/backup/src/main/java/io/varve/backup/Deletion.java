@@ -7,6 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Deletes backups and garbage-collects unreferenced chunks. */
 public final class Deletion {
@@ -44,8 +46,9 @@ public final class Deletion {
       List<String> chosen = choice.of(backups);
       target.delete(chosen.stream().map(Backups::manifest).toList());
       Set<String> used = usedChunks(backups);
-      List<BackupTarget.Item> unused = new ArrayList<>(target.list(DirectoryTarget.PARTIAL));
-      target.list(Backups.CHUNKS).stream()
+      List<BackupTarget.Item> unused = new ArrayList<>();
+      ownFiles(target, DirectoryTarget.PARTIAL, Ids::isOne).forEach(unused::add);
+      ownFiles(target, Backups.CHUNKS, Manifest.SHA_256.asMatchPredicate())
           .filter(chunk -> !used.contains(chunk.name()))
           .forEach(unused::add);
       kept.requireKept();
@@ -53,6 +56,13 @@ public final class Deletion {
       return Optional.of(
           new Deleted(chosen, unused.stream().mapToLong(BackupTarget.Item::bytes).sum()));
     }
+  }
+
+  /** The target may be a shared directory, whose folders also hold other programs' files. */
+  private static Stream<BackupTarget.Item> ownFiles(
+      BackupTarget target, String folder, Predicate<String> isOwnName) throws IOException {
+    return target.list(folder).stream()
+        .filter(item -> isOwnName.test(item.name().substring(folder.length() + 1)));
   }
 
   private static Set<String> usedChunks(Backups backups) throws IOException {

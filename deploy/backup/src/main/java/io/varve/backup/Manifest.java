@@ -26,7 +26,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
   /** Increment when older readers could no longer rebuild a complete store. */
   static final int FORMAT = 1;
 
-  private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+  static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
 
   /** Prevents path traversal out of the restore directory. */
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");

@@ -72,7 +72,7 @@ class EncryptionTest {
     store.append(20);
     copy = store.copy();
     Backup last = backUp(rotated).backup();
-    storage.write("partial/abandoned", new byte[1]);
+    storage.write("partial/" + UUID.randomUUID(), new byte[1]);
     int chunks = rotated.list("files").size();
     assertThat(new Retention(1, Optional.empty()).apply(rotated, last).orElseThrow().backups())
         .hasSize(2);

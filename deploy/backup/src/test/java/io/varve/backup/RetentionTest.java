@@ -112,10 +112,24 @@ class RetentionTest {
   void whatACutBackupLeftGoes() throws Exception {
     Backup backup = backUp(store, 0);
     target.write("files/" + Chunks.sha256(new byte[] {1}), new byte[] {1});
-    Files.writeString(Files.createDirectories(root.resolve("target/partial")).resolve("x"), "half");
+    Files.writeString(
+        Files.createDirectories(root.resolve("target/partial"))
+            .resolve(UUID.randomUUID().toString()),
+        "half");
 
     assertThat(ONE.apply(target, backup).orElseThrow().bytes()).isEqualTo(1 + "half".length());
     requireWhole(backup);
+  }
+
+  @Test
+  void pruningKeepsOtherProgramsFiles() throws Exception {
+    target.write("files/contract.pdf", new byte[1]);
+    target.write("partial/db.dump", new byte[1]);
+
+    ONE.apply(target, backUp(store, 0));
+
+    assertThat(root.resolve("target/files/contract.pdf")).exists();
+    assertThat(root.resolve("target/partial/db.dump")).exists();
   }
 
   @Test
