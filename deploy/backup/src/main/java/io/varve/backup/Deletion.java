@@ -45,7 +45,13 @@ public final class Deletion {
       Backups backups = new Backups(target);
       List<String> chosen = choice.of(backups);
       target.delete(chosen.stream().map(Backups::manifest).toList());
-      Set<String> used = usedChunks(backups);
+      Set<String> used;
+      try {
+        used = usedChunks(backups);
+      } catch (BrokenBackupException e) {
+        throw new BrokenBackupException(
+            "deleted " + chosen + ", but freed no space: " + e.getMessage());
+      }
       List<BackupTarget.Item> unused = new ArrayList<>();
       ownFiles(target, DirectoryTarget.PARTIAL, Ids::isOne).forEach(unused::add);
       ownFiles(target, Backups.CHUNKS, Manifest.SHA_256.asMatchPredicate())

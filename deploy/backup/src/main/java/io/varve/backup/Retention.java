@@ -3,6 +3,7 @@ package io.varve.backup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,14 +28,19 @@ public record Retention(int newest, Optional<Duration> age) {
    * Deletes the log's expired backups through {@link Deletion#run}.
    *
    * @param made the backup just taken, which supplies the log and the current time
+   * @throws BrokenBackupException if a manifest is invalid
    */
   public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made) throws IOException {
     return Deletion.run(target, backups -> old(backups, new HeldChunks(target), made));
   }
 
   private List<String> old(Backups backups, HeldChunks held, Backup made) throws IOException {
-    // An invalid manifest is kept, and Deletion reports it.
-    List<Backup> own = backups.list(broken -> {}).of(made.logIdentity());
+    List<BrokenBackupException> broken = new ArrayList<>();
+    List<Backup> own = backups.list(broken::add).of(made.logIdentity());
+    if (!broken.isEmpty()) {
+      // Its chunks are unknown, so deleting backups would free no space.
+      throw new BrokenBackupException("nothing was pruned: " + broken.get(0).getMessage());
+    }
     Set<String> kept = new HashSet<>(Set.of(made.name()));
     for (int i = own.size() - 1; i >= 0; i--) {
       if (backups.files(own.get(i).name()).stream().allMatch(held::hasAllOf)) {

@@ -208,7 +208,7 @@ class RetentionTest {
 
   @Test
   void nothingGoesThatABrokenManifestMayNeed() throws Exception {
-    backUp(store, 0);
+    Backup first = backUp(store, 0);
     Backup second = backUp(store, 1);
     target.write("backups/20261201T000000.000Z-9.json", new byte[] {'{'});
     int chunks = target.list("files").size();
@@ -216,6 +216,9 @@ class RetentionTest {
     assertThatThrownBy(() -> ONE.apply(target, second))
         .isInstanceOf(BrokenBackupException.class)
         .hasMessageContaining("20261201T000000.000Z-9.json");
+    assertThat(names()).containsExactly(first.name(), second.name());
+    assertThatThrownBy(() -> Deletion.run(target, all -> List.of(first.name())))
+        .hasMessageStartingWith("deleted [" + first.name() + "], but freed no space");
     assertThat(target.list("files")).hasSize(chunks);
   }
 
