@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -62,7 +63,8 @@ final class ChunkWriter implements AutoCloseable {
     Callable<String> work =
         () -> {
           String sha256 = Chunks.sha256(chunk);
-          if (held.add(sha256, chunk.length)) {
+          if (held.add(sha256, chunk.length)
+              || (target instanceof EncryptedTarget && !decrypts(sha256))) {
             target.write(Backups.CHUNKS + "/" + sha256, chunk);
             written.addAndGet(chunk.length);
           }
@@ -71,6 +73,19 @@ final class ChunkWriter implements AutoCloseable {
     FutureTask<String> task = new FutureTask<>(work);
     threads.execute(task);
     return task;
+  }
+
+  /**
+   * A chunk that the last backup does not reference may need a lost key. Reads one at a time, to
+   * bound memory.
+   */
+  private synchronized boolean decrypts(String sha256) throws IOException {
+    try {
+      target.read(Backups.CHUNKS + "/" + sha256);
+      return true;
+    } catch (BrokenBackupException | NoSuchFileException e) {
+      return false;
+    }
   }
 
   static String await(Future<String> chunk) throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Encrypts each file of another target, with its name as associated data. Its folders have a
@@ -46,12 +47,14 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
     try {
       return keys.aead().decrypt(ciphertext, name.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
+      Optional<String> missing = keys.missingFor(ciphertext);
       throw new BrokenBackupException(
           stored(name)
               + " is damaged, or "
-              + keys.missingFor(ciphertext)
+              + missing
                   .map(id -> "needs the key " + id + ", which the key file lacks")
-                  .orElse("the key file is: try another copy of that before you delete anything"));
+                  .orElse("the key file is: try another copy of that before you delete anything"),
+          missing.isPresent());
     }
   }
 

@@ -116,6 +116,22 @@ class EncryptionTest {
   }
 
   @Test
+  void backupDoesNotReuseChunksOfALostKey() throws Exception {
+    backUp(open(keys));
+    store.append(20);
+    copy = store.copy();
+    BackupKeys lost = keys.rotate();
+    Backup second = backUp(open(lost)).backup();
+    open(lost).delete(List.of("keys/" + lost.primaryId(), Backups.manifest(second.name())));
+
+    Backup third = backUp(open(keys)).backup();
+
+    restore(open(keys), third);
+    open(keys).delete(List.of(Backups.manifest(third.name())));
+    assertThat(backUp(open(keys)).copied()).as("with unreferenced chunks of its own key").isZero();
+  }
+
+  @Test
   void bucketWithArchivedMarkerTakesBackupsAndSoDoesItsCopyInADirectory() throws Exception {
     BackupTarget directory = storage;
     Set<String> archived = ConcurrentHashMap.newKeySet();

@@ -147,7 +147,14 @@ public final class BackupCommand extends ClientCommand {
     try (BackupTarget target = at.open(console)) {
       // List first, so that an unusable target fails before it puts load on the cluster.
       BackupCatalog before =
-          new Backups(target).list(broken -> output.remark("varve: " + broken.getMessage()));
+          new Backups(target)
+              .list(
+                  broken -> {
+                    if (broken.lacksKey()) {
+                      throw at.failed(broken);
+                    }
+                    output.remark("varve: " + broken.getMessage());
+                  });
       if (at.isEncrypted() && before.all().isEmpty()) {
         output.remark(
             "Warning: this starts an encrypted target. A restore from a former target misses later"
