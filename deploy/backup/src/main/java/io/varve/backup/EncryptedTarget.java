@@ -60,6 +60,11 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
 
   @Override
   public void write(String name, byte[] content) throws IOException {
+    if (name.startsWith(TargetLease.MARKS + "/") && content.length == 0) {
+      // A lease stays empty, so that a deletion can take one on a full disk.
+      storage.write(stored(name), content);
+      return;
+    }
     try {
       storage.write(stored(name), keys.aead().encrypt(content, name.getBytes(UTF_8)));
     } catch (GeneralSecurityException e) {

@@ -103,6 +103,17 @@ class EncryptionTest {
   }
 
   @Test
+  void leaseNeedsNoDiskSpace() throws Exception {
+    try (TargetLease lease = TargetLease.deleting(open(keys)).orElseThrow()) {
+      lease.renew();
+
+      assertThat(storage.list("encrypted-marks"))
+          .extracting(BackupTarget.Item::bytes)
+          .containsExactly(0L);
+    }
+  }
+
+  @Test
   void formerKeyRestoresItsBackupsWithoutTheLostKeysMarker() throws Exception {
     Backup first = backUp(open(keys)).backup();
     BackupKeys lost = keys.rotate();
