@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A lease is renewed while its process lives, and expires ten minutes after the last renewal.
  */
-final class TargetLease implements AutoCloseable {
+public final class TargetLease implements AutoCloseable {
 
   static final String MARKS = "marks";
 
@@ -54,15 +54,35 @@ final class TargetLease implements AutoCloseable {
 
   /** Acquires a write lease, waiting for running deletions to end. */
   static TargetLease writing(BackupTarget target) throws IOException, InterruptedException {
+    return writing(target, () -> {});
+  }
+
+  private static TargetLease writing(BackupTarget target, Runnable onWait)
+      throws IOException, InterruptedException {
     TargetLease mark = new TargetLease(target, WRITES, InstantSource.system());
     try {
-      while (!mark.others(DELETES).isEmpty()) {
+      for (boolean first = true; !mark.others(DELETES).isEmpty(); first = false) {
+        if (first) {
+          onWait.run();
+        }
         Thread.sleep(POLL_MILLIS);
       }
       return mark;
     } catch (IOException | InterruptedException | RuntimeException e) {
       mark.close();
       throw e;
+    }
+  }
+
+  /**
+   * Waits until running deletions have ended, or their leases have expired.
+   *
+   * @param onWait called once if there are any
+   */
+  public static void awaitDeletions(BackupTarget target, Runnable onWait)
+      throws IOException, InterruptedException {
+    if (target.list(MARKS).stream().anyMatch(mark -> mark.name().startsWith(DELETES))) {
+      writing(target, onWait).close();
     }
   }
 

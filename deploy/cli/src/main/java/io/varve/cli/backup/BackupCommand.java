@@ -13,6 +13,7 @@ import io.varve.backup.Deletion;
 import io.varve.backup.NodeStore;
 import io.varve.backup.Retention;
 import io.varve.backup.StoppedNodeStore;
+import io.varve.backup.TargetLease;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
@@ -160,6 +161,12 @@ public final class BackupCommand extends ClientCommand {
             "Warning: this starts an encrypted target. A restore from a former target misses later"
                 + " erasures and revocations, so delete it once you no longer need its backups.");
       }
+      // Before the copy begins, because the node would discard it as idle.
+      TargetLease.awaitDeletions(
+          target,
+          () ->
+              output.remark(
+                  "varve: waiting for a deletion in the target; if it was killed, for up to ten minutes"));
       Instant taken = Instant.now();
       String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
       try (CopiedStore store = data != null ? stopped(data) : running(client, last)) {
@@ -291,7 +298,8 @@ public final class BackupCommand extends ClientCommand {
         new Retention(keep == null ? 1 : keep, Optional.ofNullable(keepDays).map(Duration::ofDays));
     Optional<Deletion.Deleted> deleted = retention.apply(target, backup);
     if (deleted.isEmpty()) {
-      output.remark("varve: nothing was deleted, since another backup is being written");
+      output.remark(
+          "varve: nothing was deleted, since another backup is being written, or was interrupted in the last ten minutes");
     }
     return deleted;
   }
