@@ -60,14 +60,40 @@ final class ChosenBackup {
     }
   }
 
-  /** Like {@link #find}, but refuses to choose between histories. Used by restores. */
+  /**
+   * Like {@link #find}, but refuses to choose between histories, or to pass over a later backup
+   * that is unreadable. Used by restores.
+   */
   Backup findSole(Backups backups, Output output) throws IOException {
-    return find(
-        backups,
-        broken -> output.remark("varve: " + broken.getMessage()),
-        histories -> {
-          throw CommandException.invalid(histories + ". Name one with --backup", "--backup");
-        },
-        output);
+    Backup found =
+        find(
+            backups,
+            broken -> output.remark("varve: " + broken.getMessage()),
+            histories -> {
+              throw CommandException.invalid(histories + ". Name one with --backup", "--backup");
+            },
+            output);
+    if (name == null) {
+      requireLaterOnesReadable(backups, found);
+    }
+    return found;
+  }
+
+  /** An unreadable backup can be dated only by its name, which starts with its time. */
+  private static void requireLaterOnesReadable(Backups backups, Backup found) throws IOException {
+    for (String other : backups.names()) {
+      if (other.compareTo(found.name()) > 0) {
+        try {
+          Backup unused = backups.read(other);
+        } catch (BrokenBackupException e) {
+          throw CommandException.invalid(
+              "backup "
+                  + other
+                  + " is unreadable, and may be the latest. To restore without it, pass --backup "
+                  + found.name(),
+              "--backup");
+        }
+      }
+    }
   }
 }

@@ -195,6 +195,17 @@ class RestoreCommandTest {
         .isEqualTo("cannot restore " + name + ": " + nodes.data(0) + " is not empty: it has notes");
     Files.delete(nodes.data(0).resolve("notes"));
 
+    Path later = Files.writeString(root.resolve("target/backups/29990101T000000.000Z-9.json"), "{");
+    Cli.Result passedOver = restore();
+    assertThat(passedOver.exit()).isOne();
+    assertThat(passedOver.err()).contains("may be the latest", "--backup " + name);
+    assertThat(restore("--backup", name).exit()).isZero();
+    FileTrees.children(nodes.data(0)).forEach(FileTrees::delete);
+    Path earlier = Files.move(later, later.resolveSibling("19990101T000000.000Z-9.json"));
+    assertThat(restore().exit()).isZero();
+    FileTrees.children(nodes.data(0)).forEach(FileTrees::delete);
+    Files.delete(earlier);
+
     Path chunk;
     try (Stream<Path> chunks = Files.list(root.resolve("target/files"))) {
       chunk = chunks.findFirst().orElseThrow();
