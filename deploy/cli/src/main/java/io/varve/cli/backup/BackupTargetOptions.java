@@ -22,8 +22,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** Options that select the backup target. */
@@ -68,10 +70,8 @@ final class BackupTargetOptions {
    * @throws IOException if the target is unreadable, or the key file does not fit it
    */
   BackupTarget open(Console console) throws IOException {
-    // The parent command would consume the option, and this one would accept a plain target.
-    if (command != null
-        && command.parent().commandLine().getParseResult().hasMatchedOption("--key-file")) {
-      throw new UsageException("--key-file must come after '" + command.name() + "'");
+    if (command != null) {
+      checkParentOptions(command, console);
     }
     Optional<BackupKeys> keys =
         Optional.ofNullable(keyFile).map(file -> readKeys(file, "--key-file"));
@@ -91,6 +91,22 @@ final class BackupTargetOptions {
       throw e;
     }
     return target;
+  }
+
+  /** The parent command consumes options that precede this one's name, so they have no effect. */
+  private static void checkParentOptions(CommandSpec command, Console console) {
+    for (OptionSpec option : command.parent().commandLine().getParseResult().matchedOptions()) {
+      if (option.longestName().equals("--key-file")) {
+        // Without its key, this command would accept a plain target.
+        throw new UsageException("--key-file must come after '" + command.name() + "'");
+      }
+      if (option.scopeType() == ScopeType.LOCAL) {
+        console
+            .err()
+            .println(
+                "Warning: " + option.longestName() + " is ignored before '" + command.name() + "'");
+      }
+    }
   }
 
   static BackupKeys readKeys(Path file, String option) {

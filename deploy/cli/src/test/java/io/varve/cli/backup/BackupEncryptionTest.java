@@ -119,6 +119,9 @@ class BackupEncryptionTest {
       }
       assertThat(run(cli, 2, "backup --key-file ~/key verify ~/plain").err())
           .contains("--key-file must come after 'verify'");
+      assertThat(
+              run(cli, 0, "--deadline 1m backup --json --scratch ~/x list ~/plain").err().strip())
+          .isEqualTo("Warning: --scratch is ignored before 'list'");
       assertThat(contents(root)).isEqualTo(before);
     }
   }
