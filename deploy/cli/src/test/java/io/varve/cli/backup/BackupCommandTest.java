@@ -184,6 +184,20 @@ class BackupCommandTest {
   }
 
   @Test
+  void backupCopiesTheNodeOnlyAfterADeletionHasEnded(Cli cli) throws Exception {
+    Path lease =
+        Files.createFile(
+            Files.createDirectories(root.resolve("target/marks")).resolve("deletes-killed"));
+    Cli.Running backup = cli.start("backup", target(), "--json");
+    Eventually.holds(() -> backup.err().contains("waiting for a deletion"));
+    long position = append(cli, "during-deletion");
+
+    Files.delete(lease);
+
+    assertThat(done(backup.result().get()).get("head").asLong()).isGreaterThanOrEqualTo(position);
+  }
+
+  @Test
   void aDamagedBackupIsNamed(Cli cli) throws IOException {
     done(cli.run("backup", target(), "--json"));
     Path largest;

@@ -3,6 +3,7 @@ package io.varve.cli.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.backup.BackupKeys;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.PageCommands;
@@ -124,6 +125,21 @@ class BackupEncryptionTest {
           .isEqualTo("Warning: --scratch is ignored before 'list'");
       assertThat(contents(root)).isEqualTo(before);
     }
+  }
+
+  @Test
+  void formerKeyChangesNothingEvenWithoutTheNewKeysMarker(Cli cli) throws Exception {
+    run(cli, 0, "backup keygen --out ~/key");
+    run(cli, 0, "backup keygen --rotate ~/key --out ~/new");
+    run(cli, 0, "backup ~/target --key-file ~/key");
+    run(cli, 0, "backup ~/target --key-file ~/new");
+    Files.delete(
+        root.resolve("target/encrypted-keys/" + BackupKeys.read(root.resolve("new")).primaryId()));
+    Map<Path, String> before = contents(root);
+
+    assertThat(run(cli, 1, "backup ~/target --key-file ~/key --keep 1").err())
+        .contains("which the key file lacks");
+    assertThat(contents(root)).isEqualTo(before);
   }
 
   @Test

@@ -9,8 +9,10 @@ import io.varve.testing.Checkout;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,8 +56,18 @@ class BackupPageTest {
             .findFirst()
             .orElseThrow();
 
+    String install =
+        Pattern.compile("`(install .*?)`")
+            .matcher(Files.readString(PAGE))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    run(install.replace("-o varve", "-o $(id -u)"), cluster);
     assertThat(run(command.replace("ExecStart=/usr/bin/", ""), cluster)).contains(" is complete: ");
 
+    assertThat(Files.getPosixFilePermissions(directory.resolve("backups")))
+        .isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
     String installed =
         units.get(0).replace("/usr/bin/varve", directory.resolve("varve").toString());
     Files.writeString(directory.resolve("varve-backup.service"), installed);
