@@ -41,27 +41,39 @@ public final class Deletion {
     if (mark.isEmpty()) {
       return Optional.empty();
     }
-    try (TargetLease kept = mark.get()) {
-      Backups backups = new Backups(target);
-      List<String> chosen = choice.of(backups);
-      target.delete(chosen.stream().map(Backups::manifest).toList());
-      Set<String> used;
-      try {
-        used = usedChunks(backups);
-      } catch (BrokenBackupException e) {
-        throw new BrokenBackupException(
-            "deleted " + chosen + ", but freed no space: " + e.getMessage());
-      }
-      List<BackupTarget.Item> unused = new ArrayList<>();
-      ownFiles(target, DirectoryTarget.PARTIAL, Ids::isOne).forEach(unused::add);
-      ownFiles(target, Backups.CHUNKS, Manifest.SHA_256.asMatchPredicate())
-          .filter(chunk -> !used.contains(chunk.name()))
-          .forEach(unused::add);
-      kept.requireKept();
-      target.delete(unused.stream().map(BackupTarget.Item::name).toList());
-      return Optional.of(
-          new Deleted(chosen, unused.stream().mapToLong(BackupTarget.Item::bytes).sum()));
+    try (TargetLease lease = mark.get()) {
+      return Optional.of(run(target, choice, lease));
     }
+  }
+
+  static Deleted run(BackupTarget target, Choice choice, TargetLease lease) throws IOException {
+    Backups backups = new Backups(target);
+    List<String> chosen = choice.of(backups);
+    target.delete(chosen.stream().map(Backups::manifest).toList());
+    Set<String> used;
+    try {
+      used = usedChunks(backups);
+    } catch (BrokenBackupException e) {
+      throw new BrokenBackupException(
+          "deleted " + chosen + ", but freed no space: " + e.getMessage());
+    }
+    List<BackupTarget.Item> unused = new ArrayList<>();
+    ownFiles(target, DirectoryTarget.PARTIAL, Ids::isOne).forEach(unused::add);
+    ownFiles(target, Backups.CHUNKS, Manifest.SHA_256.asMatchPredicate())
+        .filter(chunk -> !used.contains(chunk.name()))
+        .forEach(unused::add);
+    lease.requireKept();
+    for (BackupTarget.Item file : unused) {
+      target.delete(List.of(file.name()));
+      // After a long pause, a newer backup may have reused these chunks.
+      if (lease.mayHaveLapsed()) {
+        throw new IOException(
+            "the deletion stopped, because its lease lapsed. A backup made meanwhile may lack "
+                + file.name()
+                + ": take a new one");
+      }
+    }
+    return new Deleted(chosen, unused.stream().mapToLong(BackupTarget.Item::bytes).sum());
   }
 
   /** The target may be a shared directory, whose folders also hold other programs' files. */

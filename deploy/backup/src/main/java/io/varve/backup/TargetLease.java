@@ -128,9 +128,13 @@ public final class TargetLease implements AutoCloseable {
     }
   }
 
-  /** Throws if the lease may have lapsed at any time since it was taken. */
+  /** Whether the lease may have lapsed at any time since it was taken. */
+  boolean mayHaveLapsed() {
+    return Duration.between(renewed, clock.instant()).compareTo(LIFE.dividedBy(2)) > 0;
+  }
+
   void requireKept() throws IOException {
-    if (Duration.between(renewed, clock.instant()).compareTo(LIFE.dividedBy(2)) > 0) {
+    if (mayHaveLapsed()) {
       throw new IOException("this process could not renew its lease in time; run it again");
     }
   }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -261,6 +262,22 @@ class RetentionTest {
 
     assertThat(names()).containsExactly(sound.name(), broken.name());
     requireWhole(sound);
+  }
+
+  @Test
+  void pausedDeletionStopsOnceItsLeaseHasLapsed() throws Exception {
+    Backup backup = backUp(store, 0);
+    List<BackupTarget.Item> chunks = target.list("files");
+    Path first = root.resolve("target").resolve(chunks.get(0).name());
+    InstantSource pausesAfterFirst =
+        () -> Files.exists(first) ? BEGIN : BEGIN.plus(Duration.ofHours(1));
+
+    try (TargetLease lease = new TargetLease(target, "marks/deletes-", pausesAfterFirst)) {
+      assertThatThrownBy(() -> Deletion.run(target, all -> List.of(backup.name()), lease))
+          .hasMessageContaining("may lack " + chunks.get(0).name());
+    }
+
+    assertThat(target.list("files")).isNotEmpty().hasSize(chunks.size() - 1);
   }
 
   @Test
