@@ -164,6 +164,10 @@ public final class Backups {
     try {
       chunk = target.read(name);
     } catch (NoSuchFileException e) {
+      if (!names().contains(backup.name())) {
+        throw new BrokenBackupException(
+            "backup " + backup.name() + " was deleted while it was read");
+      }
       throw broken(backup, name + " is missing; it is a chunk of " + file.name());
     }
     if (!Chunks.sha256(chunk).equals(sha256)) {

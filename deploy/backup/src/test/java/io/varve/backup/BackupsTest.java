@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import io.varve.statemachine.audit.StoreAudit;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -200,6 +201,19 @@ class BackupsTest {
     assertThatThrownBy(() -> backups.materialise(backup, root.resolve("again"), bytes -> {}))
         .isInstanceOf(BrokenBackupException.class)
         .hasMessageContaining(chunk + " is missing");
+  }
+
+  @Test
+  void backupThatIsPrunedDuringARestoreIsNotCalledBroken() throws Exception {
+    Backup backup = backUp(FIRST).backup();
+
+    assertThatThrownBy(
+            () ->
+                backups.materialise(
+                    backup,
+                    root.resolve("back"),
+                    bytes -> FileTrees.delete(root.resolve("target"))))
+        .hasMessageEndingWith("was deleted while it was read");
   }
 
   @Test
