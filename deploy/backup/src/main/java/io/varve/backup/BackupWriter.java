@@ -174,7 +174,7 @@ public final class BackupWriter {
   }
 
   private static BrokenBackupException broken(CopiedStore store, String what) {
-    return new BrokenBackupException(
+    return new BrokenBackupException.DamagedCopy(
         "no backup was made of node " + store.description().getNodeId() + ": " + what);
   }
 

@@ -3,22 +3,28 @@ package io.varve.backup;
 import java.io.IOException;
 
 /** Thrown when a backup is corrupt or incomplete. The message names the file. */
-public final class BrokenBackupException extends IOException {
+public sealed class BrokenBackupException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean lacksKey;
-
   BrokenBackupException(String message) {
-    this(message, false);
-  }
-
-  BrokenBackupException(String message, boolean lacksKey) {
     super(message);
-    this.lacksKey = lacksKey;
   }
 
-  /** Whether the file names an encryption key that the key file lacks. */
-  public boolean lacksKey() {
-    return lacksKey;
+  /** The file names an encryption key that the key file lacks. */
+  public static final class MissingKey extends BrokenBackupException {
+    private static final long serialVersionUID = 1L;
+
+    MissingKey(String message) {
+      super(message);
+    }
+  }
+
+  /** The node's copy of the file is corrupt, so no backup was made. */
+  public static final class DamagedCopy extends BrokenBackupException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedCopy(String message) {
+      super(message);
+    }
   }
 }

@@ -48,13 +48,13 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
       return keys.aead().decrypt(ciphertext, name.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
       Optional<String> missing = keys.missingFor(ciphertext);
+      String damagedOr = stored(name) + " is damaged, or ";
+      if (missing.isPresent()) {
+        throw new BrokenBackupException.MissingKey(
+            damagedOr + "needs the key " + missing.get() + ", which the key file lacks");
+      }
       throw new BrokenBackupException(
-          stored(name)
-              + " is damaged, or "
-              + missing
-                  .map(id -> "needs the key " + id + ", which the key file lacks")
-                  .orElse("the key file is: try another copy of that before you delete anything"),
-          missing.isPresent());
+          damagedOr + "the key file is: try another copy of that before you delete anything");
     }
   }
 

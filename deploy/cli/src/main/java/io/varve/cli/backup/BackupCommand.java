@@ -8,6 +8,7 @@ import io.varve.backup.BackupNodes;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupWriter;
 import io.varve.backup.Backups;
+import io.varve.backup.BrokenBackupException;
 import io.varve.backup.CopiedStore;
 import io.varve.backup.Deletion;
 import io.varve.backup.NodeStore;
@@ -41,6 +42,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -151,7 +153,7 @@ public final class BackupCommand extends ClientCommand {
           new Backups(target)
               .list(
                   broken -> {
-                    if (broken.lacksKey()) {
+                    if (broken instanceof BrokenBackupException.MissingKey) {
                       throw at.failed(broken);
                     }
                     output.remark("varve: " + broken.getMessage());
@@ -167,9 +169,11 @@ public final class BackupCommand extends ClientCommand {
           () ->
               output.remark(
                   "varve: waiting for a deletion in the target; if it was killed, for up to ten minutes"));
+      if (data == null) {
+        return backUpAnyNode(client, target, before, output);
+      }
       Instant taken = Instant.now();
-      String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
-      try (CopiedStore store = data != null ? stopped(data) : running(client, last)) {
+      try (CopiedStore store = stopped(data)) {
         return back(store, target, before, taken, output);
       }
     } catch (IOException e) {
@@ -185,11 +189,31 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  private CopiedStore running(VarveClient client, String last) {
+  private ExitCode backUpAnyNode(
+      VarveClient client, BackupTarget target, BackupCatalog before, Output output)
+      throws IOException, InterruptedException {
+    String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
+    Iterator<String> untried =
+        (from != null ? List.of(from) : addresses(client.describe(), last)).iterator();
+    while (true) {
+      Instant taken = Instant.now();
+      try (CopiedStore store = running(client, untried)) {
+        return back(store, target, before, taken, output);
+      } catch (BrokenBackupException.DamagedCopy e) {
+        if (local || !untried.hasNext()) {
+          throw e;
+        }
+        // The node may not repair itself until its daily scrub.
+        output.remark("varve: " + e.getMessage() + ". Trying another node");
+      }
+    }
+  }
+
+  private CopiedStore running(VarveClient client, Iterator<String> untried) {
     VarveException failure = new UnavailableException("no node is available to back up", null);
-    for (String address : from != null ? List.of(from) : addresses(client.describe(), last)) {
+    while (untried.hasNext()) {
       try {
-        return NodeStore.begin(NodeCalls.channel(client, address), local);
+        return NodeStore.begin(NodeCalls.channel(client, untried.next()), local);
       } catch (VarveException e) {
         // Another node may be free, or run a release that supports backups.
         failure = e;

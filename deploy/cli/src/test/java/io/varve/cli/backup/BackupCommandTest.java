@@ -16,9 +16,12 @@ import io.varve.cli.CliNodes;
 import io.varve.cli.SharedCluster;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
+import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -198,11 +202,45 @@ class BackupCommandTest {
   }
 
   @Test
+  void nodeWithACorruptTableIsPassedOver() throws Exception {
+    try (CliNodes nodes = new CliNodes(root)) {
+      nodes.startAll();
+      Cli cli = nodes.cli();
+      Path events = Files.writeString(root.resolve("events.jsonl"), events("corrupted", 5_000));
+      assertThat(cli.run("import", events.toString()).exit()).isZero();
+      String node =
+          done(cli.run("backup", target(), "--json", "--from", nodes.address(0)))
+              .get("node")
+              .asText();
+      FileTrees.delete(root.resolve("target/files"));
+      try (Stream<Path> files = Files.walk(nodes.data(0).resolve("store"))) {
+        File table =
+            files
+                .map(Path::toFile)
+                .filter(file -> file.getName().endsWith(".sst"))
+                .max(Comparator.comparing(File::length))
+                .orElseThrow();
+        // A block of old events, which the node does not read.
+        try (RandomAccessFile file = new RandomAccessFile(table, "rw")) {
+          file.seek(file.length() / 2);
+          file.writeUTF("corrupt");
+        }
+      }
+
+      Cli.Result result = cli.run("backup", target(), "--json");
+
+      assertThat(done(result).get("node").asText()).isNotEqualTo(node);
+      assertThat(result.err()).contains("is damaged on the node", "Trying another node");
+      done(cli.run("backup", "verify", target(), "--json"));
+    }
+  }
+
+  @Test
   void aDamagedBackupIsNamed(Cli cli) throws IOException {
     done(cli.run("backup", target(), "--json"));
     Path largest;
     try (Stream<Path> files = Files.list(root.resolve("target/files"))) {
-      largest = files.max(java.util.Comparator.comparing(file -> file.toFile().length())).get();
+      largest = files.max(Comparator.comparing(file -> file.toFile().length())).get();
     }
     byte[] content = Files.readAllBytes(largest);
     content[content.length / 2] ^= 1;
