@@ -33,8 +33,8 @@ public final class Deletion {
    * Deletes the chosen backups, then all chunks that no backup of any log references.
    *
    * @return the result, or empty if nothing was deleted because a backup is in progress
-   * @throws BrokenBackupException if a remaining manifest is invalid, so that its chunks are
-   *     unknown; backups may have been deleted, but no chunks
+   * @throws IOException also if a remaining manifest is invalid, so that its chunks are unknown;
+   *     backups may have been deleted, but no chunks
    */
   public static Optional<Deleted> run(BackupTarget target, Choice choice) throws IOException {
     Optional<TargetLease> mark = TargetLease.deleting(target);
@@ -47,16 +47,22 @@ public final class Deletion {
   }
 
   static Deleted run(BackupTarget target, Choice choice, TargetLease lease) throws IOException {
-    Backups backups = new Backups(target);
-    List<String> chosen = choice.of(backups);
+    List<String> chosen = choice.of(new Backups(target));
     target.delete(chosen.stream().map(Backups::manifest).toList());
-    Set<String> used;
     try {
-      used = usedChunks(backups);
-    } catch (BrokenBackupException e) {
-      throw new BrokenBackupException(
-          "deleted " + chosen + ", but freed no space: " + e.getMessage());
+      return new Deleted(chosen, deleteUnusedFiles(target, lease));
+    } catch (IOException e) {
+      if (chosen.isEmpty()) {
+        throw e;
+      }
+      throw new IOException(
+          "deleted " + chosen + ", but not all of their files: " + e.getMessage(), e);
     }
+  }
+
+  /** Returns the bytes freed. */
+  private static long deleteUnusedFiles(BackupTarget target, TargetLease lease) throws IOException {
+    Set<String> used = usedChunks(new Backups(target));
     List<BackupTarget.Item> unused = new ArrayList<>();
     ownFiles(target, DirectoryTarget.PARTIAL, Ids::isOne).forEach(unused::add);
     ownFiles(target, Backups.CHUNKS, Manifest.SHA_256.asMatchPredicate())
@@ -73,7 +79,7 @@ public final class Deletion {
                 + ": take a new one");
       }
     }
-    return new Deleted(chosen, unused.stream().mapToLong(BackupTarget.Item::bytes).sum());
+    return unused.stream().mapToLong(BackupTarget.Item::bytes).sum();
   }
 
   /** The target may be a shared directory, whose folders also hold other programs' files. */

@@ -219,7 +219,7 @@ class RetentionTest {
         .hasMessageContaining("20261201T000000.000Z-9.json");
     assertThat(names()).containsExactly(first.name(), second.name());
     assertThatThrownBy(() -> Deletion.run(target, all -> List.of(first.name())))
-        .hasMessageStartingWith("deleted [" + first.name() + "], but freed no space");
+        .hasMessageStartingWith("deleted [" + first.name() + "], but not all of their files");
     assertThat(target.list("files")).hasSize(chunks);
   }
 
