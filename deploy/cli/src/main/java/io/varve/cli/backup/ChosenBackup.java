@@ -82,7 +82,7 @@ final class ChosenBackup {
   /** An unreadable backup can be dated only by its name, which starts with its time. */
   private static void requireLaterOnesReadable(Backups backups, Backup found) throws IOException {
     for (String other : backups.names()) {
-      if (other.compareTo(found.name()) > 0) {
+      if (other.matches("\\d{8}T.*") && other.compareTo(found.name()) > 0) {
         try {
           Backup unused = backups.read(other);
         } catch (BrokenBackupException e) {

@@ -202,9 +202,11 @@ class RestoreCommandTest {
     assertThat(restore("--backup", name).exit()).isZero();
     FileTrees.children(nodes.data(0)).forEach(FileTrees::delete);
     Path earlier = Files.move(later, later.resolveSibling("19990101T000000.000Z-9.json"));
+    Path foreign = Files.copy(earlier, later.resolveSibling("notes.json"));
     assertThat(restore().exit()).isZero();
     FileTrees.children(nodes.data(0)).forEach(FileTrees::delete);
     Files.delete(earlier);
+    Files.delete(foreign);
 
     Path chunk;
     try (Stream<Path> chunks = Files.list(root.resolve("target/files"))) {
