@@ -54,7 +54,7 @@ class NettyThreadTest {
   }
 
   private static void stop(EventLoop loop) {
-    loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private static EventLoop newLoop() {
