@@ -154,7 +154,7 @@ public final class BackupCommand extends ClientCommand {
               .list(
                   broken -> {
                     if (broken instanceof BrokenBackupException.MissingKey) {
-                      throw at.failed(broken);
+                      throw CommandException.refused("no backup was made: " + broken.getMessage());
                     }
                     output.remark("varve: " + broken.getMessage());
                   });

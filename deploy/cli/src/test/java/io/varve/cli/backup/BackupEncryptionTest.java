@@ -138,7 +138,7 @@ class BackupEncryptionTest {
     Map<Path, String> before = contents(root);
 
     assertThat(run(cli, 1, "backup ~/target --key-file ~/key --keep 1").err())
-        .contains("which the key file lacks");
+        .contains("no backup was made", "which the key file lacks");
     assertThat(contents(root)).isEqualTo(before);
   }
 
