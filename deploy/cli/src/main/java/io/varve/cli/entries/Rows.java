@@ -143,7 +143,7 @@ final class Rows implements Entries {
       throw new EntryException(
           has
               + ": put cells that hold the separator in double quotes"
-              + (columns == 1 ? ", or pass --skip-lines if that is a title" : ""));
+              + (columns <= 2 ? ", or pass --skip-lines if that is a title" : ""));
     }
   }
 }

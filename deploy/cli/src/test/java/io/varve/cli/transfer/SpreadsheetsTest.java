@@ -200,6 +200,22 @@ class SpreadsheetsTest {
   }
 
   @Test
+  void errorBelowALabelAndValueNamesTheFlag() throws IOException {
+    Cli.Result result = dryRun("Account,7\nDay,Account,Text\n1,2,x\n", "--source Account --type T");
+
+    assertThat(result.exit()).isOne();
+    assertThat(result.err()).contains("line 2", "--skip-lines");
+  }
+
+  @Test
+  void templateFindsTheHeaderBelowATitleThatIsATable() throws IOException {
+    assertThat(
+            dryRun("Bank,Branch,Holder,\nA,B,C,\nid,a,b,c\n1,x,,\n", "--source {id} --type T")
+                .out())
+        .contains("{\"id\":\"1\",\"a\":\"x\"}");
+  }
+
+  @Test
   void singleColumnWithCommasIsNotTakenForATitle() throws IOException {
     Cli.Result result = dryRun("name\nDoe, John\nRoe, Jane\n", "--source s --type T --format csv");
 
