@@ -158,7 +158,8 @@ final class BackupTargetOptions {
     if (e instanceof BrokenBackupException) {
       return CommandException.refused(String.valueOf(e.getMessage()));
     }
-    boolean denied = e instanceof AccessDeniedException;
+    boolean denied =
+        e instanceof AccessDeniedException || e.getCause() instanceof AccessDeniedException;
     return CommandException.refused(
         "cannot use " + name + ": " + e.getMessage() + (denied ? ": permission denied" : ""));
   }

@@ -27,6 +27,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -280,6 +281,14 @@ class BackupCommandTest {
 
       assertThat(new Backups(at).names()).containsExactlyInAnyOrder(good, made.name());
     }
+  }
+
+  @Test
+  void wrappedPermissionErrorKeepsItsReason() {
+    IOException wrapped = new IOException("files/a", new AccessDeniedException("files/a"));
+
+    assertThat(new BackupTargetOptions().failed(wrapped))
+        .hasMessageEndingWith("files/a: permission denied");
   }
 
   @Test
