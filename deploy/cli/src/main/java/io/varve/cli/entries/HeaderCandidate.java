@@ -47,14 +47,16 @@ record HeaderCandidate(List<String> above, String text, char separator, Columns 
    * be twice as wide, because it may be data under a header with an unnamed column.
    */
   boolean replaces(HeaderCandidate best) {
-
-    if (matches() == 0) {
+    long matches = matches();
+    if (matches == 0) {
       return best.matches() == 0 && (fits() || !best.fits()) && isBelowOneCellTitle();
     }
+    int width = width(text);
+    int widest = widestAbove();
     return !best.fits()
-        || (matches() >= best.matches()
-            && width(text) > widestAbove()
-            && (width(text) >= 2 * widestAbove() || !looksLikeData()));
+        || (matches >= best.matches()
+            && width > widest
+            && (width >= 2 * widest || !looksLikeData()));
   }
 
   /** Whether the cells that match the flags recur in the next row, as only values do. */
