@@ -1,11 +1,10 @@
 package io.varve.node.disk;
 
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** Tests a disk by writing, syncing and deleting a small file. Blocks if the disk hangs. */
@@ -27,17 +26,10 @@ public final class DiskProbe {
 
   /** Writes a small file, syncs and deletes it. */
   static void write(Path file) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(
-            file,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer zeros = ByteBuffer.allocate(BYTES);
-      while (zeros.hasRemaining()) {
-        channel.write(zeros);
-      }
-      channel.force(true);
+    try {
+      FileTrees.overwrite(file, new byte[BYTES]);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     } finally {
       Files.deleteIfExists(file);
     }

@@ -1,11 +1,10 @@
 package io.varve.node.disk;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -35,15 +34,17 @@ public final class SyncedMark implements AutoCloseable {
 
   private static final int PLACE_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-  private final FileChannel file;
-  private final ByteBuffer buffer = ByteBuffer.allocateDirect(PLACE_BYTES);
+  /** Not a channel: Ratis's threads move the mark, and an interrupt would close it for good. */
+  private final RandomAccessFile file;
+
+  private final byte[] slot = new byte[PLACE_BYTES];
   private long writes;
   private long index;
 
   /** Caps the mark during a truncation, while Ratis still reports the old flush index. */
   private long ceiling = Long.MAX_VALUE;
 
-  private SyncedMark(FileChannel file, long writes, long index) {
+  private SyncedMark(RandomAccessFile file, long writes, long index) {
     this.file = file;
     this.writes = writes;
     this.index = index;
@@ -51,9 +52,7 @@ public final class SyncedMark implements AutoCloseable {
 
   /** Opens or creates the mark. Its index is {@link #NONE} if no slot is valid. */
   public static SyncedMark open(Path path) throws IOException {
-    FileChannel file =
-        FileChannel.open(
-            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
     try {
       SyncedMark mark = new SyncedMark(file, 0, NONE);
       mark.read(0);
@@ -67,23 +66,24 @@ public final class SyncedMark implements AutoCloseable {
 
   /** Reads a mark without writing; {@link #NONE} if there is none. */
   public static long peek(Path path) throws IOException {
-    try (SyncedMark mark = new SyncedMark(FileChannel.open(path), 0, NONE)) {
+    if (Files.notExists(path)) {
+      return NONE;
+    }
+    try (SyncedMark mark = new SyncedMark(new RandomAccessFile(path.toFile(), "r"), 0, NONE)) {
       mark.read(0);
       mark.read(1);
       return mark.index();
-    } catch (NoSuchFileException e) {
-      return NONE;
     }
   }
 
   private void read(int place) throws IOException {
-    buffer.clear();
-    while (buffer.hasRemaining()) {
-      if (file.read(buffer, (long) place * PLACE_DISTANCE + buffer.position()) < 0) {
-        return;
-      }
+    long offset = (long) place * PLACE_DISTANCE;
+    if (file.length() < offset + PLACE_BYTES) {
+      return;
     }
-    buffer.flip();
+    file.seek(offset);
+    file.readFully(slot);
+    ByteBuffer buffer = ByteBuffer.wrap(slot);
     long number = buffer.getLong();
     long marked = buffer.getLong();
     if (buffer.getInt() == checksum(number, marked) && number > writes) {
@@ -122,7 +122,7 @@ public final class SyncedMark implements AutoCloseable {
     try {
       write(next);
       if (lower) {
-        file.force(true);
+        file.getFD().sync();
       }
     } catch (IOException e) {
       // A stale mark is still valid. The log's own writes will detect a failed disk.
@@ -135,7 +135,7 @@ public final class SyncedMark implements AutoCloseable {
     ceiling = Math.min(ceiling, first - 1);
     if (index >= first) {
       write(first - 1);
-      file.force(true);
+      file.getFD().sync();
     }
   }
 
@@ -143,17 +143,14 @@ public final class SyncedMark implements AutoCloseable {
   public synchronized void reset() throws IOException {
     ceiling = Long.MAX_VALUE;
     write(NONE);
-    file.force(true);
+    file.getFD().sync();
   }
 
   private void write(long next) throws IOException {
     long number = writes + 1;
-    buffer.clear();
-    buffer.putLong(number).putLong(next).putInt(checksum(number, next)).flip();
-    long place = number % 2 * PLACE_DISTANCE;
-    while (buffer.hasRemaining()) {
-      file.write(buffer, place + buffer.position());
-    }
+    ByteBuffer.wrap(slot).putLong(number).putLong(next).putInt(checksum(number, next));
+    file.seek(number % 2 * PLACE_DISTANCE);
+    file.write(slot);
     writes = number;
     index = next;
   }

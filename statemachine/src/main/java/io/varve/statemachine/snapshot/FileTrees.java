@@ -1,8 +1,12 @@
 package io.varve.statemachine.snapshot;
 
+import com.google.common.io.ByteStreams;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -23,7 +27,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Syncs, renames, links and deletes files and directory trees. I/O errors are unchecked. */
+/**
+ * Syncs, renames, links and deletes files and directory trees. I/O errors are unchecked.
+ *
+ * <p>Writes and syncs ignore interrupts, which callers would take for disk failures. That is why
+ * they use {@link AsynchronousFileChannel#force}: it blocks like that of a {@link FileChannel}, but
+ * an interrupt does not close the file.
+ */
 public final class FileTrees {
 
   /** Replaces the length of a file whose sync failed. */
@@ -126,7 +136,7 @@ public final class FileTrees {
     if (LOST.equals(durable.get(path))) {
       throw new IOException(path + " failed an earlier fsync");
     }
-    try (FileChannel channel = FileChannel.open(path, access)) {
+    try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, access)) {
       durable.put(path, LOST);
       channel.force(true);
       durable.put(path, bytes);
@@ -135,7 +145,8 @@ public final class FileTrees {
 
   /** Makes a directory's entries durable. */
   public static void syncDirectory(Path directory) {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    try (AsynchronousFileChannel channel =
+        AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -162,21 +173,22 @@ public final class FileTrees {
   /** Replaces a small file, or creates it, atomically and durably. */
   public static void write(Path file, String text) {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
+    overwrite(temporary, text.getBytes(StandardCharsets.UTF_8));
+    rename(temporary, file);
+  }
+
+  /** Writes a small file in place, and syncs its content but not its directory. */
+  public static void overwrite(Path file, byte[] content) {
+    // Opened first: fsync need not report an error that is older than its descriptor.
+    try (AsynchronousFileChannel channel =
+            AsynchronousFileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        OutputStream out = new FileOutputStream(file.toFile())) {
+      out.write(content);
       channel.force(true);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    rename(temporary, file);
   }
 
   /** Hard-links an immutable file, or copies it if linking fails. */
@@ -194,16 +206,10 @@ public final class FileTrees {
 
   /** Copies the first bytes of a file that may be growing. */
   static void copyStart(Path from, Path to, long bytes) {
-    try (FileChannel source = FileChannel.open(from, StandardOpenOption.READ);
-        FileChannel target =
-            FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      long copied = 0;
-      while (copied < bytes) {
-        long more = source.transferTo(copied, bytes - copied, target);
-        if (more <= 0) {
-          throw new IOException(from + " ends at " + copied + ", before " + bytes);
-        }
-        copied += more;
+    try (InputStream source = Files.newInputStream(from)) {
+      long copied = Files.copy(ByteStreams.limit(source, bytes), to);
+      if (copied < bytes) {
+        throw new IOException(from + " ends at " + copied + ", before " + bytes);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
