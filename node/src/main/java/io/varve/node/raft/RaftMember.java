@@ -46,8 +46,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.VarveDivision;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -158,30 +158,19 @@ public final class RaftMember implements LocalRaftServer {
     }
     try {
       RaftServer server =
-          RaftServer.newBuilder()
-              .setServerId(RaftPeerId.valueOf(config.nodeId()))
-              .setGroup(RaftGroup.valueOf(groupId, peers))
-              .setProperties(RaftProps.of(config))
-              .setParameters(
-                  TrackingRpcType.parameters(
-                      config, appenders, disk, delays, connectionsEnded::release))
-              .setOption(RaftStorage.StartupOption.RECOVER)
-              .setStateMachineRegistry(
-                  id -> {
-                    if (!id.equals(groupId)) {
-                      throw new IllegalArgumentException(
-                          "the Raft directory holds another cluster: " + id);
-                    }
-                    return stateMachine;
-                  })
-              .build();
+          VarveDivision.newServer(
+              RaftPeerId.valueOf(config.nodeId()),
+              RaftGroup.valueOf(groupId, peers),
+              stateMachine,
+              RaftProps.of(config),
+              TrackingRpcType.parameters(
+                  config, appenders, disk, delays, connectionsEnded::release),
+              (configured, member) -> new ElectionTimeouts(configured, member, System::nanoTime),
+              RatisInternals::addDivision);
       try {
         RaftServer.Division division = server.getDivision(groupId);
         // Evaluated lazily: the log does not exist yet.
         disk.follow(() -> division.getRaftLog().getFlushIndex());
-        RatisInternals.setTimeouts(
-            division,
-            new ElectionTimeouts(division.properties(), division.getInfo(), System::nanoTime));
         server.start();
         return new RaftMember(
             config,

@@ -10,14 +10,15 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -43,8 +44,8 @@ public final class RatisInternals {
       method(ROLE.getType(), "shutdownLeaderState", CompletableFuture.class, boolean.class);
   private static final Method START_ELECTION =
       method(impl("RaftServerImpl"), "changeToCandidate", void.class, boolean.class);
-  private static final Field PROPERTIES =
-      field(impl("RaftServerImpl"), "divisionProperties", DivisionProperties.class);
+  private static final Field DIVISIONS = field(impl("RaftServerProxy"), "impls", Object.class);
+  private static final Field DIVISIONS_BY_GROUP = field(DIVISIONS.getType(), "map", Map.class);
   private static final Field FIRST_ELECTION =
       field(impl("RaftServerImpl"), "firstElectionSinceStartup", AtomicBoolean.class);
   private static final Class<?> PEER_CLIENT = type("grpc.server.GrpcServerProtocolClient");
@@ -112,13 +113,12 @@ public final class RatisInternals {
     }
   }
 
-  /** Replaces the timeouts of a division that has not started. */
-  static void setTimeouts(RaftServer.Division division, DivisionProperties timeouts) {
-    try {
-      PROPERTIES.set(division, timeouts);
-    } catch (IllegalAccessException e) {
-      throw new LinkageError("cannot write " + PROPERTIES, e);
-    }
+  /** Adds a division to a server that has not started. Ratis can only add those it creates. */
+  static void addDivision(RaftServer server, RaftServer.Division division) {
+    @SuppressWarnings("unchecked")
+    var divisions =
+        (Map<RaftGroupId, CompletableFuture<?>>) get(DIVISIONS_BY_GROUP, get(DIVISIONS, server));
+    divisions.put(division.getMemberId().getGroupId(), CompletableFuture.completedFuture(division));
   }
 
   /** Ends the short timeouts of a member's first election, which a candidate would keep. */

@@ -8,16 +8,21 @@ import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +51,48 @@ class RaftMemberTest extends WithOwnCluster {
     }
 
     Eventually.holds("a heartbeat", () -> voter.leader().equals(Optional.of(successor)));
+  }
+
+  @Test
+  void interruptedAppenderThreadDoesNotFailTheDisk() throws IOException {
+    RaftMember member = startSingleNode();
+    Path storage = member.division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    // Only a directory that has changed is synced.
+    Files.setLastModifiedTime(storage, FileTime.from(Instant.now()));
+
+    Thread.currentThread().interrupt();
+    member.disk().requireDurableVote();
+    member.disk().onSuspicion(new IOException("a request has failed"));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(member.disk().failure()).isNull();
+  }
+
+  @Test
+  void ratisDrawsLongerElectionTimeoutsAfterTermsWithoutALeader() throws Exception {
+    Duration timeout = Duration.ofSeconds(5);
+    cluster =
+        TestCluster.raftOnly(directory, 1, TestCluster.STEADY.withElectionTimeout(timeout, timeout))
+            .start()
+            .awaitReady();
+    RaftServer.Division division = member("n1").division();
+    Class<?> server = RatisInternals.impl("RaftServerImpl");
+    Method draw = RatisInternals.method(server, "getRandomElectionTimeout", TimeDuration.class);
+    assertThat(draw.invoke(division)).isEqualTo(RaftProps.millis(timeout));
+
+    // The lock keeps the next election from starting.
+    synchronized (division) {
+      RatisInternals.method(
+              server,
+              "changeToFollowerAndPersistMetadata",
+              CompletableFuture.class,
+              long.class,
+              boolean.class,
+              Object.class)
+          .invoke(division, division.getInfo().getCurrentTerm() + 3, false, "test");
+
+      assertThat(draw.invoke(division)).isEqualTo(RaftProps.millis(timeout.multipliedBy(4)));
+    }
   }
 
   @Test

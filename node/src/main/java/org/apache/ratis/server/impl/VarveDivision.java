@@ -1,0 +1,70 @@
+package org.apache.ratis.server.impl;
+
+import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.statemachine.StateMachine;
+
+/**
+ * A Ratis division whose timeouts can change while it runs. Ratis keeps them in a final field of a
+ * package-private class, so this subclass has to be in Ratis's package. Thread-safe.
+ */
+public final class VarveDivision extends RaftServerImpl {
+  private final DivisionProperties timeouts;
+
+  private VarveDivision(
+      RaftGroup group,
+      StateMachine stateMachine,
+      RaftServerProxy server,
+      BiFunction<DivisionProperties, DivisionInfo, DivisionProperties> timeouts)
+      throws IOException {
+    super(group, stateMachine, server, StartupOption.RECOVER);
+    this.timeouts = timeouts.apply(super.properties(), getInfo());
+  }
+
+  /**
+   * Creates a server with one such division, on formatted storage. Starting it fails if the storage
+   * also holds another group.
+   *
+   * @param timeouts derives the division's timeouts from the configured ones
+   * @param register adds the division to the server's private map
+   */
+  public static RaftServer newServer(
+      RaftPeerId id,
+      RaftGroup group,
+      StateMachine stateMachine,
+      RaftProperties properties,
+      Parameters parameters,
+      BiFunction<DivisionProperties, DivisionInfo, DivisionProperties> timeouts,
+      BiConsumer<RaftServer, RaftServer.Division> register)
+      throws IOException {
+    StateMachine.Registry otherGroups =
+        other -> {
+          throw new IllegalArgumentException("the Raft directory holds another cluster: " + other);
+        };
+    RaftServerProxy server = new RaftServerProxy(id, otherGroups, properties, parameters, null);
+    try {
+      server.addRaftPeers(group.getPeers());
+      register.accept(server, new VarveDivision(group, stateMachine, server, timeouts));
+      // Scans the storage for groups, and keeps the one that is registered.
+      server.initGroups(group, StartupOption.RECOVER);
+      return server;
+    } catch (IOException | RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public DivisionProperties properties() {
+    return timeouts;
+  }
+}
