@@ -41,6 +41,7 @@ import java.util.function.Supplier;
  */
 public final class MoveSteps {
   private static final int MAX_FORMER_CLUSTERS = 16;
+  private static final int LINEAGE_BYTES = 16;
 
   private static final Set<MoveStep> AFTER_A_DROP =
       Set.of(
@@ -170,6 +171,10 @@ public final class MoveSteps {
     }
     require(isComplete(request, move), request, move);
     LogMove released = request.getPeerMove();
+    if (!released.getLineage().isEmpty() && released.getLineage().size() != LINEAGE_BYTES) {
+      throw Fields.invalid(
+          "peer_move.lineage", "must be empty or have " + LINEAGE_BYTES + " bytes");
+    }
     boolean fromCluster = !move.getPeer().isEmpty();
     if (fromCluster
         && !(released.getNumber() == move.getNumber()
@@ -185,6 +190,7 @@ public final class MoveSteps {
     move.setState(MOVE_STATE_OPEN)
         .clearMovedTo()
         .setArrival(move.getNumber())
+        .setLineage(released.getLineage())
         .setFormerCopy(fromCluster)
         .clearFormerClusters()
         .addAllFormerClusters(

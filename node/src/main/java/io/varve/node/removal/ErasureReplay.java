@@ -12,7 +12,6 @@ import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
@@ -140,16 +139,13 @@ public final class ErasureReplay {
   }
 
   /**
-   * Replays and appends an {@link ErasureRecord} or a withdrawal; ignores other events. Call {@link
-   * #finish} after the last one.
+   * Replays and appends an {@link ErasureRecord} or a withdrawal. Moves only tell which logs are
+   * related, and other events are ignored. Call {@link #finish} after the last one.
    *
    * @param spared the dropped logs to keep
    */
   public void repeat(NewEvent event, Predicate<String> spared) {
-    if (event.getSource().equals(SystemSource.WITHDRAWALS.source())) {
-      withdrawals.add(event);
-      return;
-    }
+    withdrawals.add(event);
     Optional<ErasureRecord> parsed = ErasureRecord.parse(event.getType(), event.getData());
     if (parsed.isEmpty()) {
       return;
@@ -170,6 +166,7 @@ public final class ErasureReplay {
       // Record the drop, so that restoring a later backup does not replay it.
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
     } else {
+      log.ifPresent(reader -> withdrawals.beforeDrop(record.log(), reader));
       // Create the log if the backup lacks it, so that its name stays reserved.
       commands.apply(CommandFactory.create(List.of(record.log()), Instant.now()));
       commands.apply(CommandFactory.drop(record.log(), event, Instant.now()));

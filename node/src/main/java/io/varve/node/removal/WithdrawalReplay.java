@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Verify;
 import com.google.common.collect.Iterables;
 import io.varve.node.records.CommandFactory;
+import io.varve.node.records.MoveRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
 import io.varve.proto.features.Capability;
@@ -27,10 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Reduces each share of a restored store to the least access that it had afterwards. Not
- * thread-safe.
+ * Reduces each share of a restored store to the least access that it had afterwards, in its own log
+ * or one of the same lineage. Not thread-safe.
  */
 final class WithdrawalReplay {
   /** A share record. It needs its time, because a restore reuses positions. */
@@ -62,6 +64,7 @@ final class WithdrawalReplay {
 
   private final StoreCore core;
   private final OfflineCommands commands;
+  private final LogLineages lineages = new LogLineages();
   private final Set<String> toReview = new TreeSet<>();
 
   WithdrawalReplay(StoreCore core) {
@@ -76,20 +79,45 @@ final class WithdrawalReplay {
         numbers.required(4).asInt());
   }
 
-  /** Stores a later record, unless the store has it or predates shares. */
+  /**
+   * Stores a later withdrawal, unless the store has it or predates shares, and notes the lineage in
+   * a later move. Ignores other events.
+   */
   void add(NewEvent record) {
     LogReader log = core.reader();
-    if (Capability.SHARES.isIn(log.formatLevel())
+    if (record.getSource().equals(SystemSource.MOVES.source())) {
+      MoveRecord.ALL
+          .decode(record.getType(), record.getKey(), record.getData())
+          .ifPresent(lineages::add);
+    } else if (record.getSource().equals(SystemSource.WITHDRAWALS.source())
+        && Capability.SHARES.isIn(log.formatLevel())
         && log.newestOfKey(record.getSource(), record.getKey()) == 0) {
       commands.apply(CommandFactory.append(Append.newBuilder().addEvents(record), Instant.now()));
     }
   }
 
+  /** Notes a log's lineage, so that its withdrawals still reach its copies. */
+  void beforeDrop(String name, LogReader log) {
+    lineages.add(name, log);
+  }
+
   /** Applies all stored records, and returns how many shares they withdraw or reduce. */
   long finish() {
-    long reduced = reduce(LogNames.DEFAULT, core.reader());
-    for (CatalogEntry log : core.logs().list("", "", Integer.MAX_VALUE)) {
-      reduced += reduce(log.name(), core.logs().reader(log));
+    List<CatalogEntry> logs = core.logs().list("", "", Integer.MAX_VALUE);
+    logs.forEach(log -> lineages.add(log.name(), core.logs().reader(log)));
+    MoveRecord.ALL.all(core.reader(), "").forEach(lineages::add);
+    List<String> unknown =
+        lineages.unknown().stream().filter(name -> links(name).findAny().isPresent()).toList();
+
+    long reduced = reduce(LogNames.DEFAULT, core.reader(), Set.of(LogNames.DEFAULT), List.of());
+    for (CatalogEntry entry : logs) {
+      LogReader log = core.logs().reader(entry);
+      reduced +=
+          reduce(
+              entry.name(),
+              log,
+              lineages.family(log),
+              log.sharesFrom().isPresent() ? unknown : List.of());
     }
     return reduced;
   }
@@ -98,21 +126,41 @@ final class WithdrawalReplay {
     return List.copyOf(toReview);
   }
 
-  private int reduce(String name, LogReader log) {
+  /** Keys sort by the replacing position, so each link follows the one that leads to it. */
+  private Stream<Link> links(String log) {
+    return LINKS.all(core.reader(), log + " ").flatMap(List::stream);
+  }
 
+  /**
+   * Applies other logs' links only if they may share history with this one: a Raft entry can give
+   * shares in many logs at the same position and time.
+   */
+  private int reduce(String name, LogReader log, Set<String> family, List<String> unknown) {
+    Map<Share, Integer> reduced = new LinkedHashMap<>();
+    for (String other : Iterables.concat(family, unknown)) {
+      collect(log, links(other), reduced);
+    }
+    if (!reduced.isEmpty()
+        || family.stream()
+            .flatMap(this::links)
+            .anyMatch(
+                link ->
+                    link.access < ShareAccess.SHARE_ACCESS_READ_AND_APPEND_VALUE
+                        && find(log, link.by).isEmpty())) {
+      toReview.add(name);
+    }
+    append(name, log, reduced);
+    return reduced.size();
+  }
+
+  /** Adds to {@code reduced} the least access to which one log's links lead each share. */
+  private static void collect(LogReader log, Stream<Link> links, Map<Share, Integer> reduced) {
     // For each record that the log lacks, the restored share that it succeeds.
     Map<RecordId, Restored> successors = new HashMap<>();
-    Map<Share, Integer> reduced = new LinkedHashMap<>();
-    // Keys sort by the replacing position, so each link follows the one that leads to it.
-    LINKS
-        .all(core.reader(), name + " ")
-        .flatMap(List::stream)
+    links
         .filter(link -> find(log, link.by).isEmpty())
         .forEachOrdered(
             link -> {
-              if (link.access < ShareAccess.SHARE_ACCESS_READ_AND_APPEND_VALUE) {
-                toReview.add(name);
-              }
               Restored restored =
                   find(log, link.replaced)
                       .flatMap(record -> follow(log, record))
@@ -124,6 +172,9 @@ final class WithdrawalReplay {
                 }
               }
             });
+  }
+
+  private void append(String name, LogReader log, Map<Share, Integer> reduced) {
     for (List<Map.Entry<Share, Integer>> some :
         Iterables.partition(reduced.entrySet(), SHARES_PER_APPEND)) {
       Append.Builder append = Append.newBuilder();
@@ -136,7 +187,6 @@ final class WithdrawalReplay {
       commands.apply(CommandFactory.append(name, append, Instant.now()), Capability.SHARES);
       Verify.verify(log.head() > head, "cannot repeat the withdrawals of shares in %s", name);
     }
-    return reduced.size();
   }
 
   private static Optional<StoredEvent> find(LogReader log, RecordId id) {

@@ -12,9 +12,11 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.ProgressBar;
 import io.varve.cli.moves.MoveSide;
 import io.varve.client.VarveClient;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.moves.ImageReader;
 import io.varve.node.moves.MoveStatus;
+import io.varve.node.records.RestoreRecords;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.ImageChunk;
@@ -110,7 +112,10 @@ final class ExactCopy {
             done -> bar.show(done, done / events));
     bar.clear();
     requireOwn(own.contains(arrived.getProgress()));
-    return cluster.advance(step(MOVE_STEP_OPEN, number)).getImage();
+    LogMove.Builder original =
+        LogMove.newBuilder()
+            .setLineage(NodeIdentity.bytes(RestoreRecords.lineage(store.logs().reader(log))));
+    return cluster.advance(step(MOVE_STEP_OPEN, number).setPeerMove(original)).getImage();
   }
 
   private void requireOwn(boolean isOwn) {

@@ -383,11 +383,9 @@ public final class LogRestoreCommand extends ClientCommand {
     Consumer<NewEvent> repeat =
         record -> {
           moves.add(record);
-          if (record.getSource().equals(SystemSource.WITHDRAWALS.source())
-              ? record.getKey().startsWith(from + " ")
-              : ErasureRecord.parse(record.getType(), record.getData())
-                  .filter(one -> one.log().equals(from) || one.lineage().equals(ownLineage))
-                  .isPresent()) {
+          if (ErasureRecord.parse(record.getType(), record.getData())
+              .map(one -> one.log().equals(from) || one.lineage().equals(ownLineage))
+              .orElse(true)) {
             replay.repeat(
                 record, log -> spare || record.getTagsList().contains(ErasureRecord.SPARED));
           }

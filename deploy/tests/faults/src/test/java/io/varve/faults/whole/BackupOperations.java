@@ -349,6 +349,7 @@ final class BackupOperations {
         IndexOperations.check(world.client(same), same);
         new WriteOperations(world).retryAll(same);
         new WriteOperations(world).react(same);
+        new ShareOperations(world).change(same);
       } else {
         assertThat(ShareOperations.list(world.client.log(copy)))
             .as("shares of a plain copy")

@@ -4,6 +4,7 @@ import static io.varve.faults.whole.ShareOperations.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
 import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
@@ -103,6 +104,66 @@ class ShareRestoreTest {
     world.restore(List.of(target, backUp(), until));
     assertShares("cut", KEPT);
     assertShares("whole", KEPT);
+  }
+
+  @Test
+  void withdrawalInACopyThatTookOverHoldsWhenTheOriginalIsRestoredAgain() throws IOException {
+    String before = backUp();
+    copy("second", before);
+    world.client.logs().drop(LOG);
+    List.of(GIVEN, WITHDRAWN).forEach(share -> append(world.client.log("second"), share));
+
+    Cli.Result third =
+        world.run(
+            "log", "restore", target, before, "--from=" + LOG, "--as=third", "--exact", "--spare");
+    assertThat(third.err()).contains("review the shares of third");
+    assertShares("third", KEPT);
+
+    world.client.logs().drop("second");
+    world.client.logs().drop("third");
+    backUp();
+    world.restore(List.of(target, before, "--spare=" + LOG));
+    assertShares(LOG, KEPT);
+  }
+
+  @Test
+  void withdrawalInADroppedOriginalHoldsInItsRestoredCopy() throws IOException {
+    copy("copy", backUp());
+    String before = backUp();
+    append(tenant(), WITHDRAWN);
+    world.client.logs().drop(LOG);
+    backUp();
+
+    world.restore(List.of(target, before));
+    assertShares("copy", KEPT);
+  }
+
+  @Test
+  void shareGivenAgainAfterTheReplayOfACopysWithdrawalSurvivesTheNextRestore() throws IOException {
+    copy("copy", backUp());
+    append(world.client.log("copy"), WITHDRAWN);
+    world.restore(List.of(target, backUp()));
+    assertShares(LOG, KEPT);
+
+    append(tenant(), GIVEN);
+    world.restore(List.of(target, backUp()));
+    assertShares(LOG, GIVEN, KEPT);
+    assertShares("copy", KEPT);
+  }
+
+  @Test
+  void copyWarnsOfAShareThatAnEarlierCopyGaveAndWithdrew() {
+    String before = backUp();
+    copy("second", before);
+    append(world.client.log("second"), USER.readAndAppend("later/"));
+    append(world.client.log("second"), USER.withdraw("later/"));
+
+    assertThat(
+            world
+                .run("log", "restore", target, before, "--from=" + LOG, "--as=third", "--exact")
+                .err())
+        .contains("review the shares of third");
+    assertShares("third", GIVEN, KEPT);
   }
 
   @Test
