@@ -90,22 +90,23 @@ class S3AsOperatedTest {
   @Test
   void bucketThatRequiresSseS3AcceptsBackupsAndPruning() {
     aws.requiredEncryption = Map.of(MockAws.SSE, "AES256");
-    assertBackupFails(1, "requires encryption, set VARVE_S3_SSE to AES256 (SSE-S3) or aws:kms");
+    assertBackupFails(1, "requires encryption, set VARVE_S3_SSE to AES256 (SSE-S3), aws:kms");
 
     cli.with("VARVE_S3_SSE", "AES256").run("backup", TARGET, "--json").done();
     assertThat(cli.run("backup", TARGET, "--keep=1", "--json").done().get("deleted")).hasSize(1);
   }
 
-  @Test
-  void bucketThatRequiresSseKmsAcceptsTheDefaultOrItsOwnKey() {
-    aws.requiredEncryption = Map.of(MockAws.SSE, "aws:kms");
+  @ParameterizedTest
+  @ValueSource(strings = {"aws:kms", "aws:kms:dsse"})
+  void bucketThatRequiresSseKmsAcceptsTheDefaultOrItsOwnKey(String algorithm) {
+    aws.requiredEncryption = Map.of(MockAws.SSE, algorithm);
     cli.with("VARVE_S3_SSE", "AES256");
     assertBackupFails(1, "policy allows VARVE_S3_SSE=AES256");
-    cli.with("VARVE_S3_SSE", "aws:kms").run("backup", TARGET, "--json").done();
+    cli.with("VARVE_S3_SSE", algorithm).run("backup", TARGET, "--json").done();
 
     String key = "arn:aws:kms:eu-west-1:111122223333:key/backups";
-    aws.requiredEncryption = Map.of(MockAws.SSE, "aws:kms", MockAws.SSE + "-aws-kms-key-id", key);
-    assertBackupFails(1, "VARVE_S3_SSE=aws:kms without VARVE_S3_SSE_KMS_KEY_ID");
+    aws.requiredEncryption = Map.of(MockAws.SSE, algorithm, MockAws.SSE + "-aws-kms-key-id", key);
+    assertBackupFails(1, "VARVE_S3_SSE=" + algorithm + " without VARVE_S3_SSE_KMS_KEY_ID");
     cli.with("VARVE_S3_SSE_KMS_KEY_ID", "other");
     assertBackupFails(1, "with VARVE_S3_SSE_KMS_KEY_ID=other");
     cli.with("VARVE_S3_SSE_KMS_KEY_ID", key + "\n").run("backup", TARGET, "--json").done();
@@ -116,7 +117,7 @@ class S3AsOperatedTest {
 
   @ParameterizedTest
   @CsvSource({
-    "kms, '', VARVE_S3_SSE must be AES256 (SSE-S3) or aws:kms (SSE-KMS): kms",
+    "kms, '', 'VARVE_S3_SSE must be AES256 (SSE-S3), aws:kms (SSE-KMS) or aws:kms:dsse (DSSE-KMS): kms'",
     "'', key, VARVE_S3_SSE_KMS_KEY_ID requires VARVE_S3_SSE=aws:kms",
     "AES256, key, VARVE_S3_SSE_KMS_KEY_ID requires VARVE_S3_SSE=aws:kms",
     "aws:kms, a key, VARVE_S3_SSE_KMS_KEY_ID is not a key"
