@@ -26,6 +26,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +185,11 @@ class EncryptionTest {
           public void close() {}
         };
     backUp(open(keys));
+    assertThat(directory.list("backups"))
+        .extracting(BackupTarget.Item::name)
+        .containsExactly("backups/encrypted-1-notice.json");
+    // As version 0.6 leaves it.
+    directory.write("backups/encrypted-2-guard.json", new byte[] {'[', ']'});
     archived.add("encrypted-keys/" + keys.primaryId());
 
     backUp(open(keys));
@@ -326,6 +332,7 @@ class EncryptionTest {
   }
 
   /** Both have opened the empty target. The second runs before each access of the first in turn. */
+  @Tag("integration")
   @ParameterizedTest
   @CsvSource({"key, key", "key, other", "key, none", "none, key"})
   void racingFirstBackupsBothProceedOnlyWithTheSameKey(String first, String second)
