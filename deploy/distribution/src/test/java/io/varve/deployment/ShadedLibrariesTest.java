@@ -34,6 +34,18 @@ class ShadedLibrariesTest {
                 assertThat(LIB.resolve("netty-codec-http2-" + copy.version() + ".jar")).exists());
   }
 
+  @Test
+  void securityPageNamesTheNettyOfThePeerPort() throws IOException {
+    assertThat(ShadedLibraries.in(LIB))
+        .filteredOn(copy -> copy.jar().startsWith("ratis-") && copy.artifact().endsWith("-http2"))
+        .singleElement()
+        .satisfies(
+            copy ->
+                assertThat(Checkout.file("docs/security.md"))
+                    .content()
+                    .contains(copy.jar(), "Netty " + copy.version().replace(".Final", "")));
+  }
+
   /** Without them, gRPC silently falls back to slower transport and TLS code. */
   @Tag("integration")
   @Test
