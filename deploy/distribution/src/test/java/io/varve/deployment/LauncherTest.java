@@ -3,6 +3,7 @@ package io.varve.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.command.GlobalOptions;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
 import java.io.IOException;
@@ -222,6 +223,34 @@ class LauncherTest {
     FileTime time = Files.getLastModifiedTime(jar);
     Files.setLastModifiedTime(Files.writeString(jar, "newer"), time);
     assertThat(run("head").out).doesNotContain("/cache/").contains(lib + "/*");
+  }
+
+  @Test
+  void cachesThatMavenDeletedArePreparedAgainWithoutABuild() throws Exception {
+    Path lib = Files.createDirectories(tree.resolve("deploy/target/varve/lib")).toRealPath();
+    Files.writeString(lib.resolve("varve-node-1.jar"), "");
+    run("head");
+    FileTrees.delete(lib.resolve("cache"));
+
+    Run run = run("head");
+
+    assertThat(run.err).startsWith("varve: preparing the class caches").hasLineCount(1);
+    assertThat(run.lines()).contains("-XX:SharedArchiveFile=" + lib + "/cache/java-17/commands");
+    assertThat(run("head").err).isEmpty();
+    assertThat(builds()).hasSize(1);
+  }
+
+  @Test
+  void failedPreparationIsNotRepeatedAtEveryStart() throws Exception {
+    Path attempts = directory.resolve("attempts");
+    script(
+        jdk.resolve("bin/java"),
+        "case \"$*\" in *Training*) echo x >>'" + attempts + "'; exit 1;; esac");
+
+    assertThat(run("head").exit).isZero();
+    assertThat(run("head").exit).isZero();
+
+    assertThat(attempts).content().hasLineCount(1);
   }
 
   @Test
