@@ -16,8 +16,17 @@ concurrency:
 
 jobs:
   ci:
+    name: ${{ matrix.steps }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # The default steps of .ci/run for a change, and all steps nightly.
+        steps: >-
+          ${{ fromJSON(github.event_name == 'schedule'
+          && '["demo quick", "integration lint release", "site jdk", "system", "faults"]'
+          || '["demo quick", "integration lint release", "sample"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 60 }}
     # .ci/run installs Debian's packages, starts a container engine and creates network namespaces.
     container:
       image: buildpack-deps:bookworm
@@ -39,11 +48,17 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ github.event_name == 'schedule' && 'all' || '' }}
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /root/.m2/repository
+            .varve/released
+          key: ${{ matrix.steps }}-${{ hashFiles('**/pom.xml', 'deploy/tests/released/build') }}
+      - run: .ci/run ${{ matrix.steps }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: test-logs-${{ strategy.job-index }}
           path: |
             **/target/test-logs
             **/target/surefire-reports
