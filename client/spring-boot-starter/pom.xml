@@ -15,6 +15,11 @@
   <name>Varve: Spring Boot starter</name>
   <description>A configured client, its health, and warm connections, for Spring Boot 3.5 and 4.</description>
 
+  <properties>
+    <!-- The integration tier repeats all tests on Spring Boot 3; so does naming a test. -->
+    <varve.spring-boot-3.phase>none</varve.spring-boot-3.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.varve</groupId>
@@ -127,10 +132,12 @@
           </execution>
           <execution>
             <id>spring-boot-3</id>
+            <phase>${varve.spring-boot-3.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
+              <groups combine.self="override"/>
               <reportNameSuffix>spring-boot-3</reportNameSuffix>
               <classpathDependencyExcludes>
                 <exclude>org.springframework:*</exclude>
@@ -171,6 +178,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>integration</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <varve.spring-boot-3.phase>test</varve.spring-boot-3.phase>
+      </properties>
+    </profile>
     <profile>
       <!-- A build without tests does not build what only tests need. -->
       <id>tests</id>

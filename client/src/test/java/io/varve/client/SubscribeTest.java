@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions: without a gap or a duplicate, whatever dies; and never faster than asked. */
@@ -229,6 +230,7 @@ class SubscribeTest extends ScriptedClusterTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void maximumOfSubscriptionsLeavesALaggingNodeWithoutRetries() {
     log.fill("s", 1);
@@ -250,6 +252,7 @@ class SubscribeTest extends ScriptedClusterTest {
     assertThat(streams).allSatisfy(items -> assertThat(take(items, 1)).containsExactly(2L));
   }
 
+  @Tag("integration")
   @Test
   void staysWithANodeThatHasNothingToSay() {
     log.fill("s", 5);

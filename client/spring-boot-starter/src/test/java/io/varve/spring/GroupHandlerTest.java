@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,6 +127,7 @@ class GroupHandlerTest {
             });
   }
 
+  @Tag("integration")
   @Test
   void prefixHandlerConsumesInEveryCluster(EmbeddedVarve varve) {
     try (EmbeddedVarve other = EmbeddedVarve.start()) {
@@ -260,6 +262,7 @@ class GroupHandlerTest {
     assertFails(receipts(varve, "default", properties), error);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void filterIsCheckedOnceTheClusterIsAvailable(boolean same, EmbeddedVarve varve) {

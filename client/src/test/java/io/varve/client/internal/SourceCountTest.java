@@ -3,10 +3,12 @@ package io.varve.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SourceCountTest {
+  @Tag("integration")
   @ParameterizedTest
   @CsvSource({"100000, 0", "500000, 10000"})
   void countsEachNameOnce(int names, long tolerance) {

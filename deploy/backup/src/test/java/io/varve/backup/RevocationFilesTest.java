@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class RevocationFilesTest {
     assertReads(14);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @ValueSource(ints = {2, 6, 9})
   void backupOfALaggingNodeLosesNothing(int events) throws IOException {

@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class LeadingLogFlagTest {
     assertThat(result.err()).contains("there is no log named");
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @CsvSource({
     "--log a cluster describe, takes no",

@@ -48,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,6 +237,7 @@ class GoneEventsTest {
         .isNotInstanceOf(AppendResult.Appended.class);
   }
 
+  @Tag("integration")
   @Test
   void moreEventsThanOneCommandTakesAreErased(VarveClient client) {
     for (int batch = 0; batch < 3; batch++) {

@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -239,6 +240,7 @@ class GroupConsumerTest {
     assertThat(told).containsExactly("missing", "erased s1");
   }
 
+  @Tag("integration")
   @Test
   void itGoesOnAfterARestartAndEndsByNameWhenItsGroupIsDeleted() {
     try (EmbeddedVarve node = EmbeddedVarve.start()) {

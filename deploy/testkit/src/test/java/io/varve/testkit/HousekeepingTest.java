@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -130,6 +131,7 @@ class HousekeepingTest {
     assertThat(read(ReadOptions.builder().filter(Filter.types("Other")).tellErasures())).isEmpty();
   }
 
+  @Tag("integration")
   @Test
   void finishedTimerAgesFromItsEnd() {
     set(Timer.after(DAY.multipliedBy(9), "fired", DUE));

@@ -45,6 +45,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @VarveTest(freshLogPerTest = true)
@@ -266,6 +267,7 @@ class IndexesTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void erasureOfSeveralPagesCountsEachEventOnce() {
     append(used("old").key("k"), used("a").key("k"));

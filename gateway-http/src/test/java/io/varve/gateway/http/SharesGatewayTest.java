@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -242,6 +243,7 @@ class SharesGatewayTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void streamFollowsTwoHundredOfOverAThousandShares() {
     append(

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class SigningKeysTest {
     refused("", "larger than 65536 bytes", " ".repeat(70_000));
   }
 
+  @Tag("integration")
   @Test
   void noMoreKeysAreAddedThanAFileMayHave() {
     Path file = directory.resolve("keys.json");

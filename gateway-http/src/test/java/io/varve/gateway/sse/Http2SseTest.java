@@ -12,6 +12,7 @@ import io.varve.gateway.TestGateway;
 import java.net.SocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tests' own HTTP/2 client must not cause the failures that they look for in the gateway. */
@@ -21,6 +22,7 @@ class Http2SseTest {
 
   private static final int EVENTS = 200;
 
+  @Tag("integration")
   @Test
   void closingAStreamWhileItsEventsArriveLeavesTheConnectionOpen() {
     Set<SocketAddress> connections = ConcurrentHashMap.newKeySet();

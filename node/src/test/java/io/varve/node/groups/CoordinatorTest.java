@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a group does at each answer, time-out and change of its log, under a simulated clock. */
@@ -260,6 +261,7 @@ class CoordinatorTest extends CoordinatorFixture {
     assertThat(describe().getParkedEvents()).isEqualTo(2);
   }
 
+  @Tag("integration")
   @Test
   void theLargestRecordOfProgressFitsAnEntry() {
     create(group -> group.setAttempts(1));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -190,6 +191,7 @@ class RetentionJobTest {
     assertThat(expiredAfter(700)).isEqualTo(ExpireOperation.MAX_POSITIONS);
   }
 
+  @Tag("integration")
   @Test
   void aBacklogLetsOtherLogsTakeTheirTurn() {
     LogReader tenant = tenantWithOneDueEvent();

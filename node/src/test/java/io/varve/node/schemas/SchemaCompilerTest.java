@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,6 +263,7 @@ class SchemaCompilerTest {
         .isEqualTo("valid");
   }
 
+  @Tag("integration")
   @Test
   void longListsOfOrdinaryItemsAreWithinTheLimit() {
     Map.of(

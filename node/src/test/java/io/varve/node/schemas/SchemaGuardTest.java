@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -252,6 +253,7 @@ class SchemaGuardTest {
     assertThat(broken("", event("Sold", ""))).isEqualTo("json");
   }
 
+  @Tag("integration")
   @Test
   void manyCostlyEventsAreTooManyForOneAppend() {
     add("", "Sold", 1, "{\"pattern\":\"a{900}$\"}");

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,7 @@ class ScrubTest {
         .isBetween(System.currentTimeMillis() / 1e3 - 60, System.currentTimeMillis() / 1e3);
   }
 
+  @Tag("integration")
   @Test
   void whatIsWholeAtTheSecondLookIsNotDamaged() throws IOException {
     FileChecksum file = file("file", 1);
@@ -155,6 +157,7 @@ class ScrubTest {
     assertThat(damaged).isEmpty();
   }
 
+  @Tag("integration")
   @Test
   void linksToOneFileAreReadOnce() throws IOException {
     FileChecksum file = file("file", 1);
@@ -218,6 +221,7 @@ class ScrubTest {
     assertThat(checked).isEmpty();
   }
 
+  @Tag("integration")
   @Test
   void nothingIsReadWhileTheDiskCannotBeSpared() throws IOException {
     file("file", 1);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,7 @@ class SeveralLogsTest {
     assertThat(name(cli.run("restore", target(), config(), "--json").done())).isEqualTo(name(old));
   }
 
+  @Tag("integration")
   @Test
   void aRestoredLogIsNewerThanItsAncestorAndItsRevocationsHoldForBoth() throws Exception {
     String append = "append --source=s --type=T";

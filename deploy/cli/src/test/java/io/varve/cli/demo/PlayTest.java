@@ -60,6 +60,7 @@ class PlayTest {
   }
 
   /** Too few orders for the story that is to be read: a step that cannot hold. */
+  @Tag("integration")
   @Test
   void aStepThatDoesNotHoldEndsItAndIsNamed() throws Exception {
     ByteArrayOutputStream people = new ByteArrayOutputStream();

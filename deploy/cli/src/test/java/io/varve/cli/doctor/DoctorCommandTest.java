@@ -106,6 +106,7 @@ class DoctorCommandTest {
         .endsWith("holds the data of node-1, but the configuration names node-2");
   }
 
+  @Tag("integration")
   @Test
   void aNodeThatIsToJoinIsComparedWithTheClusterThatItJoins(TestCluster cluster, Cli cli)
       throws IOException {
@@ -224,6 +225,7 @@ class DoctorCommandTest {
     return found.get("severity").asText() + ": " + found.get("seen").asText();
   }
 
+  @Tag("integration")
   @Test
   void gatewayServesTheSameFindings(TestCluster cluster, Cli cli) throws Exception {
     cli.wholeCluster();

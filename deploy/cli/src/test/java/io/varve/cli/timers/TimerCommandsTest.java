@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,6 +157,7 @@ class TimerCommandsTest {
             });
   }
 
+  @Tag("integration")
   @Test
   void exportsCopiesAndRestoresSayWhatBecomesOfTimers() throws IOException {
     Path backups = directory.resolve("backups");
@@ -199,6 +201,7 @@ class TimerCommandsTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void restoreErasesExpiredTimersBySourceAndWarnsOfThoseErasedByFilter() throws IOException {
     clockBehind = Duration.ofMinutes(2);

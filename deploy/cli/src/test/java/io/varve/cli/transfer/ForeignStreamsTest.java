@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +164,7 @@ class ForeignStreamsTest {
         .contains("import a corrected file into a new log");
   }
 
+  @Tag("integration")
   @Test
   void countersAgreeWithAMap() throws IOException {
     Random random = new Random(1);

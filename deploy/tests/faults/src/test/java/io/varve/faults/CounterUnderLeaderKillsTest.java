@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Optimistic writers against one counter, while the process that decides their order is killed. */
 @Tag("faults")
-@Tag("smoke")
+@Tag("sample")
 class CounterUnderLeaderKillsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int WRITERS = 64;

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fate is what it says, as the client sees it and as what arrives shows it. */
@@ -174,6 +175,7 @@ class HostileProxyTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void letsAStreamFallSilent() throws IOException {
     fate = Fate.STREAM_SILENT;
