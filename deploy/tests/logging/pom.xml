@@ -12,8 +12,8 @@
   </parent>
 
   <artifactId>varve-test-logging</artifactId>
-  <name>Varve: logging for tests</name>
-  <description>Sends the output of every module's tests to files. Never published.</description>
+  <name>Varve: logging and seeds for tests</name>
+  <description>Sends the output of every module's tests to files, and chooses the seeds of randomized tests. Never published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
