@@ -57,7 +57,6 @@
     <jackson.version>2.22.4</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <re2j.version>1.9</re2j.version>
     <icu4j.version>78.1</icu4j.version>
@@ -439,11 +438,6 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${jqwik.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -976,7 +970,6 @@
                     <artifact>org.junit.jupiter:junit-jupiter</artifact>
                     <!-- These only bring others. -->
                     <artifact>::pom</artifact>
-                    <artifact>net.jqwik:jqwik</artifact>
                     <artifact>:*spring-boot-starter*</artifact>
                     <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy and the tests' Browser. -->
                     <artifact>:selenium-chrome-driver</artifact>

@@ -3,15 +3,15 @@ package io.varve.statemachine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.varve.testing.seeds.Seeds;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.GenerationMode;
-import net.jqwik.api.Property;
-import net.jqwik.api.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The properties' comparisons find every seeded bug, within no more histories than a run of the
@@ -23,69 +23,98 @@ class ConvictionTest {
   /** No more than the properties' own number of tries in CI. */
   private static final int MAX_HISTORIES = 50;
 
+  private static final Seeds SEEDS = Seeds.fixed(1, 20);
+
+  /** How many mutants of the semantics the quick tier runs. */
+  private static final int QUICK_MUTANTS = 5;
+
   private final Random random = new Random(20261121);
 
-  @Property(generation = GenerationMode.EXHAUSTIVE, edgeCases = EdgeCasesMode.NONE)
-  void everyMutantOfTheSemanticsIsConvicted(@ForAll Mutant mutant) {
-    RandomGenerator<Plan> plans = generator(Plans.plans(40, List.of(Plans.NO_STEP_LIMIT)));
-    assertConvicted(
-        mutant,
-        () -> Comparison.withModel(plans.next(random).value(), mutant.replica(), new Tally()));
+  static Stream<Mutant> quickMutants() {
+    return Stream.of(Mutant.values()).limit(QUICK_MUTANTS);
   }
 
-  @Property(generation = GenerationMode.EXHAUSTIVE, edgeCases = EdgeCasesMode.NONE)
-  void everyMutantReplicaIsConvicted(@ForAll ReplicaMutant mutant) {
-    RandomGenerator<Plan> plans = generator(Plans.plans(24, List.of(Plans.NO_STEP_LIMIT)));
-    RandomGenerator<List<Disturbance>> scripts =
-        generator(ReplicaEqualityTest.disturbanceScripts());
+  static Stream<Mutant> remainingMutants() {
+    return Stream.of(Mutant.values()).skip(QUICK_MUTANTS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("quickMutants")
+  void firstMutantsOfTheSemanticsAreDetected(Mutant mutant) {
+    checkMutant(mutant);
+  }
+
+  @ParameterizedTest
+  @MethodSource("remainingMutants")
+  @Tag("integration")
+  void remainingMutantsOfTheSemanticsAreDetected(Mutant mutant) {
+    checkMutant(mutant);
+  }
+
+  private void checkMutant(Mutant mutant) {
+    Generator<Plan> plans = Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
+    assertConvicted(
+        mutant, () -> Comparison.withModel(plans.next(random), mutant.replica(), new Tally()));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyMutantReplicaIsConvicted(ReplicaMutant mutant) {
+    Generator<Plan> plans = Plans.plans(24, List.of(Plans.NO_STEP_LIMIT));
+    Generator<List<Disturbance>> scripts = ReplicaEqualityTest.disturbanceScripts();
     assertConvicted(
         mutant,
         () ->
             Comparison.replicas(
-                plans.next(random).value(),
-                List.of(scripts.next(random).value(), scripts.next(random).value()),
+                plans.next(random),
+                List.of(scripts.next(random), scripts.next(random)),
                 List.of(mutant.replica(), mutant.replica(), mutant.replica()),
                 new Tally()));
   }
 
-  @Example
+  @Test
   void aDecisionThatDependsOnTheEntryIsConvicted() {
-    RandomGenerator<Plan> plans = generator(Plans.plans(24, List.of(Plans.NO_STEP_LIMIT)));
-    RandomGenerator<List<Integer>> sizes = generator(ReplicaEqualityTest.groupSizes());
+    Generator<Plan> plans = Plans.plans(24, List.of(Plans.NO_STEP_LIMIT));
+    Generator<List<Integer>> sizes = ReplicaEqualityTest.groupSizes();
     assertConvicted(
         Mutant.ENTRY_DECIDED_AS_ONE,
         () ->
             Comparison.regrouped(
-                plans.next(random).value(),
-                sizes.next(random).value(),
+                plans.next(random),
+                sizes.next(random),
                 Mutant.ENTRY_DECIDED_AS_ONE::replica,
                 new Tally()));
   }
 
-  @Example
+  @Test
   void aSoundModelIsAcquitted() {
-    RandomGenerator<Plan> plans = generator(Plans.plans(24, List.of(Plans.NO_STEP_LIMIT)));
-    RandomGenerator<List<Disturbance>> scripts =
-        generator(ReplicaEqualityTest.disturbanceScripts());
-    RandomGenerator<List<Integer>> sizes = generator(ReplicaEqualityTest.groupSizes());
-    for (int i = 0; i < 20; i++) {
-      Plan plan = plans.next(random).value();
-      Comparison.withModel(plan, sound(), new Tally());
-      Comparison.replicas(
-          plan,
-          List.of(scripts.next(random).value(), scripts.next(random).value()),
-          List.of(sound(), sound(), sound()),
-          new Tally());
-      Comparison.regrouped(plan, sizes.next(random).value(), ConvictionTest::sound, new Tally());
-    }
+    SEEDS.quick().forEach(ConvictionTest::checkSoundModel);
+  }
+
+  @Test
+  @Tag("integration")
+  void soundModelPassesOnRemainingSeeds() {
+    SEEDS.remaining().forEach(ConvictionTest::checkSoundModel);
+  }
+
+  private static void checkSoundModel(long seed) {
+    Random random = Generator.random(seed);
+
+    Generator<Plan> plans = Plans.plans(24, List.of(Plans.NO_STEP_LIMIT));
+    Generator<List<Disturbance>> scripts = ReplicaEqualityTest.disturbanceScripts();
+    Generator<List<Integer>> sizes = ReplicaEqualityTest.groupSizes();
+    Plan plan = plans.next(random);
+    Comparison.withModel(plan, sound(), new Tally());
+    Comparison.replicas(
+        plan,
+        List.of(scripts.next(random), scripts.next(random)),
+        List.of(sound(), sound(), sound()),
+        new Tally());
+    Comparison.regrouped(plan, sizes.next(random), ConvictionTest::sound, new Tally());
   }
 
   private static Replica sound() {
     return new ModelReplica(new LogModel(), LogModel::new);
-  }
-
-  private static <T> RandomGenerator<T> generator(Arbitrary<T> arbitrary) {
-    return arbitrary.generator(1000, false);
   }
 
   private static void assertConvicted(Enum<?> mutant, Runnable comparison) {
@@ -94,7 +123,6 @@ class ConvictionTest {
         comparison.run();
       } catch (AssertionError convicted) {
         assertThat(convicted).hasMessageContaining("differ");
-        System.out.println(mutant + " convicted by history " + histories);
         return;
       }
     }

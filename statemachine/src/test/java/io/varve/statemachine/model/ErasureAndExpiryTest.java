@@ -16,6 +16,7 @@ import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
+import io.varve.testing.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -23,20 +24,19 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.GenerationMode;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.RandomGenerator;
-import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Erasures, expiry and timers among appends, retries, pushes and scopes: the core does what the
  * model does.
  */
 class ErasureAndExpiryTest {
+  private static final Seeds SEEDS = Seeds.random(50);
+  private static final Generator<Plan> HISTORIES = Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
+
   /**
    * The first entries are from before format level 4. Half of the histories go on to have timers.
    */
@@ -67,9 +67,21 @@ class ErasureAndExpiryTest {
     }
   }
 
-  @Property(edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void replicasAnswerAsTheModelAndStayEqual(@ForAll("histories") Plan plan, @ForAll long seed) {
-    try (ModelWorld world = new ModelWorld(seed)) {
+  @Test
+  void replicasAnswerAsTheModelAndStayEqual() {
+    SEEDS.quick().forEach(ErasureAndExpiryTest::checkReplicas);
+  }
+
+  @Test
+  @Tag("integration")
+  void replicasAnswerAsTheModelAndStayEqualOnRemainingSeeds() {
+    SEEDS.remaining().forEach(ErasureAndExpiryTest::checkReplicas);
+  }
+
+  private static void checkReplicas(long seed) {
+    Random random = Generator.random(seed);
+    Plan plan = HISTORIES.next(random);
+    try (ModelWorld world = new ModelWorld(random.nextLong())) {
       live(world, plan);
       for (LogReader reader : List.of(world.calm.reader(), world.shaken.reader())) {
         assertThat(Reads.differences(Reads.all(world.expected), Reads.all(reader))).isEmpty();
@@ -100,15 +112,15 @@ class ErasureAndExpiryTest {
     }
   }
 
-  @Property(generation = GenerationMode.EXHAUSTIVE, edgeCases = EdgeCasesMode.NONE)
-  void seededTimerBugsAreFound(@ForAll TimerMutant bug) {
-    RandomGenerator<Plan> plans = histories().generator(1000, false);
+  @ParameterizedTest
+  @EnumSource
+  void seededTimerBugsAreFound(TimerMutant bug) {
     Random random = new Random(20261229);
     assertThatThrownBy(
             () -> {
               for (int seed = 0; seed < 20; seed++) {
                 try (ModelWorld world = new ModelWorld(seed, bug.model(), "default")) {
-                  live(world, plans.next(random).value());
+                  live(world, HISTORIES.next(random));
                 }
               }
             })
@@ -132,10 +144,21 @@ class ErasureAndExpiryTest {
         .toList();
   }
 
-  @Property(edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void goingBackBringsNothingBackAndLeavesASoundStore(
-      @ForAll("histories") Plan plan, @ForAll long seed) {
-    try (ModelWorld world = new ModelWorld(seed)) {
+  @Test
+  void goingBackBringsNothingBackAndLeavesASoundStore() {
+    SEEDS.quick().forEach(ErasureAndExpiryTest::checkRestore);
+  }
+
+  @Test
+  @Tag("integration")
+  void goingBackBringsNothingBackAndLeavesASoundStoreOnRemainingSeeds() {
+    SEEDS.remaining().forEach(ErasureAndExpiryTest::checkRestore);
+  }
+
+  private static void checkRestore(long seed) {
+    Random random = Generator.random(seed);
+    Plan plan = HISTORIES.next(random);
+    try (ModelWorld world = new ModelWorld(random.nextLong())) {
       live(world, plan);
       long until =
           world.random.nextLong(
@@ -190,10 +213,5 @@ class ErasureAndExpiryTest {
       }
       assertThat(StoreAudit.run(copy).problems()).isEmpty();
     }
-  }
-
-  @Provide
-  Arbitrary<Plan> histories() {
-    return Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
   }
 }

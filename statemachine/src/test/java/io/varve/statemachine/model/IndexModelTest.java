@@ -24,25 +24,43 @@ import io.varve.statemachine.core.TestLog;
 import io.varve.statemachine.core.TestMoves;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
+import io.varve.testing.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.List;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
-import net.jqwik.api.lifecycle.AfterContainer;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Indexes are built and dropped in small steps among appends, timers, erasures and expiry. */
 @Tag("integration")
 class IndexModelTest {
-  private static final Tally TALLY = new Tally();
+  private static final Seeds SEEDS = Seeds.random(50);
+  private static final Generator<Plan> HISTORIES =
+      Plans.plans(30, List.of(Plans.NO_STEP_LIMIT, 3L, 12L));
 
-  @Property(shrinking = ShrinkingMode.OFF)
-  void replicasAndTheirCopiesAgreeWithTheModel(
-      @ForAll("histories") Plan plan, @ForAll long seed, @ForAll boolean ofTenant) {
-    try (ModelWorld world = new ModelWorld(seed, new LogModel(), ofTenant ? "log" : "default")) {
+  private final Tally tally = new Tally();
+
+  @Test
+  void replicasAndTheirCopiesAgreeWithTheModel() {
+    SEEDS.forEach(this::checkHistory);
+    tally.assertOnlyShares(
+        SEEDS,
+        List.of(
+            "INDEX_STATE_BUILDING",
+            "INDEX_STATE_READY",
+            "INDEX_STATE_DROPPING",
+            "refused INDEX_NOT_READY",
+            "conflict by a field",
+            "conflict with a drop",
+            "origin runs landed"));
+  }
+
+  private void checkHistory(long seed) {
+    Random random = Generator.random(seed);
+    Plan plan = HISTORIES.next(random);
+    boolean ofTenant = random.nextBoolean();
+    try (ModelWorld world =
+        new ModelWorld(random.nextLong(), new LogModel(), ofTenant ? "log" : "default")) {
       live(world, plan);
       assertThat(
               Reads.differences(Reads.all(world.expected), Reads.all(world.reader(world.shaken))))
@@ -55,8 +73,8 @@ class IndexModelTest {
     }
   }
 
-  private static void live(ModelWorld world, Plan plan) {
-    TALLY.nextTry();
+  private void live(ModelWorld world, Plan plan) {
+    tally.nextTry();
     Planner planner = new Planner();
     IndexCommands indexes = new IndexCommands(world.random);
     TimerCommands timers = new TimerCommands(world.random, indexes::withValues);
@@ -65,7 +83,7 @@ class IndexModelTest {
       world.apply(indexes.next(world.model));
       if (entry instanceof Plan.Appends appends) {
         Command command = planner.command(indexes.withFields(appends), world.model).orElseThrow();
-        TALLY.count(command.getAppendBatch(), world.apply(command), world.model.head());
+        tally.count(command.getAppendBatch(), world.apply(command), world.model.head());
       }
       world.apply(timers.next(world.model));
       world.apply(indexes.next(world.model));
@@ -79,7 +97,7 @@ class IndexModelTest {
   }
 
   /** Few planned appends reach a scope on a ready index, so these have nothing else. */
-  private static void checkScopes(ModelWorld world, Filter filter) {
+  private void checkScopes(ModelWorld world, Filter filter) {
     AppendBatch.Builder batch = AppendBatch.newBuilder();
     for (long after : new long[] {0, world.random.nextLong(world.model.head() + 1)}) {
       batch
@@ -91,7 +109,7 @@ class IndexModelTest {
     }
     for (AppendOutcome outcome : world.apply(Planner.command(batch))) {
       if (outcome instanceof AppendOutcome.Conflict conflict) {
-        TALLY.count(
+        tally.count(
             conflict.toString().contains(ModelIndexes.SOURCE)
                 ? "conflict with a drop"
                 : "conflict by a field");
@@ -99,9 +117,9 @@ class IndexModelTest {
     }
   }
 
-  private static void checkReads(ModelWorld world, Filter filter) {
+  private void checkReads(ModelWorld world, Filter filter) {
     List<IndexStatus> statuses = world.expected.indexStatuses(true);
-    statuses.forEach(status -> TALLY.count(status.getState().name()));
+    statuses.forEach(status -> tally.count(status.getState().name()));
     LogReader reader = world.reader(world.random.nextBoolean() ? world.calm : world.shaken);
     assertThat(reader.indexStatuses(true)).isEqualTo(statuses);
     long from = world.random.nextLong(1, reader.head() + 2);
@@ -186,24 +204,5 @@ class IndexModelTest {
 
   private static List<StoredEvent> retained(EventCursor cursor) {
     return TestLog.events(cursor).stream().filter(event -> !event.isMissing()).toList();
-  }
-
-  @Provide
-  Arbitrary<Plan> histories() {
-    return Plans.plans(30, List.of(Plans.NO_STEP_LIMIT, 3L, 12L));
-  }
-
-  @AfterContainer
-  static void historiesWereNotDegenerate() {
-    System.out.println("Indexes: " + TALLY);
-    TALLY.assertOnlyShares(
-        List.of(
-            "INDEX_STATE_BUILDING",
-            "INDEX_STATE_READY",
-            "INDEX_STATE_DROPPING",
-            "refused INDEX_NOT_READY",
-            "conflict by a field",
-            "conflict with a drop",
-            "origin runs landed"));
   }
 }

@@ -19,6 +19,7 @@ import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
+import io.varve.testing.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,18 +29,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Each log of a store gets what the model gives a log that is alone. */
 @Tag("integration")
 class ManyLogsTest {
   private static final List<String> NAMES = List.of("default", "a", "a.", "tenant-7");
+  private static final Seeds SEEDS = Seeds.random(50);
+  private static final Generator<List<Plan>> HISTORIES =
+      Plans.plans(15, List.of(Plans.NO_STEP_LIMIT)).list(NAMES.size(), NAMES.size());
 
   /** One log: its history still to come, and what it must hold by now. */
   private static final class Tenant {
@@ -97,9 +96,14 @@ class ManyLogsTest {
     }
   }
 
-  @Property(edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void eachLogGetsWhatItWouldAlone(@ForAll("histories") List<Plan> plans, @ForAll long seed) {
-    Random random = new Random(seed);
+  @Test
+  void eachLogGetsWhatItWouldAlone() {
+    SEEDS.forEach(ManyLogsTest::checkIsolation);
+  }
+
+  private static void checkIsolation(long seed) {
+    Random random = Generator.random(seed);
+    List<Plan> plans = HISTORIES.next(random);
     try (Cluster cluster = new Cluster(random.nextBoolean())) {
       List<Tenant> tenants = found(cluster, plans);
       long clock = Planner.CLOCK_START;
@@ -124,9 +128,14 @@ class ManyLogsTest {
     }
   }
 
-  @Property(edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void goingBackToATimeTakesEveryLogBack(@ForAll("histories") List<Plan> plans, @ForAll long seed) {
-    Random random = new Random(seed);
+  @Test
+  void goingBackToATimeTakesEveryLogBack() {
+    SEEDS.forEach(ManyLogsTest::checkRestore);
+  }
+
+  private static void checkRestore(long seed) {
+    Random random = Generator.random(seed);
+    List<Plan> plans = HISTORIES.next(random);
     try (Cluster cluster = new Cluster(true)) {
       List<Tenant> tenants = found(cluster, plans);
       List<LogModel> then = List.of();
@@ -241,10 +250,5 @@ class ManyLogsTest {
     Map<String, Object> expected = Reads.all(new ModelReader(model));
     expected.put("log identity", reader.logIdentity());
     return Reads.differences(expected, Reads.all(reader));
-  }
-
-  @Provide
-  Arbitrary<List<Plan>> histories() {
-    return Plans.plans(15, List.of(Plans.NO_STEP_LIMIT)).list().ofSize(NAMES.size());
   }
 }

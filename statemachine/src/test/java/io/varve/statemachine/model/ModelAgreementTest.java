@@ -1,53 +1,59 @@
 package io.varve.statemachine.model;
 
 import io.varve.statemachine.StoreOptions;
+import io.varve.testing.seeds.Seeds;
 import java.util.List;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.lifecycle.AfterContainer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The core decides and answers as the model does, whatever the history. */
 class ModelAgreementTest {
 
-  private static final Tally TALLY = new Tally();
-  private static final Tally NARROW_TALLY = new Tally();
+  private static final Seeds SEEDS = Seeds.random(50);
 
-  @Property(edgeCases = EdgeCasesMode.NONE)
-  void coreAndModelAgree(@ForAll("histories") Plan plan) {
-    run(plan, CoreReplica.SMALL, TALLY);
+  @Test
+  void coreAndModelAgree() {
+    checkWithoutStepLimit(SEEDS.quick());
   }
 
-  @Property(edgeCases = EdgeCasesMode.NONE)
-  void coreAndModelAgreeWithinASmallStepLimitAndSmallCaches(@ForAll("narrow") Plan plan) {
-    run(plan, CoreReplica.SMALL.withNameCacheBytes(256), NARROW_TALLY);
+  @Test
+  @Tag("integration")
+  void coreAndModelAgreeOnRemainingSeeds() {
+    checkWithoutStepLimit(SEEDS.remaining());
   }
 
-  private static void run(Plan plan, StoreOptions options, Tally tally) {
-    // Nothing is reopened here, so nothing need be flushed: that is most of a history's time.
-    try (Scratch scratch = new Scratch();
-        CoreReplica core = new CoreReplica(scratch, options.withFlushOnClose(false))) {
-      Comparison.withModel(plan, core, tally);
-    }
+  @Test
+  void coreAndModelAgreeWithinASmallStepLimitAndSmallCaches() {
+    checkWithSmallLimits(SEEDS.quick());
   }
 
-  @Provide
-  Arbitrary<Plan> histories() {
-    return Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
+  @Test
+  @Tag("integration")
+  void coreAndModelAgreeWithinASmallStepLimitAndSmallCachesOnRemainingSeeds() {
+    checkWithSmallLimits(SEEDS.remaining());
   }
 
-  @Provide
-  Arbitrary<Plan> narrow() {
-    return Plans.plans(30, List.of(1L, 3L, 10L, 30L));
+  private static void checkWithoutStepLimit(Seeds seeds) {
+    run(seeds, Plans.plans(40, List.of(Plans.NO_STEP_LIMIT)), CoreReplica.SMALL)
+        .assertShares(seeds, List.of());
   }
 
-  @AfterContainer
-  static void theHistoriesWereNotDegenerate() {
-    System.out.println("Core and model: " + TALLY);
-    System.out.println("Core and model, small step limit: " + NARROW_TALLY);
-    TALLY.assertShares(List.of());
-    NARROW_TALLY.assertShares(List.of("refused SCOPE_TOO_WIDE"));
+  private static void checkWithSmallLimits(Seeds seeds) {
+    Generator<Plan> plans = Plans.plans(30, List.of(1L, 3L, 10L, 30L));
+    run(seeds, plans, CoreReplica.SMALL.withNameCacheBytes(256))
+        .assertShares(seeds, List.of("refused SCOPE_TOO_WIDE"));
+  }
+
+  private static Tally run(Seeds seeds, Generator<Plan> plans, StoreOptions options) {
+    Tally tally = new Tally();
+    seeds.forEach(
+        seed -> {
+          // Nothing is reopened here, so nothing need be flushed: that is most of a history's time.
+          try (Scratch scratch = new Scratch();
+              CoreReplica core = new CoreReplica(scratch, options.withFlushOnClose(false))) {
+            Comparison.withModel(plans.next(Generator.random(seed)), core, tally);
+          }
+        });
+    return tally;
   }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * A history as a property generates it: positions, versions and retries are said relative to the
- * state they will meet, so that the interesting edges are hit often and stay hit while jqwik
- * shrinks. {@link Planner} turns it into commands.
+ * state they will meet, so that the interesting edges are hit often. {@link Planner} turns it into
+ * commands.
  *
  * @param dedupWindow what the log is founded with, 1 to 20
  * @param scopeStepLimit what the log is founded with

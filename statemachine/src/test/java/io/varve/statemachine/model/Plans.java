@@ -1,5 +1,10 @@
 package io.varve.statemachine.model;
 
+import static io.varve.statemachine.model.Generator.between;
+import static io.varve.statemachine.model.Generator.just;
+import static io.varve.statemachine.model.Generator.oneOf;
+import static io.varve.statemachine.model.Generator.weighted;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.Filter;
@@ -23,11 +28,10 @@ import io.varve.statemachine.model.Plan.RaftsOwn;
 import io.varve.statemachine.model.Plan.RunPlan;
 import io.varve.statemachine.model.Plan.ScopePlan;
 import io.varve.statemachine.model.Plan.VersionPlan;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.Tuple;
+import java.util.Random;
 
 /**
  * Generates {@link Plan}s. The alphabets are tiny and the same for every kind of label, so that
@@ -51,195 +55,156 @@ final class Plans {
    * @param maxEntries how many at most
    * @param stepLimits what scope step limits are drawn from
    */
-  static Arbitrary<Plan> plans(int maxEntries, List<Long> stepLimits) {
-    Arbitrary<List<Entry>> tooEarly =
-        Arbitraries.frequencyOf(
-            Tuple.of(3, Arbitraries.just(List.of())),
-            Tuple.of(1, entries().list().ofMinSize(1).ofMaxSize(Math.max(1, maxEntries / 6))));
-    return Combinators.combine(
-            Arbitraries.longs().between(1, 20),
-            Arbitraries.of(stepLimits),
-            tooEarly,
-            entries().list().ofMinSize(maxEntries / 3).ofMaxSize(maxEntries))
-        .as(Plan::new);
+  static Generator<Plan> plans(int maxEntries, List<Long> stepLimits) {
+    Generator<List<Entry>> tooEarly =
+        rarely(entries().list(1, Math.max(1, maxEntries / 6)), List.of());
+    Generator<List<Entry>> entries = entries().list(maxEntries / 3, maxEntries);
+    return random ->
+        new Plan(
+            between(1, 20).next(random),
+            oneOf(stepLimits).next(random),
+            tooEarly.next(random),
+            entries.next(random));
   }
 
-  private static Arbitrary<Entry> entries() {
-    Arbitrary<Integer> clockSteps =
-        Arbitraries.frequencyOf(
-            Tuple.of(4, Arbitraries.integers().between(0, 3)),
-            Tuple.of(1, Arbitraries.integers().between(-5, -1)));
-    Arbitrary<Entry> appends =
-        Combinators.combine(
-                clockSteps,
-                Arbitraries.integers().between(0, 7).map(n -> n == 7),
-                appends().list().ofMinSize(1).ofMaxSize(4))
-            .as(Appends::new);
-    return Arbitraries.frequencyOf(
-        Tuple.of(20, appends),
-        Tuple.of(1, Arbitraries.integers().between(1, 20).map(LateFounding::new)),
-        Tuple.of(2, Arbitraries.create(RaftsOwn::new)));
+  private static Generator<Entry> entries() {
+    Generator<Integer> clockSteps = weighted(4, between(0, 3)).or(1, between(-5, -1));
+    Generator<List<AppendPlan>> batches = appends().list(1, 4);
+    Generator<Entry> appends =
+        random ->
+            new Appends(clockSteps.next(random), random.nextInt(8) == 0, batches.next(random));
+    return weighted(20, appends)
+        .or(1, between(1, 20).map(LateFounding::new))
+        .or(2, just(new RaftsOwn()));
   }
 
-  private static Arbitrary<AppendPlan> appends() {
-    Arbitrary<List<NewEvent>> events =
-        Arbitraries.frequencyOf(
-            Tuple.of(18, events().list().ofMinSize(1).ofMaxSize(3)),
-            Tuple.of(2, events().list().ofMinSize(4).ofMaxSize(7)),
-            Tuple.of(1, Arbitraries.just(List.of())));
-    Arbitrary<List<ConditionPlan>> conditions =
-        Arbitraries.frequencyOf(
-            Tuple.of(2, Arbitraries.just(List.of())),
-            Tuple.of(3, conditions().list().ofSize(1)),
-            Tuple.of(7, conditions().list().ofMinSize(2).ofMaxSize(4)));
-    Arbitrary<Defect> defects =
-        Arbitraries.frequencyOf(
-            Tuple.of(30, Arbitraries.just(Defect.NONE)), Tuple.of(1, Arbitraries.of(Defect.class)));
-    return Combinators.combine(ids(), events, conditions, defects).as(AppendPlan::new);
+  private static Generator<AppendPlan> appends() {
+    Generator<IdPlan> ids = ids();
+    Generator<List<NewEvent>> events =
+        weighted(18, events().list(1, 3)).or(2, events().list(4, 7)).or(1, just(List.of()));
+    Generator<List<ConditionPlan>> conditions =
+        weighted(7, conditions().list(2, 4)).or(3, conditions().list(1, 1)).or(2, just(List.of()));
+    Generator<Defect> defects =
+        weighted(30, just(Defect.NONE)).or(1, oneOf(List.of(Defect.values())));
+    return random ->
+        new AppendPlan(
+            ids.next(random), events.next(random), conditions.next(random), defects.next(random));
   }
 
-  private static Arbitrary<IdPlan> ids() {
-    Arbitrary<Known> known =
-        Arbitraries.frequencyOf(
-            Tuple.of(6, near(KnownBase.HEAD, -8, 0)),
-            Tuple.of(6, near(KnownBase.EDGE, -1, 2)),
-            Tuple.of(2, near(KnownBase.HEAD, 1, 3)),
-            Tuple.of(1, Arbitraries.just(new Known(KnownBase.HUGE, 0))));
-    Arbitrary<IdPlan> named =
-        Combinators.combine(Arbitraries.integers().between(0, Planner.ID_NAMES - 1), known)
-            .as(Named::new);
-    Arbitrary<IdPlan> again =
-        Combinators.combine(
-                Arbitraries.integers().between(0, 9),
-                Arbitraries.integers().between(0, 3).map(n -> n == 3),
-                Arbitraries.integers().between(0, 2).map(n -> n == 2))
-            .as(Again::new);
-    Arbitrary<IdPlan> run =
-        Combinators.combine(
-                Arbitraries.integers().between(0, Planner.BUFFERS - 1),
-                Arbitraries.frequencyOf(
-                    Tuple.of(3, Arbitraries.just(0)),
-                    Tuple.of(8, Arbitraries.integers().between(1, 5)),
-                    Tuple.of(2, Arbitraries.integers().between(-2, -1))),
-                Arbitraries.integers().between(1, 5),
-                Arbitraries.frequencyOf(
-                    Tuple.of(2, Arbitraries.just(0)),
-                    Tuple.of(3, Arbitraries.integers().between(1, 31))),
-                Arbitraries.frequencyOf(
-                    Tuple.of(4, Arbitraries.just(-1)),
-                    Tuple.of(4, Arbitraries.integers().between(0, 2))))
-            .as(RunPlan::new);
-    return Arbitraries.frequencyOf(
-        Tuple.of(5, Arbitraries.create(NoId::new)),
-        Tuple.of(4, named),
-        Tuple.of(6, again),
-        Tuple.of(7, run));
+  private static Generator<IdPlan> ids() {
+    Generator<Known> known =
+        weighted(6, near(KnownBase.HEAD, -8, 0))
+            .or(6, near(KnownBase.EDGE, -1, 2))
+            .or(2, near(KnownBase.HEAD, 1, 3))
+            .or(1, near(KnownBase.HUGE, 0, 0));
+    Generator<IdPlan> named =
+        random -> new Named(random.nextInt(Planner.ID_NAMES), known.next(random));
+    Generator<IdPlan> again =
+        random -> new Again(random.nextInt(10), random.nextInt(4) == 0, random.nextInt(3) == 0);
+    return weighted(4, named).or(5, just(new NoId())).or(6, again).or(7, runs());
   }
 
-  private static Arbitrary<Known> near(KnownBase base, int from, int to) {
-    return Arbitraries.integers().between(from, to).map(offset -> new Known(base, offset));
+  private static Generator<IdPlan> runs() {
+    Generator<Integer> back = weighted(3, just(0)).or(8, between(1, 5)).or(2, between(-2, -1));
+    Generator<Integer> voids = weighted(4, just(0)).or(3, between(1, 10)).or(3, between(11, 31));
+    Generator<Integer> altered = weighted(1, just(-1)).or(1, between(0, 2));
+    return random ->
+        new RunPlan(
+            random.nextInt(Planner.BUFFERS),
+            back.next(random),
+            between(1, 5).next(random),
+            voids.next(random),
+            altered.next(random));
   }
 
-  private static Arbitrary<ConditionPlan> conditions() {
-    Arbitrary<ConditionPlan> exact =
-        Combinators.combine(
-                sources(),
-                Arbitraries.frequencyOf(
-                    Tuple.of(3, Arbitraries.just(0)),
-                    Tuple.of(1, Arbitraries.integers().between(-1, 1))))
-            .as((source, offset) -> new VersionPlan(source, Expected.EXACTLY, offset));
-    Arbitrary<ConditionPlan> existence =
-        Combinators.combine(sources(), Arbitraries.of(Expected.MUST_EXIST, Expected.MUST_NOT_EXIST))
-            .as((source, expected) -> new VersionPlan(source, expected, 0));
-    return Arbitraries.frequencyOf(
-        Tuple.of(6, exact), Tuple.of(2, existence), Tuple.of(10, scopes()));
+  private static Generator<Known> near(KnownBase base, int from, int to) {
+    return between(from, to).map(offset -> new Known(base, offset));
   }
 
-  private static Arbitrary<ConditionPlan> scopes() {
-    Arbitrary<Tuple.Tuple2<AfterBase, Integer>> after =
-        Arbitraries.frequencyOf(
-            Tuple.of(2, Arbitraries.just(Tuple.of(AfterBase.ZERO, 0))),
-            Tuple.of(4, near(AfterBase.NEWEST_MATCH, -1, 1)),
-            Tuple.of(6, near(AfterBase.HEAD, -5, 0)),
-            Tuple.of(2, near(AfterBase.MIDDLE, -2, 2)),
-            Tuple.of(1, near(AfterBase.HEAD, 1, 2)),
-            Tuple.of(1, Arbitraries.just(Tuple.of(AfterBase.HUGE, 0))));
-    return Combinators.combine(filters(), after)
-        .as((filter, base) -> new ScopePlan(filter, base.get1(), base.get2()));
+  private static Generator<ConditionPlan> conditions() {
+    Generator<Integer> offsets = rarely(between(-1, 1), 0);
+    Generator<Expected> existences = oneOf(List.of(Expected.MUST_EXIST, Expected.MUST_NOT_EXIST));
+    Generator<ConditionPlan> exact =
+        random -> new VersionPlan(sources().next(random), Expected.EXACTLY, offsets.next(random));
+    Generator<ConditionPlan> existence =
+        random -> new VersionPlan(sources().next(random), existences.next(random), 0);
+    return weighted(6, exact).or(2, existence).or(10, scopes());
   }
 
-  private static Arbitrary<Tuple.Tuple2<AfterBase, Integer>> near(
-      AfterBase base, int from, int to) {
-    return Arbitraries.integers().between(from, to).map(offset -> Tuple.of(base, offset));
+  private static Generator<ConditionPlan> scopes() {
+    return weighted(2, scopesNear(AfterBase.ZERO, 0, 0))
+        .or(4, scopesNear(AfterBase.NEWEST_MATCH, -1, 1))
+        .or(6, scopesNear(AfterBase.HEAD, -5, 0))
+        .or(2, scopesNear(AfterBase.MIDDLE, -2, 2))
+        .or(1, scopesNear(AfterBase.HEAD, 1, 2))
+        .or(1, scopesNear(AfterBase.HUGE, 0, 0));
+  }
+
+  private static Generator<ConditionPlan> scopesNear(AfterBase base, int from, int to) {
+    Generator<Filter> filters = filters();
+    return random -> new ScopePlan(filters.next(random), base, between(from, to).next(random));
   }
 
   /** Filters of one to three items that each name at least one label. */
-  static Arbitrary<Filter> filters() {
-    Arbitrary<FilterItem> item =
-        Combinators.combine(
-                rarely(sources(), ""),
-                rarely(labels(), ""),
-                rarely(labels(), ""),
-                rarely(labels(), ""),
-                rarely(labels().list().ofMinSize(1).ofMaxSize(3), List.of()),
-                rarely(labels().list().ofMinSize(1).ofMaxSize(3), List.of()))
-            .as(
-                (source, sourceType, streamType, streamId, types, tags) ->
-                    FilterItem.newBuilder()
-                        .setSource(source)
-                        .setSourceType(sourceType)
-                        .setStreamType(streamType)
-                        .setStreamId(streamId)
-                        .addAllTypes(types)
-                        .addAllTags(tags)
-                        .build())
-            .map(
-                any ->
-                    any.equals(FilterItem.getDefaultInstance())
-                        ? any.toBuilder().addTags("a").build()
-                        : any);
-    return Arbitraries.frequencyOf(
-            Tuple.of(3, item.list().ofSize(1)), Tuple.of(2, item.list().ofMinSize(2).ofMaxSize(3)))
+  private static Generator<Filter> filters() {
+    Generator<String> source = rarely(sources(), "");
+    Generator<String> label = rarely(labels(), "");
+    Generator<List<String>> labels = rarely(labels().list(1, 3), List.of());
+    Generator<FilterItem> item =
+        random -> {
+          FilterItem any =
+              FilterItem.newBuilder()
+                  .setSource(source.next(random))
+                  .setSourceType(label.next(random))
+                  .setStreamType(label.next(random))
+                  .setStreamId(label.next(random))
+                  .addAllTypes(labels.next(random))
+                  .addAllTags(labels.next(random))
+                  .build();
+          return any.equals(FilterItem.getDefaultInstance())
+              ? any.toBuilder().addTags("a").build()
+              : any;
+        };
+    return weighted(3, item.list(1, 1))
+        .or(2, item.list(2, 3))
         .map(items -> Filter.newBuilder().addAllAnyOf(items).build());
   }
 
-  private static <T> Arbitrary<T> rarely(Arbitrary<T> set, T unset) {
-    return Arbitraries.frequencyOf(Tuple.of(3, Arbitraries.just(unset)), Tuple.of(1, set));
+  private static <T> Generator<T> rarely(Generator<T> set, T unset) {
+    return weighted(3, just(unset)).or(1, set);
   }
 
-  private static <T> Arbitrary<T> often(Arbitrary<T> set, T unset) {
-    return Arbitraries.frequencyOf(Tuple.of(1, Arbitraries.just(unset)), Tuple.of(2, set));
+  private static Generator<String> sources() {
+    return oneOf(SOURCES);
   }
 
-  private static Arbitrary<String> sources() {
-    return Arbitraries.of(SOURCES);
+  private static Generator<String> labels() {
+    return oneOf(LABELS);
   }
 
-  private static Arbitrary<String> labels() {
-    return Arbitraries.of(LABELS);
+  private static List<String> distinctTags(Random random) {
+    List<String> tags = new ArrayList<>(LABELS);
+    Collections.shuffle(tags, random);
+    return tags.subList(0, random.nextInt(tags.size() + 1));
   }
 
-  private static Arbitrary<NewEvent> events() {
-    Arbitrary<NewEvent> labelled =
-        Combinators.combine(
-                sources(),
-                labels(),
-                often(labels(), ""),
-                often(labels(), ""),
-                often(labels(), ""),
-                labels().set().ofMaxSize(3))
-            .as(
-                (source, type, sourceType, streamType, streamId, tags) ->
-                    NewEvent.newBuilder()
-                        .setSource(source)
-                        .setType(type)
-                        .setSourceType(sourceType)
-                        .setStreamType(streamType)
-                        .setStreamId(streamId)
-                        .addAllTags(tags)
-                        .build());
-    Arbitrary<Integer> content = Arbitraries.integers().between(0, 63);
-    return Combinators.combine(labelled, rarely(labels(), ""), content).as(Plans::withContent);
+  private static Generator<NewEvent> events() {
+    Generator<String> label = weighted(1, just("")).or(2, labels());
+    Generator<NewEvent> labelled =
+        random ->
+            NewEvent.newBuilder()
+                .setSource(sources().next(random))
+                .setType(labels().next(random))
+                .setSourceType(label.next(random))
+                .setStreamType(label.next(random))
+                .setStreamId(label.next(random))
+                .addAllTags(distinctTags(random))
+                .build();
+    Generator<String> key = rarely(labels(), "");
+    // Favours small values, so that most events have data and few optional fields.
+    Generator<Integer> content =
+        weighted(1, between(0, 6)).or(1, between(7, 20)).or(1, between(21, 63));
+    return random -> withContent(labelled.next(random), key.next(random), content.next(random));
   }
 
   /** What no condition looks at, yet every read must return and every digest must cover. */

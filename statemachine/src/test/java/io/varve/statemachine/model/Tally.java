@@ -11,6 +11,7 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.AppendOutcome.Conflict;
 import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.testing.seeds.Seeds;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,9 @@ final class Tally {
   private static final double MIN_PERCENT_OF_A_SHORT_RUN = 0.4;
 
   private static final int SHORT_RUN = 1_000;
-  private static final int FEWEST_TRIES = 50;
+
+  /** Low enough for a property that leaves a few of its 50 seeds to the quick tier. */
+  private static final int MIN_TRIES = 45;
 
   private static final List<String> KINDS =
       List.of(
@@ -145,20 +148,23 @@ final class Tally {
    * hundred, {@value #MIN_PERCENT_OF_A_SHORT_RUN} in a run of fewer than {@value #SHORT_RUN}
    * histories. Says nothing of runs too short to tell, as when one history is tried again.
    *
+   * @param seeds the seeds that were counted
    * @param more what else must have been
    */
-  void assertShares(List<String> more) {
-    assertOnlyShares(Stream.concat(KINDS.stream(), more.stream()).toList());
+  void assertShares(Seeds seeds, List<String> more) {
+    assertOnlyShares(seeds, Stream.concat(KINDS.stream(), more.stream()).toList());
   }
 
   /** Like {@link #assertShares}, for these kinds alone. */
-  void assertOnlyShares(List<String> kinds) {
-    if (tries < FEWEST_TRIES) {
+  void assertOnlyShares(Seeds seeds, List<String> kinds) {
+    if (tries < MIN_TRIES) {
       return;
     }
     double least = tries < SHORT_RUN ? MIN_PERCENT_OF_A_SHORT_RUN : MIN_PERCENT;
     for (String what : kinds) {
-      assertThat(percent(what)).as("share of " + what).isGreaterThanOrEqualTo(least);
+      assertThat(percent(what))
+          .as("%s: share of %s in %s", seeds, what, this)
+          .isGreaterThanOrEqualTo(least);
     }
   }
 
