@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The generated parser and the checks of a parsed append are the measure. */
@@ -114,6 +115,7 @@ class PlainAppendTest {
   }
 
   @Test
+  @Tag("integration")
   void takesOfChangedOrCutBytesOnlyWhatTheParserReadsAlike() {
     int taken = 0;
     for (int i = 0; i < 30_000; i++) {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class CursorsTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("integration")
   void visitWhatLookingAtEveryEventFinds() {
     RandomCommands random = new RandomCommands(3);
     try (TestLog log = TestLog.founded(directory)) {

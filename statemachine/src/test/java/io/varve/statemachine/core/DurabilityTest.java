@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ class DurabilityTest {
   }
 
   @Test
+  @Tag("integration")
   void cachesAndRestartsNeverChangeAnOutcome() {
     List<ByteString> entries = entries(60);
     StoreOptions hardlyAnyCache = StoreOptions.defaults().withNameCacheBytes(1);
@@ -193,6 +195,7 @@ class DurabilityTest {
   }
 
   @Test
+  @Tag("integration")
   void rowsOfForgottenAppendsAreTrimmedInStretches() {
     int trimmed = 65_536;
     Append filler =

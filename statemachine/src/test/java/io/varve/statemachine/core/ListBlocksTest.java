@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class ListBlocksTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  @Tag("integration")
   void aLogThatActivatesThemDecidesAsOneThatDoesNot(int level) {
     Command activation =
         Command.newBuilder()

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +48,7 @@ class MoveLogTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @ValueSource(ints = 1)
   void imageContinuesOnANodeThatCutsItsListsDifferently(int seed) {
     Random random = new Random(seed);
     List<Command.Builder> appends = Stream.generate(() -> append(random)).limit(200).toList();
@@ -84,6 +85,13 @@ class MoveLogTest {
     StoreAudit.run(
         directory.resolve("target"), "", 0, (done, total) -> remaining.add(total - done));
     assertThat(remaining).as("progress covers all logs").contains(audit.head() - 1).endsWith(0L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  @Tag("integration")
+  void imageContinuesOnANodeThatCutsItsListsDifferentlyOnRemainingSeeds(int seed) {
+    imageContinuesOnANodeThatCutsItsListsDifferently(seed);
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -245,6 +246,7 @@ class OriginsTest {
 
   /** Many buffers replayed in overlapping, cut and repeated runs, over restarts. */
   @Test
+  @Tag("integration")
   void anyReplaySplitAnyWayLandsEachNumberOnceAndInOrder() {
     Random random = new Random(20261122);
     int buffers = 12;

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +43,7 @@ class RestoredStoreTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = 1)
   void holdsWhatALogThatStoppedThereHolds(long seed) {
     Path whole = directory.resolve("whole");
     Path stopped = directory.resolve("stopped");
@@ -67,6 +68,13 @@ class RestoredStoreTest {
           .isEqualTo(position + 1);
     }
     assertThat(StoreAudit.run(whole).problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3})
+  @Tag("integration")
+  void holdsWhatALogThatStoppedThereHoldsOnRemainingSeeds(long seed) {
+    holdsWhatALogThatStoppedThereHolds(seed);
   }
 
   /** Random appends of services, and runs of some devices with voids among them. */

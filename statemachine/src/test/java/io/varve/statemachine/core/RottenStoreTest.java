@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,7 @@ class RottenStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void noAnswerIsEverWrong() throws IOException {
     SplittableRandom random = new SplittableRandom(11);
     List<String> tables = files(".*\\.sst");
@@ -237,6 +239,7 @@ class RottenStoreTest {
   /** Appends without a condition never read the lists of labels; merging those lists does. */
   @Test
   @Timeout(60)
+  @Tag("integration")
   void aCompactionThatMeetsDamageStopsTheWriter() throws Exception {
     String labels = table("labels");
     Path copy = copy(labels);

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +26,7 @@ class ExpiryPassTest {
   private static final int SOURCES = 1_500;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 100})
+  @ValueSource(ints = 2)
   void returnsAllDuePositionsInLogOrderWhateverTheBitmapHolds(int pages, @TempDir Path directory) {
     try (StoreCore core =
         StoreCore.open(directory, StoreOptions.defaults().withFlushOnClose(false))) {
@@ -64,5 +65,12 @@ class ExpiryPassTest {
       assertThat(pass.count("")).isEqualTo(due.size());
       assertThat(pass.count("s1499")).isEqualTo(12);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  @Tag("integration")
+  void returnsAllDuePositionsWithMinimalAndAmpleBitmaps(int pages, @TempDir Path directory) {
+    returnsAllDuePositionsInLogOrderWhateverTheBitmapHolds(pages, directory);
   }
 }

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FieldExtractorTest {
@@ -53,6 +54,7 @@ class FieldExtractorTest {
   private final Random random = new Random(73);
 
   @Test
+  @Tag("integration")
   void agreesWithJacksonOnGeneratedAndDamagedJson() {
     int withValues = 0;
     for (int i = 0; i < 40_000; i++) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +45,7 @@ class PrefixReadsTest {
   private Random random;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = 1)
   void pagesEqualTheFilteredLog(long seed) {
     random = new Random(seed);
     try (TestLog log = TestLog.foundedAt(directory, 4)) {
@@ -62,6 +63,13 @@ class PrefixReadsTest {
       assertThat(log.reader().gone().expired()).isPositive();
       assertThat(log.reader().gone().erased()).isPositive();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3})
+  @Tag("integration")
+  void pagesEqualTheFilteredLogOnRemainingSeeds(long seed) {
+    pagesEqualTheFilteredLog(seed);
   }
 
   private void readInPages(TestLog log, List<String> prefixes, Filter filter, Direction direction) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class ProofAfterRemovalTest {
   }
 
   @Test
+  @Tag("integration")
   void aHashThatWasNotedBeforeHoldsAfterwards() {
     String noted;
     try (TestLog log = filled()) {
@@ -116,6 +118,7 @@ class ProofAfterRemovalTest {
   }
 
   @Test
+  @Tag("integration")
   void rowsMergeSoThatTheStoreGrowsWithWhatIsKept() {
     try (TestLog log = filled()) {
       AppendOutcome.Appended original = log.reader().append(new UUID(1, 2_500)).orElseThrow();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,6 +38,7 @@ class WideScopeTest {
   private static final Condition DEAR = scope("after=0 tag=left tag=right");
 
   @Test
+  @Tag("integration")
   void theCountIsTheSameWhereverTheEventsStand() {
     long steps = stepsOf(OPTIONS, (log, probe) -> log.enter(alternations(0, STRETCH), probe));
 
@@ -161,6 +163,7 @@ class WideScopeTest {
   /** Unbounded, these decisions would take a hundred times as long: 2 × 10^8 steps. */
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
+  @Tag("integration")
   void manyWideScopesTakeBoundedTime() {
     try (Log log = new Log(OPTIONS, 1_000)) {
       for (int from = 0; from < 100_000; from += 4_000) {

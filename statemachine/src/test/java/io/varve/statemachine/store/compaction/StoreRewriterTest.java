@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -105,6 +106,7 @@ class StoreRewriterTest {
   }
 
   @Test
+  @Tag("integration")
   void tablesThatALookupReleasedLastAreDeleted() {
     Family events = store.families().get(EventsColumn.NAME);
     List<byte[]> keys = LongStream.rangeClosed(1, EVENTS).mapToObj(EventsColumn::key).toList();
@@ -125,6 +127,7 @@ class StoreRewriterTest {
   }
 
   @Test
+  @Tag("integration")
   void obsoleteTablesRemainUntilTheirIteratorCloses() {
     Family events = store.families().get(EventsColumn.NAME);
     RocksIterator reader = events.db().newIterator(events.handle());
@@ -157,11 +160,13 @@ class StoreRewriterTest {
   }
 
   @Test
+  @Tag("integration")
   void cheapestSliceIsPlannedIfNoneFits() {
     assertThat(rewriting.plan(ALL_EVENTS, 1).bytes()).isBetween(TABLE_BYTES, 2 * TABLE_BYTES);
   }
 
   @Test
+  @Tag("integration")
   void tablesWithoutLiveRowsNeedNoSpace() {
     Batch batch = new Batch();
     store
@@ -177,6 +182,7 @@ class StoreRewriterTest {
   }
 
   @Test
+  @Tag("integration")
   void newManifestOmitsTheKeysOfDeletedTables() throws IOException {
     Label label = new Label(LabelKind.TAG, MARKER);
     Batch batch = new Batch();
@@ -200,6 +206,7 @@ class StoreRewriterTest {
   }
 
   @Test
+  @Tag("integration")
   void onlyOlderSnapshotsHoldBackARewrite() {
     StoreView older = new StoreView(store);
     put(1, new byte[1]);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
@@ -34,6 +35,7 @@ class NativeLibraryTest {
   }
 
   @Test
+  @Tag("integration")
   void nothingStaysBehindWhenTheProcessIsKilled() throws Exception {
     assertThat(openAndDie("-Djava.io.tmpdir=" + temporary)).endsWith("open\n");
 
@@ -42,6 +44,7 @@ class NativeLibraryTest {
   }
 
   @Test
+  @Tag("integration")
   void whatAKillLeftWhileItWasLoadedIsReplaced() throws Exception {
     Files.createDirectory(store);
     Files.writeString(

@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NameCacheTest {
   @ParameterizedTest
-  @ValueSource(longs = {1, 2_000, 1 << 20, 16 << 20})
+  @ValueSource(longs = 2_000)
   void returnsTheLastValueOrUnknownAndLosesNothingBeforeATrim(long bytes) {
     NameCache cache = new NameCache(bytes);
     SplittableRandom random = new SplittableRandom(bytes);
@@ -40,6 +41,13 @@ class NameCacheTest {
         staged.clear();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 1 << 20, 16 << 20})
+  @Tag("integration")
+  void returnsTheLastValueOrUnknownAtOtherCapacities(long bytes) {
+    returnsTheLastValueOrUnknownAndLosesNothingBeforeATrim(bytes);
   }
 
   @Test
