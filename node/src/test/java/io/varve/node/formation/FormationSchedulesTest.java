@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.varve.testing.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,19 +19,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Clusters are founded, changed and repaired by the real formation, over models of disks, Raft and
- * the network, in virtual time. {@code -Dvarve.simulation.seed=N} repeats one run; {@code
- * -Dvarve.simulation.runs=N} plays more.
+ * the network, in virtual time.
  */
 @Isolated("switches logging off")
 class FormationSchedulesTest {
 
-  private static final int RUNS = Integer.getInteger("varve.simulation.runs", 100);
+  private static final Seeds SEEDS = Seeds.random(100);
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.varve");
   private static final Level LEVEL = LOG.getLevel();
 
   @BeforeAll
   static void beQuiet() {
-    if (Long.getLong("varve.simulation.seed") == null) {
+    if (!SEEDS.isReplay()) {
       LOG.setLevel(Level.OFF);
     }
   }
@@ -41,20 +42,29 @@ class FormationSchedulesTest {
 
   @Test
   void oneClusterComesOutWholeWhateverBreaks() {
-    Long given = Long.getLong("varve.simulation.seed");
-    long first = given == null ? new Random().nextInt(1 << 30) : given;
-    int runs = given == null ? RUNS : 1;
-    int standingStill = 0;
-    for (long seed = first; seed < first + runs; seed++) {
-      FormationSchedule schedule = new FormationSchedule(seed, FormationBug.NONE);
-      assertThat(schedule.play())
-          .as("-Dvarve.simulation.seed=%d%n%s", seed, given == null ? "" : schedule.trace())
-          .isEmpty();
-      standingStill += schedule.standsStill() ? 1 : 0;
+    check(SEEDS.quick());
+  }
+
+  @Test
+  @Tag("integration")
+  void oneCompleteClusterFormsOnRemainingSeeds() {
+    check(SEEDS.remaining());
+  }
+
+  private static void check(Seeds seeds) {
+    AtomicLong standingStill = new AtomicLong();
+    seeds.forEach(
+        seed -> {
+          FormationSchedule schedule = new FormationSchedule(seed, FormationBug.NONE);
+          assertThat(schedule.play()).as("%s", seeds.isReplay() ? schedule.trace() : "").isEmpty();
+          standingStill.addAndGet(schedule.standsStill() ? 1 : 0);
+        });
+    // Among a few seeds, one such run would exceed 5 % by chance.
+    if (seeds.isReplay() || seeds.count() >= 50) {
+      assertThat(standingStill.get())
+          .as("%s: runs that Ratis leaves without a leader", seeds)
+          .isLessThanOrEqualTo(Math.round(seeds.count() * 0.05));
     }
-    assertThat(standingStill)
-        .as("runs that Ratis leaves without a leader")
-        .isLessThan(1 + runs / 20);
   }
 
   @Test
@@ -67,12 +77,21 @@ class FormationSchedulesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"NONE", "A_STOPPED_SENDER_STAYS_STOPPED"})
   void aSeededBugIsConvicted(FormationBug bug) {
     List<String> findings = new ArrayList<>();
     for (int seed = 1; findings.isEmpty() && seed <= 200; seed++) {
       findings.addAll(new FormationSchedule(seed, bug).play());
     }
     assertThat(findings).isNotEmpty();
+  }
+
+  /** This bug takes the most seeds to show. */
+  @Test
+  @Tag("integration")
+  void senderThatStaysStoppedIsDetected() {
+    aSeededBugIsConvicted(FormationBug.A_STOPPED_SENDER_STAYS_STOPPED);
   }
 }

@@ -2,8 +2,11 @@ package io.varve.node.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.seeds.Seeds;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,24 +16,36 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Groups keep their promises under any order of failures, and the checker notices if they do not.
  */
 class GroupSchedulesTest {
-  private static final int RUNS = Integer.getInteger("varve.simulation.runs", 100);
+  private static final Seeds SEEDS = Seeds.fixed(0, 100);
 
   @TempDir Path directory;
 
   @Test
   void nothingIsSkippedOvertakenRepeatedOrReactedToTwice() {
-    Long only = Long.getLong("varve.simulation.seed");
-    long redeliveries = 0;
+    check(SEEDS.quick());
+  }
+
+  @Test
+  @Tag("integration")
+  void nothingIsSkippedOvertakenRepeatedOrReactedToTwiceOnRemainingSeeds() {
+    check(SEEDS.remaining());
+  }
+
+  private void check(Seeds seeds) {
+    AtomicLong redeliveries = new AtomicLong();
     try (SimulatedLeader.World world = new SimulatedLeader.World(directory)) {
-      for (long seed : only == null ? LongStream.range(0, RUNS).toArray() : new long[] {only}) {
-        GroupSchedule schedule = new GroupSchedule(world, seed, GroupSchedule.Bug.NONE);
-        assertThat(schedule.run()).as("-Dvarve.simulation.seed=%d", seed).isEmpty();
-        redeliveries += schedule.checker.redeliveries();
-      }
+      seeds.forEach(
+          seed -> {
+            GroupSchedule schedule = new GroupSchedule(world, seed, GroupSchedule.Bug.NONE);
+            assertThat(schedule.run()).isEmpty();
+            redeliveries.addAndGet(schedule.checker.redeliveries());
+          });
     }
-    assertThat(redeliveries)
-        .as("the failures have mattered")
-        .isGreaterThan(only == null ? RUNS * 5L : -1);
+    if (seeds.count() > 1) {
+      assertThat(redeliveries.get())
+          .as("%s: the failures have mattered", seeds)
+          .isGreaterThan(seeds.count() * 5L);
+    }
   }
 
   @ParameterizedTest

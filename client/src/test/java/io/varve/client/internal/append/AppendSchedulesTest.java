@@ -7,34 +7,38 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.seeds.Seeds;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Appends through real clients, nodes' sessions, forwarding and pipelines, over a model of the
- * network and of Raft, in virtual time. {@code -Dvarve.simulation.seed=N} repeats one run; {@code
- * -Dvarve.simulation.runs=N} plays more.
+ * network and of Raft, in virtual time.
  */
 @StartsFirst
 class AppendSchedulesTest {
 
-  private static final int RUNS = Integer.getInteger("varve.simulation.runs", 150);
+  private static final Seeds SEEDS = Seeds.random(150);
 
   @Test
   void everyAppendIsAnsweredTrulyWhateverBreaks() {
-    Long given = Long.getLong("varve.simulation.seed");
-    long first = given == null ? new Random().nextInt(1 << 30) : given;
-    for (long seed = first; seed < first + (given == null ? RUNS : 1); seed++) {
-      assertThat(new AppendSchedule(seed, raft -> raft).play())
-          .as("-Dvarve.simulation.seed=%d", seed)
-          .isEmpty();
-    }
+    check(SEEDS.quick());
+  }
+
+  @Test
+  @Tag("integration")
+  void everyAppendIsAnsweredCorrectlyOnRemainingSeeds() {
+    check(SEEDS.remaining());
+  }
+
+  private static void check(Seeds seeds) {
+    seeds.forEach(seed -> assertThat(new AppendSchedule(seed, raft -> raft).play()).isEmpty());
   }
 
   @Test
