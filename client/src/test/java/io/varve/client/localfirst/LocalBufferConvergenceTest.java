@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,7 @@ class LocalBufferConvergenceTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = 1)
   void allConverge(long seed) {
     Random random = new Random(seed);
     FakeLog log = new FakeLog();
@@ -110,6 +111,13 @@ class LocalBufferConvergenceTest {
       assertThat(device.count.state()).as(device.name).isEqualTo(counted);
       assertThat(device.moves).isZero();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3})
+  @Tag("integration")
+  void allConvergeOnRemainingSeeds(long seed) {
+    allConverge(seed);
   }
 
   private static boolean everyFaultHappened(FakeGateway one, FakeGateway two) {

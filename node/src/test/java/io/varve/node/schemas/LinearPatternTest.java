@@ -7,10 +7,12 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.varve.testing.seeds.Seeds;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What patterns mean in each dialect. {@link AjvAgreementTest} compares them with JavaScript's. */
 class LinearPatternTest {
 
+  private static final Seeds SEEDS = Seeds.fixed(1, 10);
   private static final List<String> TOKENS =
       Splitter.on(CharMatcher.whitespace())
           .omitEmptyStrings()
@@ -48,8 +51,18 @@ class LinearPatternTest {
 
   @Test
   void re2PatternsKeepTheirMeaningAndStayAccepted() {
-    Random random = new Random(1);
-    for (int compared = 0; compared < 5_000; ) {
+    SEEDS.quick().forEach(LinearPatternTest::compareWithRe2);
+  }
+
+  @Test
+  @Tag("integration")
+  void re2PatternsKeepTheirMeaningAndStayAcceptedOnRemainingSeeds() {
+    SEEDS.remaining().forEach(LinearPatternTest::compareWithRe2);
+  }
+
+  private static void compareWithRe2(long seed) {
+    Random random = new Random(seed);
+    for (int compared = 0; compared < 500; ) {
       String source = pick(random, TOKENS, 7);
       Pattern expected;
       try {

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,7 +67,7 @@ class RoundTripTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = 1)
   void randomEventsComeBack(long seed) throws IOException {
     Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
     Random random = new Random(seed);
@@ -110,6 +111,13 @@ class RoundTripTest {
       assertThat(cli.run("export", file.toString(), "--append", "--source", "other").err())
           .contains("these flags do not select it");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3})
+  @Tag("integration")
+  void randomEventsComeBackOnRemainingSeeds(long seed) throws IOException {
+    randomEventsComeBack(seed);
   }
 
   private static NewEvent event(Random random, String prefix) {

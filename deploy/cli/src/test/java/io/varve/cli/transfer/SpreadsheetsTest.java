@@ -3,11 +3,13 @@ package io.varve.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
+import io.varve.testing.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SpreadsheetsTest {
+  private static final Seeds SEEDS = Seeds.fixed(1, 10);
+
   private static final String FLAGS = "--source o/{id} --type T --numbers amount ";
 
   @TempDir Path directory;
@@ -113,11 +117,21 @@ class SpreadsheetsTest {
   }
 
   @Test
-  void headerThatNamesEveryColumnIsNeverSkipped() throws IOException {
+  void headerThatNamesEveryColumnIsNeverSkipped() {
+    SEEDS.quick().forEach(this::checkRandomHeaders);
+  }
+
+  @Test
+  @Tag("integration")
+  void headerThatNamesEveryColumnIsNeverSkippedOnRemainingSeeds() {
+    SEEDS.remaining().forEach(this::checkRandomHeaders);
+  }
+
+  private void checkRandomHeaders(long seed) throws IOException {
     List<String> values =
         List.of("", "x", "7", "2026", "id", "orders", "x|orders|y|z|id", "\"x\ny\"");
-    Random random = new Random(1);
-    for (int table = 0; table < 100; table++) {
+    Random random = new Random(seed);
+    for (int table = 0; table < 10; table++) {
       String separator = random.nextBoolean() ? "," : ";";
       List<String> names =
           List.of("id", random.nextBoolean() ? "a" : "\"a\nb\"", "2026", "c")
