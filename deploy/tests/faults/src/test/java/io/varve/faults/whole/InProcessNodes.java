@@ -13,6 +13,7 @@ import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Rule;
 import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.testing.nodes.IndexJobClock;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,14 +1,13 @@
-package io.varve.faults.whole;
+package io.varve.testing.nodes;
 
 import io.varve.node.scheduling.Scheduler;
-import io.varve.testing.nodes.FastClock;
 
-/** A fast clock that holds up the index job, which would finish any build here in one step. */
-final class IndexJobClock implements Scheduler.Clock {
+/** A fast clock that holds up the index job, which would finish a small build at once. */
+public final class IndexJobClock implements Scheduler.Clock {
   private final FastClock clock = new FastClock();
   private boolean held = true;
 
-  synchronized void hold(boolean hold) {
+  public synchronized void hold(boolean hold) {
     held = hold;
     notifyAll();
   }
