@@ -7,9 +7,12 @@ import com.google.protobuf.Timestamp;
 import io.varve.client.AppendRequest;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ConcurrencyScope;
+import io.varve.client.Event;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.Index;
+import io.varve.client.ListSharesOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
@@ -37,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -64,13 +68,17 @@ class RollingUpgradeTest {
 
   /** The format level at which each release founds a cluster. */
   private static final Map<String, Integer> LEVELS =
-      Map.of("", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5, "836df55", 6);
+      Map.of(
+          "", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5, "836df55", 6, "38875f8",
+          7);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final History history = new History();
   private final SplittableRandom random = new SplittableRandom(Effort.seed("rolling upgrade"));
   private int timersSet;
+  private int sharesGiven;
+  private int indexesBuilt;
 
   /** The commits of the releases to begin with; empty = this version acts as the first one. */
   static List<String> released() throws IOException {
@@ -137,6 +145,9 @@ class RollingUpgradeTest {
       cluster.awaitReady();
       offerTimes(cluster);
       offerFields(cluster);
+      if (Capability.INDEXES.isIn(level)) {
+        throughEachNode(cluster, this::buildAndDropIndex);
+      }
       if (Capability.TIMERS.isIn(level)) {
         fireTimers(cluster);
       } else {
@@ -145,7 +156,11 @@ class RollingUpgradeTest {
             AppendRequest.builder()
                 .timer(Timer.after(Duration.ZERO, "t", NewEvent.builder("timed", "T").build())));
       }
-      offer(cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
+      if (Capability.SHARES.isIn(level)) {
+        throughEachNode(cluster, this::replaceShare);
+      } else {
+        offer(cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
+      }
       workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
     }
@@ -177,15 +192,14 @@ class RollingUpgradeTest {
   /** Old or new, leading or forwarding: no node may append an event without its timer or share. */
   private static void offer(ProcessCluster cluster, AppendRequest.Builder inactive) {
     AppendRequest request = inactive.event(NewEvent.builder("timed", "T").build()).build();
-    for (String address : cluster.target().split(",", -1)) {
-      try (VarveClient client =
-          VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {
-        assertThatThrownBy(() -> client.append(request))
-            .isInstanceOf(FailedPreconditionException.class)
-            .hasMessageContaining("varve cluster activate");
-        assertThat(client.version("timed")).isZero();
-      }
-    }
+    throughEachNode(
+        cluster,
+        client -> {
+          assertThatThrownBy(() -> client.append(request))
+              .isInstanceOf(FailedPreconditionException.class)
+              .hasMessageContaining("varve cluster activate");
+          assertThat(client.version("timed")).isZero();
+        });
   }
 
   /** Old or new: no node may ignore a filter's field, and so select too much. */
@@ -195,17 +209,16 @@ class RollingUpgradeTest {
         AppendRequest.of(
             List.of(NewEvent.builder("fields", "T").build()),
             List.of(new ConcurrencyScope(filter, 0)));
-    for (String address : cluster.target().split(",", -1)) {
-      try (VarveClient client =
-          VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {
-        assertThatThrownBy(() -> client.read(ReadOptions.matching(filter)).forEach(event -> {}))
-            .isInstanceOf(VarveException.class)
-            .hasMessageContaining("index");
-        assertThatThrownBy(() -> client.append(request))
-            .isInstanceOf(VarveException.class)
-            .hasMessageContaining("index");
-      }
-    }
+    throughEachNode(
+        cluster,
+        client -> {
+          assertThatThrownBy(() -> client.read(ReadOptions.matching(filter)).forEach(event -> {}))
+              .isInstanceOf(VarveException.class)
+              .hasMessageContaining("index");
+          assertThatThrownBy(() -> client.append(request))
+              .isInstanceOf(VarveException.class)
+              .hasMessageContaining("index");
+        });
   }
 
   /** Old or new, leading or forwarding: each node accepts a timer, which fires once. */
@@ -213,17 +226,56 @@ class RollingUpgradeTest {
     NewEvent event = NewEvent.builder("timed", "T").build();
     AppendRequest request =
         AppendRequest.builder().timer(Timer.after(Duration.ZERO, "t", event)).build();
+    throughEachNode(
+        cluster,
+        client -> {
+          if (timersSet == 0) {
+            client.logs().create("timers");
+          }
+          VarveClient log = client.log("timers");
+          log.append(request).orThrow();
+          timersSet++;
+          Eventually.holds(
+              "the timer to fire", LIMIT, () -> log.listTimers().stream().count() == 0);
+          assertThat(log.version("timed")).isEqualTo(timersSet);
+        });
+  }
+
+  /** Gives a share, and withdraws the previous one, which another node has accepted. */
+  private void replaceShare(VarveClient client) {
+    if (sharesGiven == 0) {
+      client.logs().create("shares");
+    }
+    VarveClient log = client.log("shares");
+    Share previous = Share.with("alice").withdraw("p/" + sharesGiven + "/");
+    sharesGiven++;
+    Share next = Share.with("alice").read("p/" + sharesGiven + "/");
+    log.append(AppendRequest.builder().share(previous).share(next).build()).orThrow();
+    assertThat(log.listShares(ListSharesOptions.all()).stream()).containsExactly(next);
+  }
+
+  private void buildAndDropIndex(VarveClient client) {
+    if (indexesBuilt == 0) {
+      client.logs().create("indexes");
+    }
+    VarveClient log = client.log("indexes");
+    for (String id : List.of("wanted", "other")) {
+      log.append(NewEvent.builder(id, "T").id(id).build()).orThrow();
+    }
+    log.indexes().ensure(LIMIT, Index.eventId("id"));
+    indexesBuilt++;
+    assertThat(log.read(ReadOptions.matching(Filter.field("id", "wanted"))).stream())
+        .map(Event::source)
+        .hasSize(indexesBuilt)
+        .containsOnly("wanted");
+    assertThat(log.indexes().drop("id")).isTrue();
+  }
+
+  private static void throughEachNode(ProcessCluster cluster, Consumer<VarveClient> calls) {
     for (String address : cluster.target().split(",", -1)) {
       try (VarveClient client =
           VarveClient.builder().target(address).learnAddresses(false).deadline(LIMIT).build()) {
-        if (timersSet == 0) {
-          client.logs().create("timers");
-        }
-        VarveClient log = client.log("timers");
-        log.append(request).orThrow();
-        timersSet++;
-        Eventually.holds("the timer to fire", LIMIT, () -> log.listTimers().stream().count() == 0);
-        assertThat(log.version("timed")).isEqualTo(timersSet);
+        calls.accept(client);
       }
     }
   }
