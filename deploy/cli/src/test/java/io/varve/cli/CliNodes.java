@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import io.varve.node.NodeConfig;
 import io.varve.node.memory.ProcessMemory;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.IndexJobClock;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@link TestCluster} of three nodes, indexed 0 to 2, that are configured as an operator would:
- * by files and environment variables.
+ * A {@link TestCluster} of nodes, indexed from 0, that are configured as an operator would: by
+ * files and environment variables.
  */
 public final class CliNodes implements AutoCloseable {
   private final Map<String, String> environment = new HashMap<>(Cli.STEADY_ELECTIONS);
@@ -30,10 +31,14 @@ public final class CliNodes implements AutoCloseable {
   }
 
   public CliNodes(Path directory, String idPrefix) {
+    this(directory, List.of(idPrefix + 1, idPrefix + 2, idPrefix + 3));
+  }
+
+  public CliNodes(Path directory, List<String> ids) {
     cluster =
         TestCluster.fromConfigFiles(
             directory,
-            List.of(idPrefix + 1, idPrefix + 2, idPrefix + 3),
+            ids,
             file ->
                 NodeConfig.load(
                         file,
@@ -53,6 +58,11 @@ public final class CliNodes implements AutoCloseable {
   /** Sets the clock that nodes get from their next start. It keeps running. */
   public void setClock(Instant now) {
     clock = InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), now));
+  }
+
+  /** Stops index builds and drops from advancing, from each node's next start. */
+  public void pauseIndexJob() {
+    cluster.withClock(new IndexJobClock());
   }
 
   /** Returns a command line that targets these nodes by default. */

@@ -1,9 +1,11 @@
 package io.varve.cli.servers;
 
+import static io.varve.cli.servers.ReleasedFiles.openingTime;
+import static io.varve.cli.servers.ReleasedFiles.read;
+import static io.varve.cli.servers.ReleasedFiles.unpacked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.proto.features.Capability;
@@ -15,10 +17,7 @@ import io.varve.testing.PythonPackage;
 import io.varve.testing.Releases;
 import io.varve.testing.TypeScriptPackage;
 import io.varve.testing.databases.PostgresServer;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,29 +26,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.tukaani.xz.XZInputStream;
 
 /**
  * Opens what released versions stored, compares it with what they said of it, and finishes the
  * upgrade as {@code docs/upgrade.md} says. {@code deploy/tests/released/store} makes the set of
- * another release. The quick tier opens only the newest set, so it does not grow with each release.
+ * another release. {@link ReleasedNodeTest} has the cases of the quick tier.
  */
 @Timeout(180)
 class ReleasedDataTest {
   private static final Path PAGE = Checkout.file("docs/upgrade.md");
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir Path directory;
   private CliNodes nodes;
@@ -64,39 +58,16 @@ class ReleasedDataTest {
     nodes.close();
   }
 
-  static Stream<Path> olderSets() throws IOException {
-    Path newest = Releases.newestDataSet();
-    return Releases.dataSets().stream().filter(set -> !set.equals(newest));
-  }
-
-  @Test
-  void newestReleasesDataIsIntact() throws Exception {
-    assertDataIsIntact(Releases.newestDataSet());
-  }
-
-  @Tag("integration")
-  @ParameterizedTest
-  @MethodSource("olderSets")
-  void olderReleasesDataIsIntact(Path set) throws Exception {
-    assertDataIsIntact(set);
-  }
-
-  /**
-   * An hour after the set was written, whatever the date: its short timers are overdue, and the
-   * purge request that follows an erasure by twelve hours is not.
-   */
-  private static Instant openingTime(Path set) throws IOException {
-    return Instant.parse(read(set.resolve("head.json")).get("recorded").asText())
-        .plusSeconds(3_600);
-  }
-
   private void open(Path set) throws IOException {
     unpack(set.resolve("data.tar.xz"));
     nodes.setClock(openingTime(set));
     nodes.startAll();
   }
 
-  private void assertDataIsIntact(Path set) throws Exception {
+  @Tag("integration")
+  @ParameterizedTest
+  @MethodSource("io.varve.testing.Releases#dataSets")
+  void dataIsIntact(Path set) throws Exception {
     open(set);
     String exported = unpacked(set.resolve("export.jsonl.xz"));
     JsonNode head = read(set.resolve("head.json"));
@@ -258,23 +229,14 @@ class ReleasedDataTest {
         .containsOnly(read(expected.resolve("verify.json")).get("nodes").get(0).get("chainHash"));
   }
 
-  static Stream<Path> olderSetsWithBackups() throws IOException {
-    return olderSets().filter(set -> Files.exists(set.resolve("backup.tar.xz")));
-  }
-
-  @Test
-  void newestReleasesBackupIsRestored() throws Exception {
-    assertBackupIsRestored(Releases.newestDataSet());
+  static Stream<Path> setsWithBackups() {
+    return Releases.dataSets().stream().filter(set -> Files.exists(set.resolve("backup.tar.xz")));
   }
 
   @Tag("integration")
   @ParameterizedTest
-  @MethodSource("olderSetsWithBackups")
-  void olderReleasesBackupIsRestored(Path set) throws Exception {
-    assertBackupIsRestored(set);
-  }
-
-  private void assertBackupIsRestored(Path set) throws Exception {
+  @MethodSource("setsWithBackups")
+  void backupIsRestored(Path set) throws Exception {
     unpack(set.resolve("backup.tar.xz"));
     String backups = directory.resolve("backup").toString();
     assertThat(new Cli().run("backup", "verify", backups).out()).startsWith("sound: ");
@@ -335,32 +297,7 @@ class ReleasedDataTest {
         () -> cli.run("cluster", "describe").lines().contains(newest));
   }
 
-  private static JsonNode read(Path file) throws IOException {
-    return JSON.readTree(Files.readString(file));
-  }
-
   private void unpack(Path archive) throws IOException {
-    try (TarArchiveInputStream tar = new TarArchiveInputStream(decompressed(archive))) {
-      for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-        Path file = directory.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          Files.createDirectories(file);
-        } else if (entry.isLink()) {
-          Files.createLink(file, directory.resolve(entry.getLinkName()));
-        } else {
-          Files.copy(tar, file);
-        }
-      }
-    }
-  }
-
-  private static String unpacked(Path packed) throws IOException {
-    try (InputStream text = decompressed(packed)) {
-      return new String(text.readAllBytes(), StandardCharsets.UTF_8);
-    }
-  }
-
-  private static InputStream decompressed(Path packed) throws IOException {
-    return new XZInputStream(new BufferedInputStream(Files.newInputStream(packed)));
+    ReleasedFiles.unpack(archive, directory);
   }
 }
