@@ -1,26 +1,10 @@
 // Writes a buffer with a released library, and resumes it with the current one. Runs in Node.js and in browsers.
 // The exported functions take { openVarve, store, url, decide }: `decide` has the gateway at `url` decide all intents.
+import { connect, until } from './released-client.mjs';
+import { resumeReplica, writeReplica } from './released-replica.mjs';
 
-// A buffer stores its gateway's address, but the port differs in each run. Requests to this address are redirected.
-const GATEWAY = 'http://gateway.invalid';
-
-async function until(what, holds) {
-  const deadline = Date.now() + 60_000;
-  while (!holds()) {
-    if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
-    await new Promise((resolve) => { setTimeout(resolve, 5); });
-  }
-}
-
-async function open({ openVarve, store, url }, network) {
-  const send = async (address, init) => {
-    if (!network.up) throw new TypeError('no network');
-    const response = await fetch(String(address).replace(GATEWAY, url), init);
-    if (!network.failsAfterPush || !String(address).includes('/v1/push')) return response;
-    network.up = false;
-    throw new TypeError('the response was lost');
-  };
-  const varve = await openVarve({ gateway: GATEWAY, store: store(), fetch: send });
+async function open(environment, network) {
+  const varve = await connect(environment, network);
   const source = varve.source('s');
   await source.ready;
   return { varve, source };
@@ -147,4 +131,5 @@ export async function resumeLists(environment) {
 export const SAMPLES = {
   '': { write: writeBuffer, resume: resumeBuffer },
   'lists-': { write: writeLists, resume: resumeLists },
+  'replica-': { write: writeReplica, resume: resumeReplica },
 };

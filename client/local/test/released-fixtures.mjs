@@ -1,6 +1,7 @@
 // Shared by store-released.mjs and the tests of the buffers that it has stored in released/COMMIT.
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
+import { assertReplicaResumed, changeReplica } from './released-replica-fixtures.mjs';
 import { decideAll, file, html } from './run-page.mjs';
 
 const RELEASES = readdirSync(new URL('released', import.meta.url), { withFileTypes: true })
@@ -18,6 +19,8 @@ export function pageFiles(library, prefix, database) {
     '/varve-local.js': library,
     '/sample.json': () => JSON.stringify({ prefix, database }),
     '/released-buffer.mjs': () => file('released-buffer.mjs'),
+    '/released-client.mjs': () => file('released-client.mjs'),
+    '/released-replica.mjs': () => file('released-replica.mjs'),
     '/released.mjs': () => file('browser/released.mjs'),
     '/page.html': () => html('released.mjs'),
   };
@@ -74,4 +77,5 @@ function assertListsResumed({ offline, online, discarded }, released, gateway) {
 export const STORED = RELEASES.flatMap((commit) => [
   { commit, prefix: '', outcome: 'sends its events and intents once', check: assertResumed },
   { commit, prefix: 'lists-', outcome: 'keeps its lists and its rejected event', prepare: changeLists, check: assertListsResumed },
+  { commit, prefix: 'replica-', outcome: 'keeps its replica and commits or rejects each unit whole', prepare: changeReplica, check: assertReplicaResumed },
 ]).filter(({ commit, prefix }) => prefix === '' || existsSync(new URL(`released/${commit}/${prefix}file-store`, import.meta.url)));

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { FakeGateway } from './fake-gateway.mjs';
 import { SAMPLES } from './released-buffer.mjs';
 import { fileEnvironment, pageFiles, seedLists } from './released-fixtures.mjs';
+import { seedReplica } from './released-replica-fixtures.mjs';
 import { runPage } from './run-page.mjs';
 
 const LIBRARY = 'io/varve/gateway/static/varve-local.js';
@@ -33,7 +34,7 @@ const save = (name, value) => writeFileSync(join(directory, name), `${JSON.strin
 mkdirSync(directory);
 
 const library = await import(`data:text/javascript;base64,${source.toString('base64')}`);
-for (const [prefix, prepare] of [[''], ['lists-', seedLists]]) {
+for (const [prefix, prepare] of [[''], ['lists-', seedLists], ['replica-', seedReplica]]) {
   const gateway = await new FakeGateway().start();
   prepare?.(gateway);
   const state = await SAMPLES[prefix].write(fileEnvironment(library, join(directory, `${prefix}file-store`), gateway));

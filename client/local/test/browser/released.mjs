@@ -44,7 +44,10 @@ async function load(database) {
 async function run({ prefix, database }) {
   const environment = { openVarve, url: location.origin, decide: () => fetch('/decide') };
   if (database === null) {
-    const store = () => Object.assign(indexedDbStore('default'), { extractableKeys: true });
+    // The dump must export the key. The store's `extractableKeys` would also change how the key is stored.
+    const generateKey = crypto.subtle.generateKey.bind(crypto.subtle);
+    crypto.subtle.generateKey = (algorithm, extractable, usages) => generateKey(algorithm, true, usages);
+    const store = () => indexedDbStore('default');
     return { state: await SAMPLES[prefix].write({ ...environment, store }), database: await dump() };
   }
   await load(database);
