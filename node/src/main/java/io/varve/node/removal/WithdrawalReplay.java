@@ -5,6 +5,7 @@ import com.google.common.base.Verify;
 import com.google.common.collect.Iterables;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
+import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
 import io.varve.proto.features.Capability;
@@ -186,7 +187,18 @@ final class WithdrawalReplay {
       long head = log.head();
       commands.apply(CommandFactory.append(name, append, Instant.now()), Capability.SHARES);
       Verify.verify(log.head() > head, "cannot repeat the withdrawals of shares in %s", name);
+      keyLastRecordBy(name);
     }
+  }
+
+  /**
+   * A log that is being copied already writes records under its new name, but its image takes those
+   * of its name in the catalog. Does nothing if the names are equal.
+   */
+  private void keyLastRecordBy(String name) {
+    RawRecord last = SystemRecords.raw(SystemSource.WITHDRAWALS).last(core.reader()).orElseThrow();
+    String key = name + last.key().substring(last.key().indexOf(' '));
+    add(LINKS.event(last.type()).setKey(key).setData(last.data()).build());
   }
 
   private static Optional<StoredEvent> find(LogReader log, RecordId id) {

@@ -127,6 +127,20 @@ class ShareRestoreTest {
   }
 
   @Test
+  void withdrawalOfAShareThatACopyReducedHoldsWhenBothAreCut() throws IOException {
+    String until = "--until-time=" + append(tenant(), GIVEN).recorded();
+    append(tenant(), REDUCED);
+    backUp();
+    copy("copy", until);
+    assertShares("copy", REDUCED, KEPT);
+    append(world.client.log("copy"), WITHDRAWN);
+
+    world.restore(List.of(target, backUp(), until));
+    assertShares("copy", KEPT);
+    assertShares(LOG, KEPT);
+  }
+
+  @Test
   void withdrawalInADroppedOriginalHoldsInItsRestoredCopy() throws IOException {
     copy("copy", backUp());
     String before = backUp();
