@@ -137,7 +137,7 @@ public final class TargetEncryption {
       throw new IOException(
           "it holds unencrypted files, such as "
               + plain.get().name()
-              + ". A target is encrypted from its creation or never: use --key-file with a new one");
+              + ". A target is encrypted from its creation or never: use --key-file with a new one. If an older version has added them, see docs/backup-encryption.md#older-versions");
     }
   }
 
