@@ -3,6 +3,7 @@ package io.varve.client.groups;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.projections.TypedHandlers;
+import io.varve.client.text.Warnings;
 import io.varve.sources.Intents;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +37,8 @@ record HandlerDispatch(
       onMissing.get().handle(delivered);
     } else {
       if (event.isMissing()) {
-        LOG.warn(
+        Warnings.warn(
+            LOG,
             "events in log {} expired before the group acknowledged them: {} {}",
             delivered.delivery().log(),
             event.source(),
@@ -44,7 +46,8 @@ record HandlerDispatch(
       }
       (Intents.areIn(event.source()) ? forIntents : typed).handle(event, delivered);
       if (unreported.remove(event.type())) {
-        LOG.warn(
+        Warnings.warn(
+            LOG,
             "group {} acknowledges '{}' without a handler, from position {} of log {}: no newer instance will get these events. If that is intended, give the type an empty handler",
             group,
             event.type(),

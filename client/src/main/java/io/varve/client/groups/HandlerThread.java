@@ -4,6 +4,7 @@ import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
+import io.varve.client.text.Warnings;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -93,7 +94,8 @@ final class HandlerThread extends Thread {
           return Answer.defer(delivery.number(), i, reason.get());
         }
         if (!held.cancelled) {
-          LOG.warn(
+          Warnings.warn(
+              LOG,
               "group {}: handler failed for version {} of source {}, attempt {}",
               group,
               event.version(),

@@ -6,6 +6,7 @@ import io.varve.client.projections.CheckpointCommit.Extend;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
+import io.varve.client.text.Warnings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -239,7 +240,8 @@ final class BatchApplier<T> {
         event.position(), List.of(new Park(source, ParkedAction.NONE)), transaction -> {});
     partition.park(source);
     counters.parked.increment();
-    LOG.warn(
+    Warnings.warn(
+        LOG,
         "{} parked source '{}' at position {}",
         partition,
         Printable.line(event.source()),

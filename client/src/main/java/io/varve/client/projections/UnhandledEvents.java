@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import io.varve.client.Event;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.Printable;
+import io.varve.client.text.Warnings;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import java.util.Collections;
@@ -68,7 +69,8 @@ final class UnhandledEvents<T> implements TransactionalHandler<T> {
       LOG.info(
           "skipping unhandled events of type '{}', first at position {}", type, event.position());
     } else {
-      LOG.warn(
+      Warnings.warn(
+          LOG,
           "skipping events of unknown type '{}', first at position {}: use deferUnknownTypes() to"
               + " leave them to a newer instance, or declare the type with EventTypes.ignoring",
           type,

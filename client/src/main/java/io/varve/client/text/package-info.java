@@ -1,4 +1,4 @@
-/** Safe display of untrusted text. Internal: not part of the client's API. */
+/** Warnings, and safe display of untrusted text. Internal: not part of the client's API. */
 @NullMarked
 package io.varve.client.text;
 
