@@ -2,7 +2,10 @@ package io.varve.client;
 
 import java.util.Objects;
 
-/** A condition failed and nothing was appended. Thrown only by {@link AppendResult#orThrow()}. */
+/**
+ * A condition failed and nothing was appended. Thrown by a result's {@code orThrow()}, and by
+ * reactions.
+ */
 public final class ConflictException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -4,12 +4,14 @@ import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
- * Folds the events of one source into a state. Implementations must be pure (deterministic, without
- * side effects) and thread-safe.
+ * Folds the events of one source into a state. Implementations must be deterministic and
+ * thread-safe, and change nothing but the state.
  *
- * @param <S> the state type; must be immutable, because callers share instances
+ * @param <S> the state type; immutable, because callers share cached instances, unless {@link
+ *     #mutatesState}
  */
 public interface Aggregate<S> {
 
@@ -61,7 +63,47 @@ public interface Aggregate<S> {
     return 1;
   }
 
-  /** Creates an aggregate from an initial state and a fold function. */
+  /**
+   * Whether the fold changes its state in place. Every load and update then folds a state of its
+   * own, without the cache, and {@link #initial} must return a new object each time.
+   *
+   * <p>Most folds that do so without declaring it are detected, logged and treated alike. If
+   * sources share the changed initial object, loads and updates throw {@link
+   * IllegalStateException}.
+   */
+  default boolean mutatesState() {
+    return false;
+  }
+
+  /**
+   * Creates an aggregate whose fold {@linkplain #mutatesState changes its state in place}.
+   *
+   * @param initial creates a new state at each call
+   * @param apply returns the state after an event, usually its argument
+   */
+  static <S> Aggregate<S> mutable(
+      Supplier<S> initial, BiFunction<? super S, Object, ? extends S> apply) {
+    Objects.requireNonNull(initial, "initial");
+    Objects.requireNonNull(apply, "apply");
+    return new Aggregate<>() {
+      @Override
+      public S initial() {
+        return initial.get();
+      }
+
+      @Override
+      public S apply(S state, Object event) {
+        return apply.apply(state, event);
+      }
+
+      @Override
+      public boolean mutatesState() {
+        return true;
+      }
+    };
+  }
+
+  /** Creates an aggregate from an immutable initial state, and a fold that returns new states. */
   static <S> Aggregate<S> of(S initial, BiFunction<? super S, Object, ? extends S> apply) {
     Objects.requireNonNull(initial, "initial");
     Objects.requireNonNull(apply, "apply");

@@ -5,6 +5,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
 import io.varve.client.text.Printable;
+import io.varve.client.text.Warnings;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -21,13 +22,16 @@ final class EventFold<S> {
   private static final int MAX_LOGGED_TYPES = 1_000;
 
   private final Aggregate<S> aggregate;
+  private final MutationGuard<S> guard;
   private final EventCodec codec;
   private final boolean defersUnknown;
   private final boolean appliesUnknown;
   private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
-  EventFold(Aggregate<S> aggregate, EventCodec codec, boolean defersUnknown) {
+  EventFold(
+      Aggregate<S> aggregate, MutationGuard<S> guard, EventCodec codec, boolean defersUnknown) {
     this.aggregate = aggregate;
+    this.guard = guard;
     this.codec = codec;
     this.defersUnknown = defersUnknown;
     try {
@@ -49,7 +53,7 @@ final class EventFold<S> {
 
   S apply(S state, Event event) {
     if (event.isErased() || event.isMissing()) {
-      return aggregate.applyGone(state, event);
+      return guard.fold(state, Event.class, () -> aggregate.applyGone(state, event));
     }
     if (event.isErasureNotice() || codec.types().ignores(event.type())) {
       return state;
@@ -59,15 +63,20 @@ final class EventFold<S> {
     } else if (skips(event.type())
         && loggedTypes.size() < MAX_LOGGED_TYPES
         && loggedTypes.add(event.type())) {
-      LOG.warn(
-          "An aggregate's states and snapshots omit events of the unknown type '{}': use deferUnknownTypes(), or declare the type with EventTypes.ignoring",
+      Warnings.warn(
+          LOG,
+          "An aggregate's states and snapshots omit events of the unknown type '{}': register it, use deferUnknownTypes(), or declare the type with EventTypes.ignoring. If it belongs to another kind of entity with the same id, give each kind a source prefix, as in account/7",
           Printable.line(event.type()));
     }
     Optional<Object> value =
         appliesUnknown ? codec.decode(event).as(Object.class) : codec.value(event);
     return value.isPresent()
-        ? aggregate.apply(state, value.get())
-        : aggregate.applyUnknown(state, event);
+        ? applyValue(state, value.get())
+        : guard.fold(state, Event.class, () -> aggregate.applyUnknown(state, event));
+  }
+
+  private S applyValue(S state, Object event) {
+    return guard.fold(state, event.getClass(), () -> aggregate.apply(state, event));
   }
 
   /** Rejects a new event that would make a later load fail, or give another state. */
@@ -111,6 +120,10 @@ final class EventFold<S> {
   }
 
   private boolean changes(S state, Object event) {
-    return !Objects.equals(aggregate.apply(state, event), state);
+    if (guard.mayCache()) {
+      return !Objects.equals(applyValue(state, event), state) || guard.isMutable();
+    }
+    StateContents before = new StateContents(state);
+    return !Objects.equals(applyValue(state, event), state) || before.change(false).isPresent();
   }
 }

@@ -30,7 +30,8 @@ final class SnapshotJson {
     String json = JSON.writeValueAsString(state);
     if (!state.equals(JSON.readValue(json, type))) {
       throw new IOException(
-          type.getName() + " does not equal itself after a round trip through JSON");
+          type.getName()
+              + " does not equal itself after a round trip through JSON: it needs an equals method that compares its fields");
     }
     return json;
   }

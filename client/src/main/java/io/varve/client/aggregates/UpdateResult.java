@@ -2,6 +2,7 @@ package io.varve.client.aggregates;
 
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.FailedCondition;
+import io.varve.client.ConflictException;
 import java.util.List;
 import java.util.Objects;
 
@@ -11,6 +12,18 @@ import java.util.Objects;
  * @param <S> the state type
  */
 public sealed interface UpdateResult<S> {
+
+  /**
+   * Returns the state after the update, whether or not it has changed.
+   *
+   * @throws ConflictException if every attempt conflicted
+   */
+  default AggregateState<S> orThrow() {
+    if (this instanceof Conflict<S> conflict) {
+      throw new ConflictException(new AppendResult.Conflict(conflict.failed()));
+    }
+    return this instanceof Updated<S> updated ? updated.after() : ((Unchanged<S>) this).current();
+  }
 
   /**
    * The events landed directly after the state that was decided on.

@@ -21,4 +21,11 @@ public @interface Command {
    * events go to several sources, it covers each of them.
    */
   boolean sourceConcurrency() default false;
+
+  /**
+   * Declares that the command's events go to a new source with a generated id, although it reads
+   * another source. Without this, such a command is logged once, because it has usually forgotten
+   * {@link Key}. It has no effect on a command that names its source.
+   */
+  boolean createsSource() default false;
 }

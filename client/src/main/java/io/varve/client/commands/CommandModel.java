@@ -59,6 +59,7 @@ final class CommandModel {
   private final boolean returnsNothing;
 
   private final boolean providesSource;
+  private final boolean createsSource;
   private final Optional<Component> sourceComponent;
 
   /** The scope, if every label in it is constant. */
@@ -83,7 +84,8 @@ final class CommandModel {
       throw mistake("it is not annotated with @Command: add it");
     }
     if (!type.isRecord()) {
-      throw mistake("it is not a record: make it one, with the command's data as components");
+      throw mistake(
+          "it is not a record: make it one, with the command's data as components (in Kotlin, a @JvmRecord data class)");
     }
 
     EventSourceType sourceTypeLabel = type.getAnnotation(EventSourceType.class);
@@ -98,6 +100,7 @@ final class CommandModel {
     this.providesStreamId = CanProvideEventStreamId.class.isAssignableFrom(type);
     this.constantStreamId = constantStreamId(streamIdLabel);
     this.streamIdFlagged = streamIdLabel != null && streamIdLabel.concurrency();
+    this.createsSource = command.createsSource();
     this.sourceFlagged = command.sourceConcurrency();
 
     Method method = handleMethod();
@@ -212,7 +215,7 @@ final class CommandModel {
       if (EventSourceId.class.isAssignableFrom(component.getType())) {
         ids.add(component);
       }
-      if (component.isAnnotationPresent(Key.class)) {
+      if (isKey(component)) {
         keys.add(component);
       }
     }
@@ -248,6 +251,16 @@ final class CommandModel {
     return Optional.empty();
   }
 
+  /** Kotlin annotates only the field, and classes compiled against 0.6 only the component. */
+  private boolean isKey(RecordComponent component) {
+    return component.isAnnotationPresent(Key.class)
+        || Arrays.stream(type.getDeclaredFields())
+            .anyMatch(
+                field ->
+                    field.getName().equals(component.getName())
+                        && field.isAnnotationPresent(Key.class));
+  }
+
   private static List<String> names(List<RecordComponent> components) {
     return components.stream().map(RecordComponent::getName).toList();
   }
@@ -277,6 +290,10 @@ final class CommandModel {
   /** Whether there is a declared scope, and so a boundary. */
   boolean scoped() {
     return sourceTypeFlagged || streamTypeFlagged || streamIdFlagged || sourceFlagged;
+  }
+
+  boolean createsSource() {
+    return createsSource;
   }
 
   boolean returnsNothing() {

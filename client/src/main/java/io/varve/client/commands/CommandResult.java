@@ -1,7 +1,9 @@
 package io.varve.client.commands;
 
+import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.FailedCondition;
 import io.varve.client.Condition;
+import io.varve.client.ConflictException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,6 +21,22 @@ public sealed interface CommandResult {
    * concurrency check.
    */
   List<Condition> checks();
+
+  /**
+   * Returns this result if it is {@link Appended} or {@link Joined}.
+   *
+   * @throws RejectedException if the command was rejected
+   * @throws ConflictException after a concurrency violation
+   */
+  default CommandResult orThrow() {
+    if (this instanceof Rejected rejected) {
+      throw new RejectedException(rejected.rejection());
+    }
+    if (this instanceof ConcurrencyViolation violation) {
+      throw new ConflictException(new AppendResult.Conflict(violation.failed()));
+    }
+    return this;
+  }
 
   /** Whether a concurrency check was made. */
   default boolean concurrencyChecked() {

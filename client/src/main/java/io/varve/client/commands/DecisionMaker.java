@@ -3,16 +3,22 @@ package io.varve.client.commands;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.text.WarningPerClass;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a command's {@code handle()} and collects its events and conditions, without appending.
  * Thread-safe.
  */
 final class DecisionMaker {
+  private static final WarningPerClass MISSING_KEY =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "The command {} has read a source, but its events go to a new random one, where the next command will not find them: annotate the component that names its source with @Key, or declare @Command(createsSource = true)");
 
   /** The events and conditions of one decision, and its rejection, if any. */
   record Decided(UnitOfWork unit, Optional<Rejection> rejection) {}
@@ -131,7 +137,10 @@ final class DecisionMaker {
       OptionalLong position) {
     String streamId = model.streamId(command);
     Optional<EventSourceId> source = model.source(command);
-    ReturnedEvents returned = handle(unit, model, command, checks);
+    LogDecision decision =
+        new LogDecision(
+            model.type(), client, codec, checks, committedOnly ? List.of() : unit.events());
+    ReturnedEvents returned = handle(unit, model, command, decision);
     if (returned.rejection().isPresent()) {
       model.addScope(
           checks,
@@ -141,7 +150,7 @@ final class DecisionMaker {
       return returned.rejection();
     }
     Contribution contribution =
-        Contribution.of(model, codec, streamId, source, returned, newSource);
+        Contribution.of(model, codec, streamId, source, returned, () -> newSource(model, decision));
     model.addScope(checks, streamId, contribution.sources(), position.orElse(0));
     unit.add(contribution.events(), contribution.firstSource());
     unit.timers().addAll(contribution.timers());
@@ -149,11 +158,15 @@ final class DecisionMaker {
     return Optional.empty();
   }
 
+  private EventSourceId newSource(CommandModel model, LogDecision decision) {
+    if (decision.hasReadASource() && !model.createsSource()) {
+      MISSING_KEY.warn(model.type());
+    }
+    return newSource.get();
+  }
+
   private ReturnedEvents handle(
-      UnitOfWork unit, CommandModel model, Object command, ConditionSet checks) {
-    LogDecision decision =
-        new LogDecision(
-            model.type(), client, codec, checks, committedOnly ? List.of() : unit.events());
+      UnitOfWork unit, CommandModel model, Object command, LogDecision decision) {
     UnitOfWork before = unit.enter(model);
     try {
       Object value = model.handle(command, decision);

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Tags an event with {@code name:value} for a component of its record, whenever an {@link
- * io.varve.client.serialization.EventCodec} encodes it.
+ * Tags an event with {@code name:value} for a component of its record or a field of its class,
+ * whenever an {@link io.varve.client.serialization.EventCodec} encodes it.
  *
  * <p>The value is a {@link String}, {@link java.util.UUID}, whole number, enum constant or {@link
  * EventSourceId}, or an {@code Optional} or collection of these. A collection gives a tag for each
@@ -17,7 +17,8 @@ import java.lang.annotation.Target;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+// Kotlin can annotate only the field.
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface EventTag {
 
   /** The text before the colon. Empty = the component's name. */

@@ -13,5 +13,6 @@ import java.lang.annotation.Target;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+// Kotlin can annotate only the field.
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface Key {}

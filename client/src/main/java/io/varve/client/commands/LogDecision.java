@@ -35,6 +35,7 @@ final class LogDecision implements Decision {
   private final List<NewEvent> decided;
   private final Thread thread = Thread.currentThread();
   private final AtomicBoolean over;
+  private final AtomicBoolean readASource;
   private final boolean includesGone;
 
   /**
@@ -54,6 +55,7 @@ final class LogDecision implements Decision {
     this.codec = codec;
     this.checks = checks;
     this.over = new AtomicBoolean();
+    this.readASource = new AtomicBoolean();
     this.includesGone = false;
   }
 
@@ -64,6 +66,7 @@ final class LogDecision implements Decision {
     this.codec = strict.codec;
     this.checks = strict.checks;
     this.over = strict.over;
+    this.readASource = strict.readASource;
     this.includesGone = true;
   }
 
@@ -88,7 +91,7 @@ final class LogDecision implements Decision {
   @Override
   public long version(EventSourceId source) {
     requireActive();
-    String name = name(source);
+    String name = noteRead(source);
     long version = client.version(name);
     checks.version(name, version);
     return version + decidedOf(name).size();
@@ -97,7 +100,7 @@ final class LogDecision implements Decision {
   @Override
   public boolean exists(EventSourceId source) {
     requireActive();
-    String name = name(source);
+    String name = noteRead(source);
     boolean exists = client.version(name) > 0;
     checks.existence(name, exists);
     return exists || !decidedOf(name).isEmpty();
@@ -132,7 +135,7 @@ final class LogDecision implements Decision {
       S initial,
       BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
     requireActive();
-    String name = name(source);
+    String name = noteRead(source);
     S state = initial;
     long version = 0;
     try (EventStream events =
@@ -155,6 +158,9 @@ final class LogDecision implements Decision {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);
     ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
+    if (filter.anyOf().stream().anyMatch(item -> !item.source().isEmpty())) {
+      readASource.set(true);
+    }
     S state = initial;
     long head;
     try (EventStream events =
@@ -210,7 +216,13 @@ final class LogDecision implements Decision {
     over.set(true);
   }
 
-  private static String name(EventSourceId source) {
+  /** Whether a read has named a source, also in a filter. */
+  boolean hasReadASource() {
+    return readASource.get();
+  }
+
+  private String noteRead(EventSourceId source) {
+    readASource.set(true);
     return Objects.requireNonNull(source.value(), "source.value()");
   }
 

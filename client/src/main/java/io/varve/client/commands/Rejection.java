@@ -16,7 +16,8 @@ import java.util.Objects;
  * record NotEnoughMoney(BigDecimal missing) implements Outcome, Rejection {}
  * }</pre>
  *
- * <p>A rejection returned together with events rejects them all.
+ * <p>A rejection returned together with events rejects them all. An aggregate's update can return
+ * one too, and then throws {@link RejectedException}.
  */
 public interface Rejection {
 

@@ -2,12 +2,15 @@ package io.varve.client.serialization;
 
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigInteger;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -28,41 +31,60 @@ final class DeclaredTags {
           Long.class,
           BigInteger.class);
 
-  private static final ClassValue<List<RecordComponent>> TAGGED =
+  /** A tagged record component or field. */
+  private record Tagged(String member, EventTag tag, Getter getter) {}
+
+  private interface Getter {
+    @Nullable Object get(Object event) throws ReflectiveOperationException;
+  }
+
+  private static final ClassValue<List<Tagged>> TAGGED =
       new ClassValue<>() {
         @Override
-        protected List<RecordComponent> computeValue(Class<?> type) {
-          return Stream.ofNullable(type.getRecordComponents())
-              .flatMap(Stream::of)
-              .filter(component -> component.isAnnotationPresent(EventTag.class))
-              .toList();
+        protected List<Tagged> computeValue(Class<?> type) {
+          Map<String, Tagged> byName = new LinkedHashMap<>();
+          for (Field field : InstanceFields.of(type)) {
+            EventTag tag = field.getAnnotation(EventTag.class);
+            if (tag != null) {
+              byName.put(field.getName(), new Tagged(field.getName(), tag, field::get));
+            }
+          }
+          // A Java record may override an accessor, which then gives the value.
+          for (RecordComponent component :
+              type.isRecord() ? type.getRecordComponents() : new RecordComponent[0]) {
+            EventTag tag = component.getAnnotation(EventTag.class);
+            if (tag != null) {
+              Method accessor = component.getAccessor();
+              accessor.setAccessible(true);
+              byName.put(
+                  component.getName(), new Tagged(component.getName(), tag, accessor::invoke));
+            }
+          }
+          return List.copyOf(byName.values());
         }
       };
 
   private DeclaredTags() {}
 
-  /** Returns the tags, in the order of the components. */
+  /** Returns the tags, in the order of their declarations. */
   static Set<String> of(Object event) throws ReflectiveOperationException {
     Set<String> tags = new LinkedHashSet<>();
-    for (RecordComponent component : TAGGED.get(event.getClass())) {
-      String declared = component.getAnnotation(EventTag.class).value();
-      String name = declared.isEmpty() ? component.getName() : declared;
-      Method accessor = component.getAccessor();
-      accessor.setAccessible(true);
-      texts(component, accessor.invoke(event)).forEach(text -> tags.add(name + ":" + text));
+    for (Tagged tagged : TAGGED.get(event.getClass())) {
+      String name = tagged.tag.value().isEmpty() ? tagged.member : tagged.tag.value();
+      texts(tagged.member, tagged.getter.get(event)).forEach(text -> tags.add(name + ":" + text));
     }
     return tags;
   }
 
-  private static Stream<String> texts(RecordComponent component, @Nullable Object value) {
+  private static Stream<String> texts(String member, @Nullable Object value) {
     if (value == null) {
       return Stream.empty();
     }
     if (value instanceof Optional<?> optional) {
-      return texts(component, optional.orElse(null));
+      return texts(member, optional.orElse(null));
     }
     if (value instanceof Collection<?> elements) {
-      return elements.stream().flatMap(element -> texts(component, element));
+      return elements.stream().flatMap(element -> texts(member, element));
     }
     if (value instanceof EventSourceId id) {
       return Stream.of(id.value());
@@ -75,7 +97,7 @@ final class DeclaredTags {
     }
     throw new IllegalArgumentException(
         "@EventTag on '"
-            + component.getName()
+            + member
             + "' needs a string, UUID, whole number, enum or EventSourceId, not a "
             + value.getClass().getName());
   }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * {@link JsonEventSerializer#standard()}, the decoded values must also equal the originals.
  */
 public final class EventCodec {
+  private static final String CONSTRUCTOR_ADVICE =
+      ". Make that class a record (in Kotlin, add @JvmRecord), or give it a @JsonCreator (with Lombok, @Builder and @Jacksonized)";
 
   private final EventTypes types;
   private final List<EventSerializer> serializers;
@@ -132,6 +134,10 @@ public final class EventCodec {
         .metadata(GenerationMetadata.write(id.generation(), metadata));
   }
 
+  private static boolean lacksConstructor(Exception e) {
+    return String.valueOf(e.getMessage()).contains("no delegate- or property-based Creator");
+  }
+
   private void readBack(Object value, EventTypeId id, Bytes data) {
     EventSerializer writer = serializers.get(0);
     try {
@@ -153,7 +159,8 @@ public final class EventCodec {
           "a "
               + value.getClass().getName()
               + " is not written, because it could not be read back: "
-              + e.getMessage(),
+              + e.getMessage()
+              + (lacksConstructor(e) ? CONSTRUCTOR_ADVICE : ""),
           e);
     }
   }

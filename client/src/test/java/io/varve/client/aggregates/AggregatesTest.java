@@ -13,6 +13,8 @@ import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
+import io.varve.client.commands.RejectedException;
+import io.varve.client.commands.Rejection;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
 import java.time.Instant;
@@ -566,5 +568,20 @@ class AggregatesTest {
     assertThatThrownBy(() -> builder.cacheSize(0)).hasMessageContaining("1 to 10000000: 0");
     assertThatThrownBy(() -> builder.snapshots(new Snapshots(), 0))
         .hasMessageContaining("at least 1: 0");
+  }
+
+  @Test
+  void rejectionAmongEventsAppendsNothingAndIsDecidedOnTheLog() {
+    accounts.update(account, any -> List.of(new Deposited(1)));
+    deposit(account, 2);
+
+    assertThatThrownBy(
+            () ->
+                accounts.update(
+                    account, sum -> List.of(new Withdrawn(5), Rejection.because("only " + sum))))
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            e -> assertThat(e.rejection()).isEqualTo(Rejection.because("only 3")));
+    assertThat(client.version(account)).isEqualTo(2);
   }
 }

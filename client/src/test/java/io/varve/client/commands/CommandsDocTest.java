@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
+import io.varve.client.RealNode;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.JdbcSnapshotStore;
@@ -282,6 +283,47 @@ class CommandsDocTest extends DocTest {
     }
     assertThat(results.get(0)).isInstanceOf(UpdateResult.Updated.class);
     assertThat(results.get(1)).isInstanceOf(UpdateResult.Unchanged.class);
+  }
+
+  // snippet: mutable-state
+  static final class Account {
+    BigDecimal balance = BigDecimal.ZERO;
+
+    Account apply(Object event) {
+      if (event instanceof MoneyDeposited deposited) {
+        balance = balance.add(deposited.amount());
+      } else if (event instanceof MoneyWithdrawn withdrawn) {
+        balance = balance.subtract(withdrawn.amount());
+      }
+      return this;
+    }
+  }
+
+  // end
+
+  @Test
+  void mutableAggregateRejectsAnOverdraft() {
+    EventTypes types = EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class);
+    String account = RealNode.unique("account");
+    BigDecimal amount = new BigDecimal("17");
+    // snippet: mutable
+    var accounts = Aggregates.of(client, types, Aggregate.mutable(Account::new, Account::apply));
+    // end
+    accounts.update(account, state -> List.of(new MoneyDeposited(BigDecimal.TEN)));
+
+    // snippet: aggregate-rejection
+    try {
+      accounts.update(
+          account,
+          state ->
+              state.balance.compareTo(amount) < 0
+                  ? List.of(new NotEnoughMoney(amount.subtract(state.balance)))
+                  : List.of(new MoneyWithdrawn(amount)));
+    } catch (RejectedException rejected) {
+      print("rejected: " + rejected.rejection());
+    }
+    // end
+    assertThat(printed).containsExactly("rejected: NotEnoughMoney[missing=7]");
   }
 
   @Test

@@ -48,4 +48,35 @@ class DeclaredTagsTest {
         .isInstanceOf(EventSerializationException.class)
         .hasMessageContaining("@EventTag on 'price'");
   }
+
+  static class Owned {
+    @EventTag String owner = "ada";
+  }
+
+  @EventType
+  static final class Bean extends Owned {
+    @EventTag("branch")
+    String city = "oslo";
+  }
+
+  @Test
+  void fieldsOfAClassAndItsSuperclassGiveTags() {
+    assertThat(EventCodec.json(EventTypes.none()).encode("s", new Bean()).build().tags())
+        .containsExactly("branch:oslo", "owner:ada");
+  }
+
+  @EventType
+  static final class Immutable {
+    @EventTag final String owner;
+
+    Immutable(String owner) {
+      this.owner = owner;
+    }
+  }
+
+  @Test
+  void classWithoutACreatorIsRefusedWithTheRemedy() {
+    assertThatThrownBy(() -> EventCodec.json(EventTypes.none()).encode("s", new Immutable("ada")))
+        .hasMessageContainingAll("Immutable", "@JvmRecord", "@Jacksonized");
+  }
 }

@@ -1,0 +1,302 @@
+package io.varve.client.aggregates;
+
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.EventsGoneException;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.text.Printable;
+import io.varve.client.text.WarningPerClass;
+import io.varve.client.text.Warnings;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads the states of one log's sources, from the cache, snapshots and events. A mutable state
+ * belongs to its caller alone: neither the cache nor a snapshot store gets it. Thread-safe.
+ */
+final class StateLoader<S> {
+  private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
+  private static final WarningPerClass SHARING_STORE =
+      new WarningPerClass(
+          LOG,
+          "The snapshots in {} are not used, because it returns one mutable state to every load: store states in a serialized form");
+
+  private final VarveClient client;
+  private final Aggregate<S> aggregate;
+  private final EventFold<S> fold;
+  private final MutationGuard<S> guard;
+  private final StateCache<S> cache;
+  private final Optional<SnapshotStore<S>> snapshots;
+  private final int snapshotEvery;
+
+  StateLoader(
+      VarveClient client,
+      Aggregate<S> aggregate,
+      EventFold<S> fold,
+      MutationGuard<S> guard,
+      StateCache<S> cache,
+      Optional<SnapshotStore<S>> snapshots,
+      int snapshotEvery) {
+    this.client = client;
+    this.aggregate = aggregate;
+    this.fold = fold;
+    this.guard = guard;
+    this.cache = cache.forLog(client.logName());
+    this.snapshots = snapshots;
+    this.snapshotEvery = snapshotEvery;
+  }
+
+  /** Returns a loader for another log's client, which shares the cache. */
+  StateLoader<S> forLog(VarveClient other) {
+    Optional<SnapshotStore<S>> ofLog =
+        snapshots.map(
+            store ->
+                store
+                    .forLog(other.logName())
+                    .orElseThrow(
+                        () ->
+                            new IllegalStateException(
+                                store.getClass().getName()
+                                    + " would mix the snapshots of different logs: override its forLog")));
+    return new StateLoader<>(other, aggregate, fold, guard, cache, ofLog, snapshotEvery);
+  }
+
+  /** The cached state, which may be stale. */
+  Optional<StateCache.Entry<S>> cached(String source) {
+    return guard.mayCache() ? cache.get(source, client.logIdentity()) : Optional.empty();
+  }
+
+  /** Folds a second object with the same events as a state. */
+  S copyOf(AggregateState<S> state) {
+    StateCache.Entry<S> snapshot = snapshotOrNothing(state.source());
+    AggregateState<S> start =
+        (snapshot.state().version() <= state.version() ? snapshot : nothing(state.source()))
+            .state();
+    return start.version() == state.version()
+        ? start.state()
+        : foldUntil(start, event -> event.version() > state.version()).state();
+  }
+
+  AggregateState<S> loadUntil(String source, Predicate<Event> isLater) {
+    return foldUntil(nothing(source).state(), isLater);
+  }
+
+  private AggregateState<S> foldUntil(AggregateState<S> start, Predicate<Event> isLater) {
+    String source = start.source();
+    AggregateState<S> loaded = start;
+    try (EventStream events = read(source, start.version() + 1)) {
+      for (Event event : events) {
+        // A gap marker does not say when its first event was appended.
+        if (!event.isMissing() && isLater.test(event)) {
+          break;
+        }
+        loaded =
+            new AggregateState<>(
+                source, fold.apply(loaded.state(), event), event.version(), event.position());
+      }
+    }
+    guard.requireSeparateStates();
+    return loaded;
+  }
+
+  void forget(String source) {
+    cache.remove(source);
+    try {
+      if (snapshots.isPresent()) {
+        snapshots.get().delete(source);
+      }
+    } catch (Exception e) {
+      Warnings.warn(
+          LOG,
+          "The snapshot of source '{}' could not be deleted, and may still contain erased data",
+          Printable.line(source),
+          e);
+    }
+  }
+
+  private EventStream read(String source, long fromVersion) {
+    return client.read(
+        ReadOptions.builder().source(source).fromVersion(fromVersion).tellMissing().build());
+  }
+
+  /** The current state. */
+  StateCache.Entry<S> caughtUp(String source) {
+    boolean wasMutable = guard.isMutable();
+    StateCache.Entry<S> entry = caughtUp(cached(source).orElseGet(() -> snapshotOrNothing(source)));
+    guard.requireSeparateStates();
+    // If the fold has just turned out to change states, this one may have been shared.
+    return guard.isMutable() == wasMutable
+        ? keep(entry.state(), entry.snapshotVersion())
+        : caughtUp(source);
+  }
+
+  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from) {
+    String source = from.state().source();
+    AggregateState<S> start = from.state();
+    S state = start.state();
+    long version = start.version();
+    long position = start.position();
+    boolean metErasure = false;
+    try (EventStream stream = read(source, version + 1)) {
+      for (Iterator<Event> events = stream.iterator(); events.hasNext(); ) {
+        Event event = events.next();
+        if (!metErasure && isErasure(event)) {
+          metErasure = true;
+          if (start.version() > 0 || mayHaveSnapshot(source)) {
+            forget(source);
+          }
+          if (start.version() > 0) {
+            return caughtUp(nothing(source));
+          }
+        }
+        if (event.isMissing() && start.version() > 0) {
+          // The snapshot stays: it may be the only record of the expired events.
+          cache.remove(source);
+          StateCache.Entry<S> snapshot = snapshotOrNothing(source);
+          return caughtUp(
+              snapshot.state().version() > start.version() ? snapshot : nothing(source));
+        }
+        try {
+          state = fold.apply(state, event);
+        } catch (EventsGoneException gap) {
+          if (!metErasure && mayHaveSnapshot(source) && hasErasure(events)) {
+            forget(source);
+          }
+          throw gap;
+        }
+        version = event.version();
+        position = event.position();
+      }
+    }
+    return new StateCache.Entry<>(
+        new AggregateState<>(source, state, version, position),
+        from.identity(),
+        from.snapshotVersion());
+  }
+
+  /** A stub counts too, since its notice may have expired. */
+  private static boolean isErasure(Event event) {
+    return event.isErased() || event.isErasureNotice();
+  }
+
+  private static boolean hasErasure(Iterator<Event> events) {
+    while (events.hasNext()) {
+      if (isErasure(events.next())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A snapshot that is unusable, such as one of another fold version, can hold erased data too. */
+  private boolean mayHaveSnapshot(String source) {
+    try {
+      return snapshots.isPresent() && snapshots.get().load(source).isPresent();
+    } catch (Exception unreadable) {
+      return true;
+    }
+  }
+
+  private StateCache.Entry<S> nothing(String source) {
+    return new StateCache.Entry<>(
+        new AggregateState<>(source, aggregate.initial(), 0, 0), Optional.empty(), 0);
+  }
+
+  private StateCache.Entry<S> snapshotOrNothing(String source) {
+    StateCache.Entry<S> nothing = nothing(source);
+    if (snapshots.isEmpty()) {
+      return nothing;
+    }
+    try {
+      UUID identity = client.logIdentity().orElseGet(() -> client.head().logIdentity());
+      return loadSnapshot(source)
+          .filter(snapshot -> snapshot.logIdentity().equals(identity))
+          .filter(snapshot -> snapshot.foldVersion() == aggregate.foldVersion())
+          .map(
+              snapshot ->
+                  new StateCache.Entry<>(
+                      new AggregateState<>(
+                          source, snapshot.state(), snapshot.version(), snapshot.position()),
+                      Optional.of(identity),
+                      snapshot.version()))
+          .orElse(nothing);
+    } catch (io.varve.client.VarveException notTheStore) {
+      throw notTheStore;
+    } catch (Exception e) {
+      LOG.warn(
+          "No snapshot of source '{}' could be loaded; folding all of its events",
+          Printable.line(source),
+          e);
+      return nothing;
+    }
+  }
+
+  private Optional<Snapshot<S>> loadSnapshot(String source) throws Exception {
+    try {
+      Optional<Snapshot<S>> snapshot = snapshots.orElseThrow().load(source);
+      return snapshot.isPresent() && guard.isMutable() && isShared(source, snapshot.get())
+          ? Optional.empty()
+          : snapshot;
+    } catch (IncompleteSnapshotException incomplete) {
+      boolean expired;
+      try (EventStream events = read(source, 1)) {
+        expired = events.stream().anyMatch(Event::isMissing);
+      }
+      Warnings.warn(
+          LOG,
+          "Source '{}': {}; {}",
+          Printable.line(source),
+          incomplete.getMessage(),
+          expired
+              ? "using null or default values, because events have expired"
+              : "folding all of its events");
+      return expired ? Optional.of(incomplete.snapshot()) : Optional.empty();
+    }
+  }
+
+  /** Whether the store hands out one object, whose changes would corrupt the snapshot. */
+  private boolean isShared(String source, Snapshot<S> snapshot) throws Exception {
+    SnapshotStore<S> store = snapshots.orElseThrow();
+    if (store instanceof JdbcSnapshotStore
+        || store.load(source).filter(again -> again.state() == snapshot.state()).isEmpty()) {
+      return false;
+    }
+    SHARING_STORE.warn(store.getClass());
+    return true;
+  }
+
+  /** Caches a state, and saves a snapshot if one is due. */
+  StateCache.Entry<S> keep(AggregateState<S> state, long snapshotVersion) {
+    Optional<UUID> identity = client.logIdentity();
+    long snapshot = snapshotVersion;
+    if (snapshots.isPresent()
+        && identity.isPresent()
+        && state.version() - snapshotVersion >= snapshotEvery) {
+      try {
+        snapshots
+            .get()
+            .save(
+                state.source(),
+                new Snapshot<>(
+                    guard.isMutable() ? copyOf(state) : state.state(),
+                    state.version(),
+                    state.position(),
+                    identity.get(),
+                    aggregate.foldVersion()));
+        snapshot = state.version();
+      } catch (Exception e) {
+        LOG.warn("A snapshot of source '{}' could not be saved", Printable.line(state.source()), e);
+      }
+    }
+    StateCache.Entry<S> entry = new StateCache.Entry<>(state, identity, snapshot);
+    if (guard.mayCache()) {
+      cache.put(entry);
+    }
+    return entry;
+  }
+}

@@ -1,0 +1,144 @@
+package io.varve.client.aggregates;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.NewEvent;
+import io.varve.client.RealNode;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventTypes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class MutableStateTest {
+  @RegisterExtension static final RealNode NODE = new RealNode();
+
+  @EventType
+  record Moved(long amount) {}
+
+  static final class Account {
+    long balance;
+
+    Account apply(Object event) {
+      balance += ((Moved) event).amount();
+      return this;
+    }
+  }
+
+  /** Immutable, with a field that is computed on first use. */
+  static final class Ledger {
+    private final List<Moved> moves;
+    private @Nullable Long balance;
+
+    Ledger(List<Moved> moves) {
+      this.moves = moves;
+    }
+
+    long balance() {
+      if (balance == null) {
+        balance = moves.stream().mapToLong(Moved::amount).sum();
+      }
+      return balance;
+    }
+
+    Ledger with(Moved move) {
+      return move.amount() == 0
+          ? this
+          : new Ledger(Stream.concat(moves.stream(), Stream.of(move)).toList());
+    }
+  }
+
+  private final VarveClient client = NODE.client();
+  private final String source = RealNode.unique("account");
+
+  private <S> Aggregates<S> of(Aggregate<S> aggregate) {
+    return Aggregates.of(client, EventTypes.of(Moved.class), aggregate);
+  }
+
+  private void assertRefused(Aggregates<?> accounts, String change) {
+    assertThatThrownBy(
+            () -> accounts.update(source, any -> List.of(new Moved(100), new Moved(-100))))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll(change, "Aggregate.mutable");
+    assertThatThrownBy(() -> accounts.load("other")).hasMessageContaining(change);
+    assertThatThrownBy(() -> accounts.loadAsOf("other", 1)).hasMessageContaining(change);
+    assertThat(client.version(source)).isZero();
+  }
+
+  @Test
+  void sharedInitialObjectIsRefusedBeforeAnyAppend() {
+    assertRefused(of(Aggregate.of(new Account(), Account::apply)), "Account.balance");
+  }
+
+  @Test
+  void sharedInitialObjectIsRefusedDespiteTheDeclaration() {
+    Account shared = new Account();
+    assertRefused(of(Aggregate.mutable(() -> shared, Account::apply)), "Account.balance");
+  }
+
+  @Test
+  void sharedPartOfNewInitialObjectsIsRefused() {
+    List<Moved> shared = new ArrayList<>();
+    assertRefused(
+        of(
+            Aggregate.mutable(
+                () -> new Ledger(shared),
+                (ledger, event) -> {
+                  ledger.moves.add((Moved) event);
+                  return ledger;
+                })),
+        "its ArrayList");
+  }
+
+  @Test
+  void changeAfterManyEventsWithoutEffectIsDetected() {
+    var accounts = of(Aggregate.of(new Account(), Account::apply));
+    accounts.update(
+        RealNode.unique("idle"), any -> Stream.generate(() -> new Moved(0)).limit(200).toList());
+
+    assertRefused(accounts, "Account.balance");
+  }
+
+  @Test
+  void stateThatTheFirstEventCreatesMayChangeInPlace() {
+    Account none = new Account();
+    var accounts =
+        of(
+            Aggregate.of(
+                none,
+                (account, event) -> (account == none ? new Account() : account).apply(event)));
+
+    accounts.update(source, any -> List.of(new Moved(100)));
+    client.append(NewEvent.builder(source, "Moved").data("{\"amount\":1}").build()).orThrow();
+    accounts.update(source, any -> List.of(new Moved(10)));
+
+    assertThat(accounts.load(source).state().balance).isEqualTo(111);
+  }
+
+  @Test
+  void unregisteredEventThatChangesTheStateInPlaceIsRefused() {
+    var accounts =
+        Aggregates.of(client, EventTypes.none(), Aggregate.mutable(Account::new, Account::apply));
+
+    assertThatThrownBy(() -> accounts.update(source, any -> List.of(new Moved(1))))
+        .hasMessageContaining("is not registered");
+  }
+
+  @Test
+  void immutableStateWithALazyFieldAndIgnoredEventsStaysCached() {
+    var ledgers =
+        of(Aggregate.of(new Ledger(List.of()), (ledger, event) -> ledger.with((Moved) event)));
+
+    for (int i = 0; i < 3; i++) {
+      ledgers.update(source, ledger -> List.of(new Moved(0), new Moved(ledger.balance() + 1)));
+    }
+
+    assertThat(ledgers.load(source).state()).isSameAs(ledgers.load(source).state());
+    assertThat(ledgers.load(source).state().balance()).isEqualTo(7);
+  }
+}
