@@ -23,6 +23,8 @@ import io.varve.client.retry.Backoff;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
+import io.varve.client.text.ExitWarning;
+import io.varve.client.text.Warnings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,7 +154,8 @@ public final class GroupConsumer implements AutoCloseable {
 
   private void warnOfOtherLog(VarveClient own, VarveClient target) {
     if (!own.logName().equals(target.logName()) && !warnedOfOtherLog.getAndSet(true)) {
-      LOG.warn(
+      Warnings.warn(
+          LOG,
           "group {} reacts in the log {} to an event of {}. Unless that is intended, pass commands.forLog(delivered.log()), or the same for aggregates",
           group,
           target.logName(),
@@ -208,7 +211,7 @@ public final class GroupConsumer implements AutoCloseable {
     } catch (ClientClosedException e) {
       done.complete(null);
     } catch (Throwable e) {
-      LOG.error("consumer of group {} stopped after an error: {}", group, e.toString());
+      Warnings.error(LOG, "consumer of group {} stopped after an error: {}", group, e.toString());
       done.completeExceptionally(e);
     } finally {
       inbox.close();
@@ -251,7 +254,8 @@ public final class GroupConsumer implements AutoCloseable {
       }
       if (now - inTouchNanos > WARN_NANOS && now - warnedNanos > WARN_NANOS) {
         warnedNanos = now;
-        LOG.warn("consumer of group {} is disconnected, still retrying: {}", group, e.getMessage());
+        Warnings.warn(
+            LOG, "consumer of group {} is disconnected, still retrying: {}", group, e.getMessage());
       }
       TimeUnit.NANOSECONDS.sleep(
           Math.min(
@@ -299,7 +303,8 @@ public final class GroupConsumer implements AutoCloseable {
 
   private void warnIfNarrower(GroupSettings stored, GroupSettings own) {
     if (!stored.filterCovers(own)) {
-      LOG.warn(
+      Warnings.warn(
+          LOG,
           "group {} exists with the filter {}, which omits events that this consumer asks for: {}. Change it with 'varve group update'",
           group,
           FilterJson.text(stored.filter().orElseGet(Filter::anyEvent)),
@@ -309,7 +314,8 @@ public final class GroupConsumer implements AutoCloseable {
 
   private void receive(Answer.Receipt receipt) {
     if (!receipt.late().isEmpty()) {
-      LOG.warn(
+      Warnings.warn(
+          LOG,
           "group {}: {} acks or nacks arrived too late, so their events will be redelivered",
           group,
           receipt.late().size());
@@ -516,6 +522,7 @@ public final class GroupConsumer implements AutoCloseable {
                   group, unreported, handlers.build(), forIntents, onMissing, onErased));
       consumer.startHandlers(concurrency);
       consumer.reader.start();
+      ExitWarning.until(consumer.done, "the consumer of group " + group);
       return consumer;
     }
 

@@ -82,7 +82,12 @@ final class LogScheduler {
   }
 
   void progressed(String name, Local state) {
-    change(name, log -> log.state = state);
+    change(
+        name,
+        log -> {
+          log.state = state;
+          log.claimed = true;
+        });
   }
 
   synchronized long head(String name) {
@@ -157,7 +162,7 @@ final class LogScheduler {
     String name = queued.iterator().next();
     queued.remove(name);
     TrackedLog log = logs.get(name);
-    long goal = log.woken || log.state.hasRequests() ? Long.MAX_VALUE : log.head;
+    long goal = log.hasParkedWork() ? Long.MAX_VALUE : log.head;
     log.woken = false;
     log.inTurn = true;
     return Optional.of(new Turn(name, log.opened, goal, log.expiredLease()));

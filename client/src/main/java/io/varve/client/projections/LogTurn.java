@@ -38,6 +38,7 @@ final class LogTurn<T> {
       LogProjection<T> opened,
       LogScheduler scheduler,
       Counters totals,
+      StartupRetries retries,
       Runnable reopen) {
     this.log = log;
     this.opened = opened;
@@ -45,7 +46,9 @@ final class LogTurn<T> {
     this.counters = new Counters(Optional.of(totals));
     this.worker =
         new PartitionWorker<>(
-            new WorkerContext<>(client, opened.projection(), progress, counters, reopen), 0, 0);
+            new WorkerContext<>(client, opened.projection(), progress, counters, retries, reopen),
+            0,
+            0);
   }
 
   /** Runs the turn on this thread, and returns the worker's failure, if any. */

@@ -6,6 +6,8 @@ import io.varve.client.LogWatch;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.serialization.NewerEventException;
+import io.varve.client.text.ExitWarning;
+import io.varve.client.text.Warnings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ final class LogWorkers<T> {
   final LogScheduler scheduler = new LogScheduler(id);
   final CompletableFuture<Void> done = new CompletableFuture<>();
 
+  private final StartupRetries retries = new StartupRetries();
   private final VarveClient client;
   private final String prefix;
   private final String name;
@@ -56,6 +59,7 @@ final class LogWorkers<T> {
 
   void start(int atATime) {
     FailedProjections.started(client, name, name, 0);
+    ExitWarning.until(done, "the projection of the logs " + prefix + "*");
     start("watch", this::follow);
     start("poll", this::poll);
     for (int i = 0; i < atATime; i++) {
@@ -72,7 +76,7 @@ final class LogWorkers<T> {
           } catch (InterruptedException | RuntimeException | Error e) {
             RuntimeException failure = unchecked(e);
             if (end(failure)) {
-              LOG.error("the projections of the logs {}* failed permanently", prefix, e);
+              Warnings.error(LOG, "the projections of the logs {}* failed permanently", prefix, e);
               FailedProjections.failed(client, name, e);
               done.completeExceptionally(failure);
             }
@@ -281,7 +285,8 @@ final class LogWorkers<T> {
 
   private void run(String log, LogProjection<T> opened, Optional<Checkpoint> claimed) {
     LogTurn<T> turn =
-        new LogTurn<>(client.log(log), log, opened, scheduler, counters, () -> open(log, opened));
+        new LogTurn<>(
+            client.log(log), log, opened, scheduler, counters, retries, () -> open(log, opened));
     turns.put(log, turn);
     try {
       Optional<Throwable> failure = scheduler.hasEnded() ? Optional.empty() : turn.run(claimed);
@@ -304,7 +309,7 @@ final class LogWorkers<T> {
       if (why instanceof NewerEventException) {
         LOG.warn("the projection of log {} waits for a newer instance: {}", log, why.getMessage());
       } else {
-        LOG.error("the projection of log {} failed permanently", log, why);
+        Warnings.error(LOG, "the projection of log {} failed permanently", log, why);
       }
       projection.ifPresentOrElse(
           known -> FailedProjections.failed(client, log, known, live, why),

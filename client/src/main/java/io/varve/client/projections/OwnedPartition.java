@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.projections.CheckpointCommit.Change;
+import io.varve.client.text.Warnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -57,6 +58,10 @@ final class OwnedPartition<T> {
     this.token = token;
     this.store = store;
     this.progress = progress;
+  }
+
+  ProjectionPartition id() {
+    return partition;
   }
 
   int number() {
@@ -198,6 +203,10 @@ final class OwnedPartition<T> {
     return Optional.ofNullable(parked.get(source));
   }
 
+  List<ParkedSource> allParked() {
+    return List.copyOf(parked.values());
+  }
+
   int parkedSources() {
     return parked.size();
   }
@@ -226,7 +235,8 @@ final class OwnedPartition<T> {
     if (blocked != now) {
       blocked = now;
       if (now) {
-        LOG.error(
+        Warnings.error(
+            LOG,
             "{} is blocked by a parking limit: {} sources are parked; resume or skip some",
             partition,
             parked.size());
@@ -241,7 +251,7 @@ final class OwnedPartition<T> {
   }
 
   private LocalProgress.Local local() {
-    return new LocalProgress.Local(position, List.copyOf(parked.values()), blocked, verifiedNanos);
+    return new LocalProgress.Local(position, allParked(), blocked, verifiedNanos);
   }
 
   @Override

@@ -4,10 +4,12 @@ import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.VarveClient;
+import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.projections.CheckpointCommit.Release;
 import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
+import io.varve.client.text.Warnings;
 import io.varve.sources.SystemType;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +41,7 @@ final class ParkedActions<T> {
   private final OwnedPartition<T> partition;
   private final HandlerCalls<T> handler;
   private final Counters counters;
+  private final StartupRetries retries;
   private final StopSignal stop;
   private volatile boolean asked;
   private long askedNanos;
@@ -53,7 +56,9 @@ final class ParkedActions<T> {
       OwnedPartition<T> partition,
       HandlerCalls<T> handler,
       Counters counters,
+      StartupRetries retries,
       StopSignal stop) {
+    this.retries = retries;
     this.client = client;
     this.projection = projection;
     this.partition = partition;
@@ -65,6 +70,33 @@ final class ParkedActions<T> {
   /** Makes the next {@link #perform} poll the store. Callable from any thread. */
   void wake() {
     asked = true;
+  }
+
+  /** Resumes the parked sources on a runner's first claim, since a restart often brings the fix. */
+  void retryAtStart() throws Exception {
+    if (retries.isRequested(partition.id())) {
+      return;
+    }
+    List<ParkedSource> resumed =
+        partition.allParked().stream()
+            .filter(source -> source.action() == ParkedAction.NONE)
+            .map(
+                source ->
+                    source.from(
+                        source.firstPosition(),
+                        source.events(),
+                        source.error(),
+                        ParkedAction.RESUME))
+            .toList();
+    if (!resumed.isEmpty()) {
+      partition.commit(
+          partition.position(),
+          resumed.stream().<Change>map(source -> new Park(source, ParkedAction.NONE)).toList(),
+          transaction -> {});
+      partition.parkAll(resumed);
+      partition.report();
+    }
+    retries.requested(partition.id(), resumed);
   }
 
   /** Performs the requested actions, if woken or if a poll is due. */
@@ -144,6 +176,7 @@ final class ParkedActions<T> {
   private void release(ParkedSource source) throws Exception {
     partition.commit(new Release(source.source()));
     partition.release(source.source());
+    retries.ended(partition.id(), source.source());
     LOG.info("{} unparked source '{}'", partition, Printable.line(source.source()));
   }
 
@@ -204,8 +237,15 @@ final class ParkedActions<T> {
         source.from(at.position(), source.events(), why.toString(), ParkedAction.NONE);
     partition.commit(new Park(again, source.action()));
     partition.park(again);
+    retries.ended(partition.id(), source.source());
     String name = Printable.line(source.source());
-    LOG.warn("{} could not replay position {} of '{}'", partition, at.position(), name, why);
+    Warnings.warn(
+        LOG,
+        "{} could not replay position {}, so source '{}' stays parked: fix the cause, then restart the runner or resume the source",
+        partition,
+        at.position(),
+        name,
+        why);
   }
 
   /** Applies one parked event with retries, and returns the final failure, if any. */
@@ -213,6 +253,8 @@ final class ParkedActions<T> {
     ParkedSource after =
         from.from(event.position() + 1, from.events() - 1, from.error(), from.action());
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
+    // Backing off for each of a thousand sources would hold up every start.
+    boolean once = retries.isPending(partition.id(), from.source());
     for (int tries = 1; ; tries++) {
       try {
         handler.commit(
@@ -225,7 +267,7 @@ final class ParkedActions<T> {
         return Optional.empty();
       } catch (HandlerFailure failure) {
         // The source is already parked, so the limit does not apply; it stays parked on failure.
-        if (attempts.after(failure, true) != FailureAction.RETRY) {
+        if (once || attempts.after(failure, true) != FailureAction.RETRY) {
           Throwable cause = failure.getCause();
           return Optional.of(cause == null ? failure : cause);
         }

@@ -68,7 +68,8 @@ final class PartitionWorker<T> {
             progress);
     this.handler = new HandlerCalls<>(projection, partition, stop, client.tracing());
     this.parkedActions =
-        new ParkedActions<>(client, projection, partition, handler, counters, stop);
+        new ParkedActions<>(
+            client, projection, partition, handler, counters, context.retries(), stop);
     this.applier =
         new BatchApplier<>(projection, partition, parkedActions, handler, counters, stop);
   }
@@ -157,6 +158,7 @@ final class PartitionWorker<T> {
     claimed = false;
     claim();
     claimed = true;
+    parkedActions.retryAtStart();
     if (stop.isGiven()) {
       return;
     }

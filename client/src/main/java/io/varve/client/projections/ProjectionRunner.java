@@ -5,6 +5,8 @@ import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.NewerEventException;
+import io.varve.client.text.ExitWarning;
+import io.varve.client.text.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +81,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     this.gauges = new Gauges(projection, projection.name());
     this.workers =
         new PartitionWorkers<>(
-            new WorkerContext<>(client, projection, progress, counters, this::reopen), this::ended);
+            new WorkerContext<>(
+                client, projection, progress, counters, new StartupRetries(), this::reopen),
+            this::ended);
     this.overall = new OverallProgress(projection, progress, WAITED_FOR);
     this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
     this.thread = new Thread(this::run, "varve-projection-" + projection);
@@ -104,6 +108,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     runner.gauges.register(runner::metrics);
     FailedProjections.started(client, "", projection.name(), projection.generation());
     runner.thread.start();
+    ExitWarning.until(runner.done, "the projection " + projection);
     return runner;
   }
 
@@ -367,10 +372,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       FailedProjections.replaced(client, store, projection.name(), projection.generation());
     } else {
       if (projection.isDeferral(why)) {
-        LOG.warn(
-            "projection {} ends, and needs a newer instance: {}", projection, why.getMessage());
+        Warnings.warn(
+            LOG,
+            "projection {} ends, and needs a newer instance: {}",
+            projection,
+            why.getMessage());
       } else {
-        LOG.error("projection {} failed permanently", projection, why);
+        Warnings.error(LOG, "projection {} failed permanently", projection, why);
       }
       FailedProjections.failed(client, "", projection, live, told);
     }
@@ -434,7 +442,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     if (isClosing()) {
       return;
     }
-    LOG.warn("projection {} waits for a newer instance: {}", projection, newer.getMessage());
+    Warnings.warn(
+        LOG, "projection {} waits for a newer instance: {}", projection, newer.getMessage());
     FailedProjections.failed(client, "", projection, projection.generation(), newer);
     leases.orElseThrow().close();
     long checkedNanos = System.nanoTime();

@@ -20,6 +20,9 @@ final class TrackedLog {
   /** Whether its state is in a database, also while it is not opened. */
   boolean shared;
 
+  /** Whether this runner has had the log, and so has retried its parked sources. */
+  boolean claimed;
+
   boolean woken;
   boolean inTurn;
   boolean fenced;
@@ -65,7 +68,11 @@ final class TrackedLog {
     return failure == null
         && !inOtherCluster
         && !inTurn
-        && (opened.isEmpty() || woken || head > state.position() || state.hasRequests());
+        && (opened.isEmpty() || head > state.position() || hasParkedWork());
+  }
+
+  boolean hasParkedWork() {
+    return woken || state.hasRequests() || (!claimed && !state.parked().isEmpty());
   }
 
   boolean isPolled() {

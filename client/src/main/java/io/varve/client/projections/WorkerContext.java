@@ -13,4 +13,5 @@ record WorkerContext<T>(
     Projection<T> projection,
     LocalProgress progress,
     Counters counters,
+    StartupRetries retries,
     Runnable reopen) {}

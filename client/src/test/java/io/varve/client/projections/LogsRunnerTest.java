@@ -304,4 +304,18 @@ class LogsRunnerTest extends ProjectionTestBase {
     tenants.assertComplete(1);
     assertThatThrownBy(runner::isLive).hasMessageContaining("all tables of ddl()");
   }
+
+  @Test
+  void restartedRunnerRetriesTheParkedSourcesOfAnIdleLog() throws Exception {
+    long position = tenants.append("a");
+    try (var broken = start(1, LogsRunnerTest::failing)) {
+      broken.await(tenants.prefix + "a", position, TIMEOUT);
+      assertThat(database.number("SELECT COUNT(*) FROM varve_parked")).isOne();
+    }
+
+    closeLater(tenants.start(1));
+
+    Eventually.holds("the retry", () -> database.number("SELECT COUNT(*) FROM varve_parked") == 0);
+    tenants.assertComplete(1);
+  }
 }

@@ -347,4 +347,21 @@ class ParkingTest extends ProjectionTestBase {
         .extracting(Event::position)
         .containsExactlyInAnyOrderElementsOf(logPositions());
   }
+
+  @Test
+  void restartedRunnerRetriesEachParkedSourceOnce() {
+    long fixed = append("fixed");
+    bad.addAll(List.of(fixed, append("broken")));
+    try (ProjectionRunner<Connection> first = start(projection().build())) {
+      assertThat(first.await(append("fixed"), TIMEOUT).parked()).hasSize(2);
+    }
+    bad.remove(fixed);
+    attempts.set(0);
+
+    Applied applied = start(projection().build()).await(append("fixed", "broken"), TIMEOUT);
+
+    assertThat(applied.parked()).containsExactly(source("broken"));
+    assertThat(judge(source("broken"))).isEmpty();
+    assertThat(attempts).hasValue(1);
+  }
 }
