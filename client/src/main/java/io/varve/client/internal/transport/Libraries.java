@@ -2,12 +2,16 @@ package io.varve.client.internal.transport;
 
 import com.google.protobuf.Message;
 import io.grpc.Channel;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.LoadBalancerRegistry;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.security.CodeSource;
 import java.util.function.Supplier;
 
-/** Checks the versions of dependencies that an application may override. */
+/** Checks the dependencies that an application's build may override or merge. */
 public final class Libraries {
 
   /** The version of the generated code, which rejects an older runtime. */
@@ -32,6 +36,36 @@ public final class Libraries {
         "gRPC " + GRPC + " or newer (io.grpc:grpc-bom)",
         () -> LogServiceGrpc.getGetHeadMethod(),
         () -> Channel.class);
+    registerLostProviders();
+  }
+
+  /**
+   * Several of gRPC's jars have service files of the same name, and a merged jar often keeps only
+   * one. Without these providers, no channel can connect.
+   */
+  private static synchronized void registerLostProviders() {
+    LoadBalancerRegistry balancers = LoadBalancerRegistry.getDefaultRegistry();
+    if (balancers.getProvider("pick_first") == null) {
+      balancers.register(
+          provider("io.grpc.internal.PickFirstLoadBalancerProvider", LoadBalancerProvider.class));
+    }
+    NameResolverRegistry resolvers = NameResolverRegistry.getDefaultRegistry();
+    if (resolvers.getProviderForScheme("dns") == null) {
+      resolvers.register(
+          provider("io.grpc.internal.DnsNameResolverProvider", NameResolverProvider.class));
+    }
+  }
+
+  private static <T> T provider(String name, Class<T> type) {
+    try {
+      return Class.forName(name).asSubclass(type).getConstructor().newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "the Varve client needs "
+              + name
+              + ": keep all classes of grpc-core in the jar, and merge the files in META-INF/services",
+          e);
+    }
   }
 
   private static void require(String what, Supplier<?> use, Supplier<Class<?>> type) {

@@ -1,0 +1,106 @@
+package io.varve.client;
+
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Key;
+import io.varve.client.commands.Rejection;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.projections.MemoryCheckpointStore;
+import io.varve.client.projections.Projection;
+import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.serialization.EventTypes;
+import java.time.Duration;
+import java.util.List;
+
+/** The program of {@link PlainProgramTest}. Its arguments are the target and a scenario. */
+final class PlainProgram {
+  @EventType
+  record Moved(long version) {}
+
+  @EventType
+  record Declined() implements Rejection {}
+
+  @Command
+  record WithoutKey(String account) {
+    Moved handle(Decision decision) {
+      return new Moved(decision.version(EventSourceId.of(account)));
+    }
+  }
+
+  @Command
+  record WithKey(@Key String account) {
+    Moved handle(Decision decision) {
+      return new WithoutKey(account).handle(decision);
+    }
+  }
+
+  @Command(createsSource = true)
+  record Creating(String account) {
+    Moved handle(Decision decision) {
+      return new WithoutKey(account).handle(decision);
+    }
+  }
+
+  @Command
+  record WithoutReads() {
+    Moved handle() {
+      return new Moved(0);
+    }
+  }
+
+  private PlainProgram() {}
+
+  public static void main(String[] arguments) {
+    VarveClient client =
+        VarveClient.builder().target(arguments[0]).deadline(Duration.ofMinutes(1)).build();
+    switch (arguments[1]) {
+      case "mistakes" -> makeMistakes(client);
+      case "return" -> startWork(client);
+      case "exit" -> {
+        startWork(client);
+        System.exit(0);
+      }
+      default -> throw new IllegalArgumentException(arguments[1]);
+    }
+  }
+
+  private static void makeMistakes(VarveClient client) {
+    var store = new MemoryCheckpointStore();
+    for (int i = 0; i < 2; i++) {
+      for (Object command :
+          List.of(new WithoutKey("a"), new WithKey("a"), new Creating("a"), new WithoutReads())) {
+        var unused = Commands.of(client).execute(command);
+      }
+      Aggregates.of(
+              client, EventTypes.of(Declined.class), Aggregate.of(0, (count, event) -> count + 1))
+          .update("declined", count -> List.of(new Declined()));
+      var failing =
+          Projection.builder("failing", store)
+              .filter(Filter.types("Declined"))
+              .retry(RetryPolicy.defaults().withMaxAttempts(1))
+              .handler(
+                  event -> {
+                    throw new IllegalStateException("no table");
+                  });
+      try (var runner = ProjectionRunner.start(client, failing.build())) {
+        runner.await(client.head().position(), Duration.ofMinutes(1));
+      }
+    }
+  }
+
+  private static void startWork(VarveClient client) {
+    GroupConsumer.builder(client, "mailer")
+        .createIfMissing(GroupSettings.defaults())
+        .eventTypes(EventTypes.of(Moved.class))
+        .on(Moved.class, (event, delivered) -> {})
+        .start();
+    ProjectionRunner.start(
+        client,
+        Projection.builder("balances", new MemoryCheckpointStore()).handler(event -> {}).build());
+  }
+}
