@@ -50,7 +50,7 @@ public class VarveAutoConfiguration {
   @Bean
   @ConditionalOnSingleCandidate(VarveClient.class)
   VarveWarmUp varveWarmUp(VarveClient client, VarveProperties properties) {
-    return new VarveWarmUp(client, properties.warmUp());
+    return new VarveWarmUp(client, properties);
   }
 
   @Bean

@@ -3,6 +3,7 @@ package io.varve.spring;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.VarveClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +22,13 @@ final class VarveWarmUp implements SmartLifecycle {
 
   private final VarveClient client;
   private final VarveProperties.WarmUp settings;
+  private final List<String> target;
   private volatile boolean running;
 
-  VarveWarmUp(VarveClient client, VarveProperties.WarmUp settings) {
+  VarveWarmUp(VarveClient client, VarveProperties properties) {
     this.client = client;
-    this.settings = settings;
+    this.settings = properties.warmUp();
+    this.target = properties.target();
   }
 
   @Override
@@ -54,7 +57,9 @@ final class VarveWarmUp implements SmartLifecycle {
     }
   }
 
-  private void unavailable(String why, Throwable cause) {
+  private void unavailable(String failure, Throwable cause) {
+    String why =
+        failure + "; varve.target, whose default is the demo, is " + String.join(",", target);
     if (settings.required()) {
       throw new IllegalStateException(
           "the Varve cluster is not available, and varve.warm-up.required is true: " + why, cause);

@@ -31,6 +31,6 @@ public final class NodeCalls {
 
   /** Converts a gRPC status to the matching client exception. */
   public static VarveException exception(StatusException end) {
-    return Failure.of(end.getStatus(), end.getTrailers()).exception();
+    return Failure.of(end.getStatus(), end.getTrailers(), "the node").exception();
   }
 }

@@ -8,6 +8,7 @@ import io.varve.cli.command.Lifetime;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.command.Version;
 import io.varve.cli.logging.LogFormat;
+import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
 import io.varve.client.json.JsonSyntaxException;
 import io.varve.client.json.ResultJson;
@@ -155,7 +156,7 @@ public final class Varve implements Callable<Integer> {
         console,
         ExitCode.USAGE,
         "USAGE",
-        error.getMessage() + "\nTry '" + command + " --help'.",
+        error.getMessage() + NearestName.suggestion(error) + "\nTry '" + command + " --help'.",
         "");
   }
 
@@ -169,7 +170,12 @@ public final class Varve implements Callable<Integer> {
     }
     if (cause instanceof VarveException answered) {
       String code = answered.code().name();
-      return report(console, ExitCode.of(answered), code, answered.getMessage(), answered.field());
+      return report(
+          console,
+          ExitCode.of(answered),
+          code,
+          answered.getMessage() + originOfTarget(console, answered),
+          answered.field());
     }
     if (cause instanceof UsageException || cause instanceof JsonSyntaxException) {
       return usage(console, new ParameterException(command, cause.getMessage()));
@@ -177,6 +183,12 @@ public final class Varve implements Callable<Integer> {
     // A bug: print the stack trace for the report.
     cause.printStackTrace(console.err());
     return report(console, ExitCode.REFUSED, "INTERNAL", cause.toString(), "");
+  }
+
+  private String originOfTarget(Console console, VarveException error) {
+    return error instanceof UnavailableException
+        ? globals.originOfTarget(console.environment()).map(origin -> "\n" + origin).orElse("")
+        : "";
   }
 
   /** Prints an error to standard error, and in JSON mode also to standard output. */

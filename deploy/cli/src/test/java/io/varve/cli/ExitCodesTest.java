@@ -18,6 +18,7 @@ import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
+import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -65,6 +66,21 @@ class ExitCodesTest {
     assertThat(result.err()).startsWith("varve: ");
     assertThat(result.onlyJson().get("outcome").asText()).isEqualTo("error");
     assertThat(result.onlyJson().get("code").asText()).isIn("UNAVAILABLE", "DEADLINE_EXCEEDED");
+  }
+
+  @Test
+  void connectionErrorNamesTheAddressesTheCauseAndTheirOrigin() {
+    String first = Ports.reserveAddress();
+    String second = Ports.reserveAddress();
+    Cli cli = new Cli().with("VARVE_TARGET", first + "," + second);
+
+    // On a busy machine, the deadline can pass before the connection is refused.
+    String error =
+        Eventually.value(
+            () -> cli.run("head", "--deadline=1").err(),
+            text -> text.contains("Connection refused"));
+
+    assertThat(error).contains(first, second, "from VARVE_TARGET");
   }
 
   @Test

@@ -202,7 +202,7 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
           end(
               endedNormally
                   ? Failure.local(address + " ended the stream")
-                  : Failure.of(status, trailers));
+                  : Failure.of(status, trailers, nodes.nameOf(address)));
         });
   }
 

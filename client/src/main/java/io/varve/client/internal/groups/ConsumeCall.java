@@ -244,7 +244,8 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
       ended(new ClientClosedException("the consumer has left"));
       return;
     }
-    Failure failure = route.afterFailure(nodes, Failure.of(status, trailers));
+    Failure failure =
+        route.afterFailure(nodes, Failure.of(status, trailers, nodes.nameOf(address)));
     // A node that names the leader is healthy; one that does not may be partitioned.
     if (nodes.learn(trailers).isEmpty() && failure.blamesNode() && !hasEnded()) {
       nodes.failed(address);

@@ -275,7 +275,8 @@ abstract class ResumableStream<Q, R> {
     Failure failure =
         status.isOk()
             ? Failure.local(from.address + " ended the stream")
-            : route.afterFailure(from.nodes, Failure.of(status, trailers));
+            : route.afterFailure(
+                from.nodes, Failure.of(status, trailers, from.nodes.nameOf(from.address)));
     boolean lagging =
         failure.exception() instanceof OutOfRangeException
             && resumePosition() > 0
@@ -357,7 +358,7 @@ abstract class ResumableStream<Q, R> {
           broken
               || !(status.isOk()
                   || status.getCode() == Status.Code.CANCELLED
-                  || Failure.of(status, trailers).fromServer());
+                  || Failure.of(status, trailers, nodes.nameOf(address)).fromServer());
       nodes.release(address, channel, lost);
       if (!lost) {
         nodes.answered(address);

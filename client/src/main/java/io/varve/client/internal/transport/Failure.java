@@ -32,6 +32,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.tls.TlsFailures;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -101,14 +102,24 @@ public record Failure(
     };
   }
 
-  /** Classifies a call's final status. */
-  public static Failure of(Status status, @Nullable Metadata trailers) {
+  /**
+   * Classifies a call's final status.
+   *
+   * @param node names the called node in errors of the connection
+   */
+  public static Failure of(Status status, @Nullable Metadata trailers, String node) {
     Optional<Error> detail = detail(status, trailers);
     if (detail.isPresent()) {
       return of(detail.get());
     }
     String message = TlsFailures.explain(status.getCause()).orElseGet(() -> describe(status));
     Throwable cause = status.getCause();
+    if (String.valueOf(status.getDescription()).startsWith("HTTP status code 404")) {
+      return refused(
+          new UnimplementedException(
+              node
+                  + " is not a Varve node, but an HTTP server such as a gateway: use a node's client address"));
+    }
     return switch (status.getCode()) {
       case INVALID_ARGUMENT -> refused(new InvalidArgumentException(message, ""));
       case OUT_OF_RANGE -> refused(new OutOfRangeException(message, ""));
@@ -129,7 +140,8 @@ public record Failure(
       // Without a Varve error detail, the status comes from the transport. A broken connection can
       // produce any of these codes.
       case UNAVAILABLE, INTERNAL, UNKNOWN, CANCELLED, ABORTED, DEADLINE_EXCEEDED, OK ->
-          new Failure(new UnavailableException(message, cause), true, false, Duration.ZERO);
+          new Failure(
+              new UnavailableException(node + ": " + message, cause), true, false, Duration.ZERO);
     };
   }
 
@@ -141,6 +153,13 @@ public record Failure(
     if (String.valueOf(status.getDescription()).startsWith("Network closed for unknown reason")) {
       return "UNAVAILABLE: the node closed the connection; it has stopped, or it speaks TLS and this"
           + " client does not";
+    }
+    if ("io exception".equals(status.getDescription()) && status.getCause() != null) {
+      Throwable root = status.getCause();
+      while (root.getCause() != null) {
+        root = root.getCause();
+      }
+      return status.getCode() + ": " + Objects.requireNonNullElse(root.getMessage(), root);
     }
     return status.getDescription() == null
         ? status.getCode().toString()

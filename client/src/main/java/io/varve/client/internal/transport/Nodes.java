@@ -261,6 +261,12 @@ public final class Nodes implements Route {
     }
   }
 
+  /** Names a node for an error message, with the others that the client tries. */
+  public String nameOf(Address address) {
+    List<String> all = all().stream().map(Address::toString).sorted().toList();
+    return all.size() > 1 ? address + " (of " + String.join(", ", all) + ")" : address.toString();
+  }
+
   boolean isLagging(Address address) {
     return lagging.getOrDefault(address, false);
   }

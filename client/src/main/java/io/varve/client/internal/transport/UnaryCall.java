@@ -151,7 +151,7 @@ public final class UnaryCall {
         repeat.run();
         return;
       }
-      Failure failure = Failure.of(status, trailers);
+      Failure failure = Failure.of(status, trailers, nodes.nameOf(address));
       if (failure.blamesNode() && usedUpShortTimeout()) {
         // Keep the connection: it is shared, and a new one would make the next call expire too.
         nodes.watch().check(address);

@@ -16,10 +16,11 @@ class FailureTest {
 
   @Test
   void whoMayNotIsNotAskedTwice() {
-    Failure denied = Failure.of(Status.PERMISSION_DENIED.withDescription("no"), new Metadata());
+    Failure denied =
+        Failure.of(Status.PERMISSION_DENIED.withDescription("no"), new Metadata(), "node:1");
     assertThat(denied.exception()).isInstanceOf(PermissionDeniedException.class);
     assertThat(denied.retriable()).isFalse();
-    Failure unknown = Failure.of(Status.UNAUTHENTICATED, new Metadata());
+    Failure unknown = Failure.of(Status.UNAUTHENTICATED, new Metadata(), "node:1");
     assertThat(unknown.exception()).isInstanceOf(UnauthenticatedException.class);
     assertThat(unknown.retriable()).isFalse();
   }

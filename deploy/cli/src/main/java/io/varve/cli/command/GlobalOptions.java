@@ -93,6 +93,17 @@ public final class GlobalOptions {
     return target != null || !environment.getOrDefault("VARVE_TARGET", "").isBlank();
   }
 
+  /** Says where the target came from, unless the user has typed it. */
+  public Optional<String> originOfTarget(Map<String, String> environment) {
+    if (target != null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        namesTarget(environment)
+            ? "The target is from VARVE_TARGET."
+            : "The default target is the demo: start it with 'varve demo', or set --target or VARVE_TARGET. An installed node usually has port 4520.");
+  }
+
   /** Returns the nodes to connect to, as comma-separated HOST:PORT. */
   public String target(Map<String, String> environment) {
     if (target != null) {
