@@ -23,7 +23,7 @@ public final class Tenants {
 
   private Tenants() {}
 
-  /** Creates missing tenant logs, each with a first invoice, and sets the default log's rules. */
+  /** Creates missing tenant logs, each with a first invoice. */
   public static void settle(DemoCluster cluster) {
     try (VarveClient client =
         VarveClient.builder()
@@ -31,7 +31,6 @@ public final class Tenants {
             .deadline(Duration.ofMinutes(1))
             .build()) {
       settle(client);
-      DemoRules.begin(client);
     }
   }
 

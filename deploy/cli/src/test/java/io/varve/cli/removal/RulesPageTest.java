@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.Cli;
 import io.varve.cli.PageCommands;
-import io.varve.cli.demo.DemoRules;
 import io.varve.client.EventsGoneException;
 import io.varve.client.ReadOptions;
+import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
@@ -125,7 +125,11 @@ class RulesPageTest {
       assertThat(read(cli, "--log=copy", "--source=sensor/1")).containsExactly("1", "3", "4");
 
       page.run(cli, 2);
-      assertThat(client.rules().list()).containsAll(DemoRules.RULES);
+      assertThat(client.rules().list())
+          .contains(
+              Rule.under("presence/").withMaxAge(Duration.ofHours(1)).withNewestPerKey(),
+              Rule.under("_varve/tokens").withMaxAge(Duration.ofDays(30)),
+              Rule.under("$projection/").withMaxCount(1_000));
       Eventually.value(
           () -> read(cli, "--source=presence/main"),
           List.of("{\"firstVersion\":1,\"lastVersion\":1}", "2", "3")::equals);

@@ -7,6 +7,7 @@ import io.varve.cli.HttpStatus;
 import io.varve.cli.ReservedPorts;
 import io.varve.cli.Varve;
 import io.varve.cli.demo.DemoPorts;
+import io.varve.client.VarveClient;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.processes.QuickJava;
@@ -64,6 +65,11 @@ class DemoCommandTest {
     assertThat(HttpStatus.of("http://" + ports.httpAddress() + "/console/")).isEqualTo(200);
     assertThat(HttpStatus.of("http://" + ports.adminAddress(2) + "/ready")).isEqualTo(200);
     assertThat(cli.run("append", "--source", "s", "--type", "T").exit()).isZero();
+    try (VarveClient client = VarveClient.builder().target(ports.clientAddresses()).build()) {
+      assertThat(client.rules().list()).as("gaps would fail the manual's examples").isEmpty();
+    }
+    assertThat(cli.run("head", "--target", ports.httpAddress()).err())
+        .contains(ports.httpAddress() + " is not a Varve node", "gateway");
     String identity = identity();
     assertThat(end()).isZero();
     assertThat(data.resolve("node-1")).isDirectory();
