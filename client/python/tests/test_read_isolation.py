@@ -47,6 +47,17 @@ def test_local_read_does_not_wait_for_linearizable_ones(sent):
     asyncio.run(main())
 
 
+def test_read_is_sent_after_the_application_cancels_the_sender(sent):
+    async def main():
+        wanted = reader()("wanted", True)
+        await asyncio.sleep(0)
+        for task in asyncio.all_tasks() - {asyncio.current_task(), wanted}:
+            task.cancel()
+        assert await wanted
+
+    asyncio.run(main())
+
+
 def test_cancelled_read_is_not_sent(sent):
     async def main():
         read = reader()

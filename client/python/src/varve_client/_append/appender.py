@@ -61,14 +61,25 @@ class Appender:
         self._queue.append(pending)
         self.open.add(pending.result)
         timer = asyncio.get_running_loop().call_later(timeout, lambda: pending.expire(self._connect_failure))
-        if self.task is None or self.task.done():
-            self.task = asyncio.create_task(self._run())
+        self._start()
         self._wakeup.set()
         try:
             return await pending.result
         finally:
             timer.cancel()
             self.open.discard(pending.result)
+
+    def _start(self) -> None:
+        """Also replaces a task that the application has cancelled, if a caller still waits."""
+        if self.task is None or self.task.done():
+            self._requeue()
+            if self._queue:
+                self.task = asyncio.create_task(self._run())
+                self.task.add_done_callback(self._on_end)
+
+    def _on_end(self, task: asyncio.Task[None]) -> None:
+        if task.cancelled():
+            self._start()
 
     async def _run(self) -> None:
         while self._queue:

@@ -57,7 +57,10 @@ class _Queue:
 
     def _on_sent(self, sender: asyncio.Task[None]) -> None:
         self._senders.discard(sender)
-        if self._waiting and not sender.cancelled():
+        if sender.cancelled():
+            # An application may cancel all other tasks, and still read.
+            self._waiting = [(read, timeout, future) for read, timeout, future in self._waiting if not future.done()]
+        if self._waiting:
             self._start_sender()
 
     async def _send(self) -> None:
