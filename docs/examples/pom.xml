@@ -18,7 +18,7 @@
 
   <artifactId>varve-examples</artifactId>
   <name>Varve: examples</name>
-  <description>The Spring Boot example, as part of this build. Never published.</description>
+  <description>The Spring Boot example and the tutorial's bank, as part of this build. Never published.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -97,6 +97,9 @@
             <id>default-testCompile</id>
             <configuration>
               <compileSourceRoots>
+                <!-- Here the tutorial's bank stays out of the Spring Boot example's jar. -->
+                <root>${project.basedir}/bank/src/main/java</root>
+                <root>${project.basedir}/bank/src/test/java</root>
                 <root>${project.build.testSourceDirectory}</root>
                 <root>${project.basedir}/src/test/java</root>
               </compileSourceRoots>
@@ -111,6 +114,7 @@
           <java>
             <includes>
               <include>spring-boot/src/**/*.java</include>
+              <include>bank/src/**/*.java</include>
               <include>src/**/*.java</include>
             </includes>
           </java>

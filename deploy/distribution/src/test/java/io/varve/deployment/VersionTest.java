@@ -34,6 +34,8 @@ class VersionTest {
       deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-)([\\d.]*\\d)
       docs/examples/field/package-lock.json;  varve-\\w+",\\s+"version": "(.*)"
       docs/examples/spring-boot/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
+      docs/examples/bank/pom.xml;             varve-bom</artifactId>\\s+<version>(.*)<
+      docs/examples/bank-kotlin/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
       docs/java-service.md;                   (?:Version |varve-bom\\D{1,40})(\\d[\\w.-]+)
       docs/theatre.md;                        varve-client-(.*).tgz
       docs/typescript-client.md;              varve-client-(.*).tgz
