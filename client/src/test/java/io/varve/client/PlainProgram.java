@@ -53,6 +53,15 @@ final class PlainProgram {
     }
   }
 
+  @Command
+  record Overtaken(@Key String account, VarveClient rival) {
+    Moved handle(Decision decision) {
+      Moved moved = new WithoutKey(account).handle(decision);
+      rival.append(NewEvent.builder(account, "Noted").build()).orThrow();
+      return moved;
+    }
+  }
+
   private PlainProgram() {}
 
   public static void main(String[] arguments) {
@@ -73,7 +82,12 @@ final class PlainProgram {
     var store = new MemoryCheckpointStore();
     for (int i = 0; i < 2; i++) {
       for (Object command :
-          List.of(new WithoutKey("a"), new WithKey("a"), new Creating("a"), new WithoutReads())) {
+          List.of(
+              new WithoutKey("a"),
+              new WithKey("a"),
+              new Creating("a"),
+              new WithoutReads(),
+              new Overtaken("a", client))) {
         var unused = Commands.of(client).execute(command);
       }
       Aggregates.of(

@@ -94,6 +94,7 @@ class PlainProgramTest {
     assertThat(warnings("mistakes"))
         .satisfiesExactly(
             line -> assertThat(line).contains("WithoutKey", "@Key", "createsSource"),
+            line -> assertThat(line).contains("Overtaken has conflicted", "orThrow()"),
             line -> assertThat(line).contains("Declined is a Rejection and also an event type"),
             line -> assertThat(line).contains("parked source 'declined'", "no table"),
             line -> assertThat(line).contains("source 'declined' stays parked", "no table"));

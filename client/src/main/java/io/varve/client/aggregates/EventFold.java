@@ -2,6 +2,7 @@ package io.varve.client.aggregates;
 
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import io.varve.client.internal.StateContents;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
 import io.varve.client.text.Printable;

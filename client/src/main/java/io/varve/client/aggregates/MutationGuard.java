@@ -1,5 +1,6 @@
 package io.varve.client.aggregates;
 
+import io.varve.client.internal.StateContents;
 import io.varve.client.text.WarningPerClass;
 import java.util.Map;
 import java.util.Objects;

@@ -8,11 +8,13 @@ import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.text.WarningPerClass;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes commands: calls a command's {@code handle()} and atomically appends the returned events
@@ -50,11 +52,18 @@ import java.util.function.Supplier;
  * nothing was appended. Failed appends and reads throw {@link io.varve.client.VarveException}.
  */
 public final class Commands {
+  private static final WarningPerClass NOT_RETRIED =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "The command {} has conflicted with another append, and appended nothing: check its result or call orThrow(), and set the builder's retry, or RetryPolicy.none() if you handle conflicts");
 
   private final Core core;
   private final VarveClient client;
   private final Boundary boundary;
-  private final RetryPolicy retry;
+
+  /** Empty unless the application has chosen one. */
+  private final Optional<RetryPolicy> retry;
+
   private final Optional<Reaction> reaction;
   private final Optional<Conclusion> conclusion;
   private final CommandExecution blocking;
@@ -89,7 +98,7 @@ public final class Commands {
       Core core,
       VarveClient client,
       Boundary boundary,
-      RetryPolicy retry,
+      Optional<RetryPolicy> retry,
       Optional<Reaction> reaction,
       Optional<Conclusion> conclusion) {
     this.conclusion = conclusion;
@@ -102,9 +111,10 @@ public final class Commands {
     DecisionMaker decisions =
         new DecisionMaker(
             client, core.codec, core.newSource, position, core.committedOnly, conclusion);
-    this.blocking = new CommandExecution(client, position, decisions, retry, reaction);
+    RetryPolicy policy = retry.orElse(RetryPolicy.none());
+    this.blocking = new CommandExecution(client, position, decisions, policy, reaction);
     this.async =
-        new AsyncCommandExecution(client, position, decisions, core.threads, retry, reaction);
+        new AsyncCommandExecution(client, position, decisions, core.threads, policy, reaction);
   }
 
   /** Creates an instance for the client's log with the builder's defaults. */
@@ -150,8 +160,7 @@ public final class Commands {
    * @param retry the retry policy, capped at 1,000 attempts
    */
   public Commands withRetry(RetryPolicy retry) {
-    return new Commands(
-        core, client, boundary, Objects.requireNonNull(retry, "retry"), reaction, conclusion);
+    return new Commands(core, client, boundary, Optional.of(retry), reaction, conclusion);
   }
 
   /**
@@ -207,7 +216,18 @@ public final class Commands {
 
   private CommandResult execute(Object command, Optional<AppendId> appendId) {
     CommandModel model = model(command);
-    return span(model).call(() -> blocking.execute(model, command, appendId));
+    CommandResult result = span(model).call(() -> blocking.execute(model, command, appendId));
+    warnOfConflict(model, result);
+    return result;
+  }
+
+  /** A reaction's conflict is thrown, and so cannot be overlooked. */
+  private void warnOfConflict(CommandModel model, CommandResult result) {
+    if (result instanceof CommandResult.ConcurrencyViolation
+        && retry.isEmpty()
+        && reaction.isEmpty()) {
+      NOT_RETRIED.warn(model.type());
+    }
   }
 
   /**
@@ -228,7 +248,10 @@ public final class Commands {
       Object command, Optional<AppendId> appendId) {
     try {
       CommandModel model = model(command);
-      return span(model).callAsync(() -> async.execute(model, command, appendId));
+      CompletableFuture<CommandResult> future =
+          span(model).callAsync(() -> async.execute(model, command, appendId));
+      var unused = future.thenAccept(result -> warnOfConflict(model, result));
+      return future;
     } catch (Throwable failure) {
       return CompletableFuture.failedFuture(failure);
     }
@@ -247,7 +270,7 @@ public final class Commands {
     private final VarveClient client;
     private EventCodec codec = EventCodec.json(EventTypes.none());
     private Boundary boundary = Boundary.fresh();
-    private RetryPolicy retry = RetryPolicy.none();
+    private Optional<RetryPolicy> retry = Optional.empty();
     private Optional<Executor> executor = Optional.empty();
     private Supplier<? extends EventSourceId> newSource = EventSourceId::random;
     private boolean committedOnly;
@@ -277,11 +300,11 @@ public final class Commands {
     }
 
     /**
-     * The retry policy for concurrency violations. Default {@link RetryPolicy#none()}. See {@link
-     * Commands#withRetry}.
+     * The retry policy for concurrency violations. By default there is no retry, and the first
+     * violation of each command class is logged. See {@link Commands#withRetry}.
      */
     public Builder retry(RetryPolicy retry) {
-      this.retry = Objects.requireNonNull(retry, "retry");
+      this.retry = Optional.of(retry);
       return this;
     }
 

@@ -108,12 +108,12 @@ final class LogDecision implements Decision {
 
   @Override
   public List<DecodedEvent> events(EventSourceId source) {
-    return fold(source, new ArrayList<>(), this::add);
+    return foldSource(source, new ArrayList<>(), this::add);
   }
 
   @Override
   public List<DecodedEvent> events(Filter filter) {
-    return fold(filter, new ArrayList<>(), this::add);
+    return foldFilter(filter, new ArrayList<>(), this::add);
   }
 
   private List<DecodedEvent> add(List<DecodedEvent> events, DecodedEvent event) {
@@ -131,6 +131,23 @@ final class LogDecision implements Decision {
 
   @Override
   public <S> S fold(
+      EventSourceId source,
+      S initial,
+      BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
+    return InitialStateCheck.OF_COMMAND
+        .get(command)
+        .fold(over, initial, () -> foldSource(source, initial, step));
+  }
+
+  @Override
+  public <S> S fold(
+      Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
+    return InitialStateCheck.OF_COMMAND
+        .get(command)
+        .fold(over, initial, () -> foldFilter(filter, initial, step));
+  }
+
+  private <S> S foldSource(
       EventSourceId source,
       S initial,
       BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
@@ -152,8 +169,7 @@ final class LogDecision implements Decision {
     return state;
   }
 
-  @Override
-  public <S> S fold(
+  private <S> S foldFilter(
       Filter requested, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);

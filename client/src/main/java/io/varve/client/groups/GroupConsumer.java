@@ -17,6 +17,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.FilterCheck;
 import io.varve.client.json.FilterJson;
 import io.varve.client.projections.TypedHandlers;
 import io.varve.client.retry.Backoff;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -522,8 +524,19 @@ public final class GroupConsumer implements AutoCloseable {
                   group, unreported, handlers.build(), forIntents, onMissing, onErased));
       consumer.startHandlers(concurrency);
       consumer.reader.start();
+      checkFilter(forIntents);
       ExitWarning.until(consumer.done, "the consumer of group " + group);
       return consumer;
+    }
+
+    private void checkFilter(TypedHandlers<?> handlers) {
+      Set<String> handled = new TreeSet<>(codec.types().names());
+      handled.removeAll(handlers.skippedTypes());
+      toCreate
+          .filter(any -> groups.isEmpty())
+          .map(this::withFormerNames)
+          .flatMap(GroupSettings::filter)
+          .ifPresent(filter -> new FilterCheck(client, "group " + group, filter, handled).run());
     }
 
     private GroupSettings withFormerNames(GroupSettings settings) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
@@ -104,6 +105,11 @@ public final class Projection<T> {
     return handler instanceof TypedHandlers<?> typed && typed.defers()
         ? Optional.of(typed)
         : Optional.empty();
+  }
+
+  /** The types that have typed handlers. */
+  Set<String> handledTypes() {
+    return handler instanceof TypedHandlers<?> typed ? typed.handledTypes() : Set.of();
   }
 
   /** Whether a failure only means that the handler has opted to leave an event to a newer one. */

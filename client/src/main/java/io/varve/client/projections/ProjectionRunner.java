@@ -4,6 +4,7 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.FilterCheck;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.ExitWarning;
 import io.varve.client.text.Warnings;
@@ -408,6 +409,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       if (leases.isEmpty()) {
         workers.acquired(0, 0);
       }
+      Optional<FilterCheck> filterCheck =
+          projection
+              .filter()
+              .map(
+                  filter ->
+                      new FilterCheck(
+                          client, "projection " + projection, filter, projection.handledTypes()));
+      filterCheck.ifPresent(FilterCheck::run);
       long headNanos = System.nanoTime();
       long ticked = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
       while (!isClosing()) {
@@ -418,6 +427,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         }
         if (now - headNanos >= IDLE.toNanos()) {
           headNanos = now;
+          filterCheck.ifPresent(FilterCheck::run);
           askForHead();
         }
         workers.watch();

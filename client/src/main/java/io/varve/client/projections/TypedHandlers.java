@@ -129,6 +129,10 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     return names;
   }
 
+  Set<String> handledTypes() {
+    return types;
+  }
+
   Set<String> ignoredTypes() {
     return codec.types().ignored();
   }

@@ -3,6 +3,7 @@ package io.varve.testkit;
 import io.varve.client.AppendRequest;
 import io.varve.client.Index;
 import io.varve.client.NewEvent;
+import io.varve.client.RetryPolicy;
 import io.varve.client.Share;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
@@ -162,7 +163,11 @@ public final class Specification {
       Interleaving interleaving =
           new Interleaving(
               client, () -> meanwhile.forEach(given -> history.happens("meanwhile", given)));
-      Commands commands = Commands.builder(interleaving.client()).codec(types.codec()).build();
+      Commands commands =
+          Commands.builder(interleaving.client())
+              .codec(types.codec())
+              .retry(RetryPolicy.none())
+              .build();
       Optional<CommandResult> result = Optional.empty();
       Optional<Throwable> failure = Optional.empty();
       try {

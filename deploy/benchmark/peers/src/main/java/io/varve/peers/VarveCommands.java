@@ -8,6 +8,7 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.RetryPolicy;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
 import io.varve.client.SubscriptionListener;
@@ -49,7 +50,7 @@ public final class VarveCommands implements CommandDriver.Store {
             .targets(List.of(targets.split(",", -1)))
             .deadline(Duration.ofMinutes(5))
             .build();
-    this.commands = Commands.of(client);
+    this.commands = Commands.of(client).withRetry(RetryPolicy.none());
     this.throughCommands = throughCommands;
   }
 

@@ -6,6 +6,7 @@ import io.varve.client.AppendResult;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.Paged;
+import io.varve.client.RetryPolicy;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -57,7 +58,7 @@ public final class CommandBench {
     this.client = client;
     this.sources = sources;
     this.busySources = busySources;
-    this.commands = Commands.of(client);
+    this.commands = Commands.of(client).withRetry(RetryPolicy.none());
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.varve.client.aggregates;
+package io.varve.client.internal;
 
 import com.fasterxml.jackson.core.ObjectCodec;
 import com.google.protobuf.MessageLite;
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  * Records the fields and elements of a state's objects, to find later changes. It needs no {@code
  * equals}, and copies no object. Immutable.
  */
-final class StateContents {
+public final class StateContents {
   private static final int MAX_OBJECTS = 10_000;
 
   /** Services and immutable values whose internal caches change when they are used. */
@@ -71,7 +71,7 @@ final class StateContents {
 
   private final Map<Object, List<?>> partsByObject = new IdentityHashMap<>();
 
-  StateContents(Object state) {
+  public StateContents(Object state) {
     Queue<Object> queue = new ArrayDeque<>(List.of(state));
     while (!queue.isEmpty() && partsByObject.size() < MAX_OBJECTS) {
       Object next = queue.remove();
@@ -89,7 +89,7 @@ final class StateContents {
    * @param allowsLazyFields whether to ignore fields that were null, which an immutable class may
    *     compute on first use
    */
-  Optional<String> change(boolean allowsLazyFields) {
+  public Optional<String> change(boolean allowsLazyFields) {
     for (Map.Entry<Object, List<?>> entry : partsByObject.entrySet()) {
       Class<?> type = entry.getKey().getClass();
       List<Field> fields = fields(entry.getKey());
@@ -110,7 +110,7 @@ final class StateContents {
   }
 
   /** Whether the state consists of final fields alone, so that no fold can change it in place. */
-  boolean isFrozen() {
+  public boolean isFrozen() {
     return partsByObject.keySet().stream()
         .allMatch(
             value ->
