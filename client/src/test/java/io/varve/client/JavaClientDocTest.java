@@ -56,13 +56,13 @@ class JavaClientDocTest extends ScriptedClusterTest {
     VarveClient client = client(leader("n1"));
     // snippet: append
     NewEvent deposited =
-        NewEvent.builder("account-17", "MoneyDeposited")
+        NewEvent.builder("account/bob", "MoneyDeposited")
             .sourceType("Account")
             .tag("customer:42")
             .data("{\"amount\": 100}")
             .build();
 
-    AppendResult result = client.append(deposited, ExpectedVersion.notExists("account-17"));
+    AppendResult result = client.append(deposited, ExpectedVersion.notExists("account/bob"));
 
     if (result instanceof AppendResult.Appended appended) {
       print("committed at " + appended.firstPosition());
@@ -76,24 +76,25 @@ class JavaClientDocTest extends ScriptedClusterTest {
   @Test
   void makesATransferOnce() {
     VarveClient client = NODE.client();
-    client.append(NewEvent.builder("account-17", "MoneyReceived").data("{\"amount\": 9}").build());
-    long version = client.version("account-17");
+    client.append(
+        NewEvent.builder("account/bob", "MoneyDeposited").data("{\"amount\": 9}").build());
+    long version = client.version("account/bob");
     List<AppendResult> results = new ArrayList<>();
     for (int time = 1; time <= 2; time++) {
       // snippet: atomic
       AppendRequest transfer =
           AppendRequest.builder()
               .event(
-                  NewEvent.builder("account-17", "MoneySent")
+                  NewEvent.builder("account/bob", "MoneyWithdrawn")
                       .tag("transfer:9001")
                       .data("{\"amount\": 5}")
                       .build())
               .event(
-                  NewEvent.builder("account-18", "MoneyReceived")
+                  NewEvent.builder("account/cy", "MoneyDeposited")
                       .tag("transfer:9001")
                       .data("{\"amount\": 5}")
                       .build())
-              .expectVersion("account-17", version) // the balance is unchanged
+              .expectVersion("account/bob", version) // the balance is unchanged
               .scope(Filter.tags("transfer:9001"), 0) // the transfer is new
               .build();
 
@@ -127,9 +128,9 @@ class JavaClientDocTest extends ScriptedClusterTest {
   @Test
   void reads() {
     VarveClient client = client(leader("n1"));
-    log.fill("account-17", 3);
+    log.fill("account/bob", 3);
     // snippet: read
-    try (EventStream events = client.read(ReadOptions.ofSource("account-17"))) {
+    try (EventStream events = client.read(ReadOptions.ofSource("account/bob"))) {
       for (Event event : events) {
         print(event.version() + " " + event.data().toUtf8());
       }
@@ -322,16 +323,16 @@ class JavaClientDocTest extends ScriptedClusterTest {
   @Test
   void listsSources() {
     VarveClient client = client(leader("n1"));
-    log.fill("account-17", 3);
-    log.fill("account-18", 1);
+    log.fill("account/bob", 3);
+    log.fill("account/cy", 1);
     // snippet: sources
-    try (Paged<SourceState> sources = client.listSources("account-")) {
+    try (Paged<SourceState> sources = client.listSources("account/")) {
       for (SourceState source : sources) {
         print(source.source() + " " + source.version());
       }
     }
     // end
-    assertThat(printed).containsExactly("account-17 3", "account-18 1");
+    assertThat(printed).containsExactly("account/bob 3", "account/cy 1");
   }
 
   @Test

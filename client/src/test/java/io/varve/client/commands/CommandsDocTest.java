@@ -17,7 +17,6 @@ import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.client.serialization.JsonEventSerializer;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,27 +33,32 @@ class CommandsDocTest extends DocTest {
   }
 
   // snippet: first
-  @EventType("PaymentProcessed")
-  public record PaymentProcessed(EventSourceId accountId, BigDecimal amount) {}
+  public record AccountId(String value) implements EventSourceId {}
+
+  @EventType("MoneyDeposited")
+  public record MoneyDeposited(AccountId account, long amount) {}
 
   @Command
   @EventStreamType(value = "Transactions", concurrency = true)
-  public record ProcessPayment(EventSourceId accountId, BigDecimal amount) {
-    public PaymentProcessed handle() {
-      return new PaymentProcessed(accountId, amount);
+  public record Deposit(AccountId account, long amount) {
+    public MoneyDeposited handle() {
+      return new MoneyDeposited(account, amount);
     }
   }
 
   // end
 
+  private static AccountId account() {
+    return new AccountId(RealNode.unique("account/"));
+  }
+
   @Test
   void executes() {
-    BigDecimal amount = new BigDecimal("9.90");
+    long amount = 9L;
     // snippet: execute
     Commands commands = Commands.of(client);
 
-    CommandResult result =
-        commands.execute(new ProcessPayment(EventSourceId.of("account-17"), amount));
+    CommandResult result = commands.execute(new Deposit(new AccountId("account/ada"), amount));
 
     if (result instanceof CommandResult.Appended appended) {
       print("committed at " + appended.firstPosition() + ", checked: " + appended.checks());
@@ -68,15 +72,12 @@ class CommandsDocTest extends DocTest {
   }
 
   // snippet: sources
-  @EventType
-  public record MoneyDeposited(BigDecimal amount) {}
-
   @Command
-  public record PayBonus(EventSourceId guest, EventSourceId host, BigDecimal amount) {
+  public record PayBonus(AccountId guest, AccountId host, long amount) {
     public List<EventForEventSourceId> handle() {
       return List.of(
-          EventForEventSourceId.of(guest, new MoneyDeposited(amount)),
-          EventForEventSourceId.of(host, new MoneyDeposited(amount)));
+          EventForEventSourceId.of(guest, new MoneyDeposited(guest, amount)),
+          EventForEventSourceId.of(host, new MoneyDeposited(host, amount)));
     }
   }
 
@@ -84,8 +85,7 @@ class CommandsDocTest extends DocTest {
 
   @Test
   void writesToSeveralSources() {
-    CommandResult.Appended appended =
-        appended(new PayBonus(id("guest"), id("host"), new BigDecimal("5")));
+    CommandResult.Appended appended = appended(new PayBonus(account(), account(), 5L));
     assertThat(appended.versions()).hasSize(2);
   }
 
@@ -93,24 +93,24 @@ class CommandsDocTest extends DocTest {
   public sealed interface Outcome permits MoneyWithdrawn, NotEnoughMoney {}
 
   @EventType
-  public record MoneyWithdrawn(BigDecimal amount) implements Outcome {}
+  public record MoneyWithdrawn(AccountId account, long amount) implements Outcome {}
 
-  public record NotEnoughMoney(BigDecimal missing) implements Outcome, Rejection {}
+  public record NotEnoughMoney(long missing) implements Outcome, Rejection {}
 
   @Command
-  public record Withdraw(EventSourceId account, BigDecimal amount) {
+  public record Withdraw(AccountId account, long amount) {
     public Outcome handle(Decision d) {
-      BigDecimal balance = d.fold(account, BigDecimal.ZERO, Withdraw::after);
-      return balance.compareTo(amount) < 0
-          ? new NotEnoughMoney(amount.subtract(balance))
-          : new MoneyWithdrawn(amount);
+      long balance = d.fold(account, 0L, Withdraw::after);
+      return balance < amount
+          ? new NotEnoughMoney(amount - balance)
+          : new MoneyWithdrawn(account, amount);
     }
 
-    private static BigDecimal after(BigDecimal balance, DecodedEvent event) {
+    private static long after(long balance, DecodedEvent event) {
       return event
           .as(MoneyDeposited.class)
-          .map(deposited -> balance.add(deposited.amount()))
-          .or(() -> event.as(MoneyWithdrawn.class).map(out -> balance.subtract(out.amount())))
+          .map(deposited -> balance + deposited.amount())
+          .or(() -> event.as(MoneyWithdrawn.class).map(out -> balance - out.amount()))
           .orElse(balance);
     }
   }
@@ -119,21 +119,20 @@ class CommandsDocTest extends DocTest {
 
   @Test
   void withdrawsWhatIsThereAndNoMore() {
-    EventSourceId account = id("account");
-    appended(new PayBonus(account, id("host"), new BigDecimal("10")));
+    AccountId account = account();
+    appended(new PayBonus(account, account(), 10L));
     List<CommandResult> results = new ArrayList<>();
     for (int time = 1; time <= 2; time++) {
       // snippet: types
       EventTypes types = EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class);
       Commands commands = Commands.builder(client).eventTypes(types).build();
 
-      CommandResult result = commands.execute(new Withdraw(account, new BigDecimal("7")));
+      CommandResult result = commands.execute(new Withdraw(account, 7));
       // end
       results.add(result);
     }
     assertThat(appended(results.get(0)).concurrencyChecked()).isTrue();
-    assertThat(results.get(1))
-        .isEqualTo(new CommandResult.Rejected(new NotEnoughMoney(new BigDecimal("4"))));
+    assertThat(results.get(1)).isEqualTo(new CommandResult.Rejected(new NotEnoughMoney(4L)));
   }
 
   // snippet: inner
@@ -155,24 +154,20 @@ class CommandsDocTest extends DocTest {
   void joins() {
     CommandResult.Appended appended =
         appended(
-            new PayAll(
-                List.of(
-                    new ProcessPayment(id("a"), BigDecimal.ONE),
-                    new ProcessPayment(id("b"), BigDecimal.TEN)),
-                commands));
+            new PayAll(List.of(new Deposit(account(), 1), new Deposit(account(), 10)), commands));
     assertThat(appended.versions()).hasSize(2);
     assertThat(appended.lastPosition()).isEqualTo(appended.firstPosition() + 1);
   }
 
   @Test
   void paysNothingIfOnePaymentIsRejected() {
-    EventSourceId account = id("account");
+    AccountId account = account();
     Commands typed =
         Commands.builder(client)
             .eventTypes(EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class))
             .build();
-    typed.execute(new PayBonus(account, id("host"), BigDecimal.TEN));
-    Withdraw seven = new Withdraw(account, new BigDecimal(7));
+    typed.execute(new PayBonus(account, account(), 10));
+    Withdraw seven = new Withdraw(account, 7);
     assertThat(typed.execute(new PayAll(List.of(seven, seven), typed)))
         .isInstanceOf(CommandResult.Rejected.class);
     assertThat(events(account)).hasSize(1);
@@ -252,34 +247,33 @@ class CommandsDocTest extends DocTest {
 
   @Test
   void updatesAnAggregateAsTheCommandWould() {
-    EventSourceId id = id("account");
-    String account = id.value();
-    appended(new PayBonus(id, id("host"), new BigDecimal("10")));
-    BigDecimal amount = new BigDecimal("7");
-    List<UpdateResult<BigDecimal>> results = new ArrayList<>();
+    AccountId account = account();
+    appended(new PayBonus(account, account(), 10L));
+    long amount = 7L;
+    List<UpdateResult<Long>> results = new ArrayList<>();
     for (int time = 1; time <= 2; time++) {
       // snippet: aggregate
-      Aggregates<BigDecimal> accounts =
+      Aggregates<Long> accounts =
           Aggregates.of(
               client,
               EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class),
               Aggregate.of(
-                  BigDecimal.ZERO,
+                  0L,
                   (balance, event) ->
                       event instanceof MoneyWithdrawn withdrawn
-                          ? balance.subtract(withdrawn.amount())
-                          : balance.add(((MoneyDeposited) event).amount())));
+                          ? balance - withdrawn.amount()
+                          : balance + ((MoneyDeposited) event).amount()));
 
-      UpdateResult<BigDecimal> result =
+      UpdateResult<Long> result =
           accounts.update(
-              account,
+              account.value(),
               balance ->
-                  balance.compareTo(amount) < 0
+                  balance < amount
                       ? List.of() // nothing is appended: the result is Unchanged
-                      : List.of(new MoneyWithdrawn(amount)));
+                      : List.of(new MoneyWithdrawn(account, amount)));
       // end
       results.add(result);
-      assertThat(accounts.load(account).state()).isEqualTo(new BigDecimal("3"));
+      assertThat(accounts.load(account.value()).state()).isEqualTo(3L);
     }
     assertThat(results.get(0)).isInstanceOf(UpdateResult.Updated.class);
     assertThat(results.get(1)).isInstanceOf(UpdateResult.Unchanged.class);
@@ -287,13 +281,13 @@ class CommandsDocTest extends DocTest {
 
   // snippet: mutable-state
   static final class Account {
-    BigDecimal balance = BigDecimal.ZERO;
+    long balance;
 
     Account apply(Object event) {
       if (event instanceof MoneyDeposited deposited) {
-        balance = balance.add(deposited.amount());
+        balance += deposited.amount();
       } else if (event instanceof MoneyWithdrawn withdrawn) {
-        balance = balance.subtract(withdrawn.amount());
+        balance -= withdrawn.amount();
       }
       return this;
     }
@@ -304,21 +298,21 @@ class CommandsDocTest extends DocTest {
   @Test
   void mutableAggregateRejectsAnOverdraft() {
     EventTypes types = EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class);
-    String account = RealNode.unique("account");
-    BigDecimal amount = new BigDecimal("17");
+    AccountId account = account();
+    long amount = 17L;
     // snippet: mutable
     var accounts = Aggregates.of(client, types, Aggregate.mutable(Account::new, Account::apply));
     // end
-    accounts.update(account, state -> List.of(new MoneyDeposited(BigDecimal.TEN)));
+    accounts.update(account.value(), state -> List.of(new MoneyDeposited(account, 10)));
 
     // snippet: aggregate-rejection
     try {
       accounts.update(
-          account,
+          account.value(),
           state ->
-              state.balance.compareTo(amount) < 0
-                  ? List.of(new NotEnoughMoney(amount.subtract(state.balance)))
-                  : List.of(new MoneyWithdrawn(amount)));
+              state.balance < amount
+                  ? List.of(new NotEnoughMoney(amount - state.balance))
+                  : List.of(new MoneyWithdrawn(account, amount)));
     } catch (RejectedException rejected) {
       print("rejected: " + rejected.rejection());
     }
@@ -332,7 +326,7 @@ class CommandsDocTest extends DocTest {
     dataSource.setURL("jdbc:h2:mem:snapshots;DB_CLOSE_DELAY=-1");
     EventTypes types = EventTypes.of(MoneyDeposited.class);
     Aggregate<Integer> count = Aggregate.of(0, (before, event) -> before + 1);
-    String account = id("account").value();
+    AccountId account = account();
 
     // snippet: snapshots
     var snapshots = JdbcSnapshotStore.of(dataSource, "account", Integer.class).createTable();
@@ -343,8 +337,9 @@ class CommandsDocTest extends DocTest {
     // end
 
     erasures.close();
-    accounts.update(account, state -> Collections.nCopies(100, new MoneyDeposited(BigDecimal.ONE)));
-    assertThat(snapshots.load(account).orElseThrow().state()).isEqualTo(100);
+    accounts.update(
+        account.value(), state -> Collections.nCopies(100, new MoneyDeposited(account, 1)));
+    assertThat(snapshots.load(account.value()).orElseThrow().state()).isEqualTo(100);
   }
 
   // snippet: renamed

@@ -7,6 +7,7 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.VarveClient;
+import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -38,11 +39,13 @@ class ProjectionsDocTest extends ProjectionTestBase {
   private static final Path PAGE = Path.of("..", "docs", "projections.md");
 
   // snippet: events
+  record AccountId(String value) implements EventSourceId {}
+
   @EventType("MoneyDeposited")
-  record MoneyDeposited(long amount) {}
+  record MoneyDeposited(AccountId account, long amount) {}
 
   @EventType("MoneyWithdrawn")
-  record MoneyWithdrawn(long amount) {}
+  record MoneyWithdrawn(AccountId account, long amount) {}
 
   // end
 
@@ -106,7 +109,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   }
 
   private long deposit(String source, long amount) {
-    return append(source, new MoneyDeposited(amount));
+    return append(source, new MoneyDeposited(new AccountId(source), amount));
   }
 
   private long append(String source, Object event) {
@@ -176,7 +179,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   @Test
   void startsAProjection() {
     deposit(account, 7);
-    long position = append(account, new MoneyWithdrawn(3));
+    long position = append(account, new MoneyWithdrawn(new AccountId(account), 3));
     // snippet: projection
     JdbcCheckpointStore store = JdbcCheckpointStore.of(dataSource).createTables();
 
@@ -212,7 +215,11 @@ class ProjectionsDocTest extends ProjectionTestBase {
   @Test
   void readsItsOwnWrites() {
     ProjectionRunner<Connection> runner = start(balances());
-    NewEvent event = CODEC.encode(account, new MoneyDeposited(5)).sourceType(name).build();
+    NewEvent event =
+        CODEC
+            .encode(account, new MoneyDeposited(new AccountId(account), 5))
+            .sourceType(name)
+            .build();
     // snippet: await
     long position = client.append(event).orThrow().lastPosition();
 
@@ -321,7 +328,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     Projection<Connection> balances = balances();
     String other = RealNode.unique("account/");
     deposit(account, 10);
-    append(account, new MoneyWithdrawn(7));
+    append(account, new MoneyWithdrawn(new AccountId(account), 7));
     start(balances).await(deposit(other, 2), TIMEOUT);
     // snippet: rebuild
     TypedHandlers<Connection> handlers = writingTo("account_2");
@@ -348,7 +355,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     String missing = "SELECT id, balance FROM account EXCEPT SELECT id, balance FROM account_2";
     assertThat(database.number("SELECT COUNT(*) FROM account")).isEqualTo(2);
     assertThat(database.number("SELECT COUNT(*) FROM (" + missing + ") AS missing")).isZero();
-    rebuilt.await(append(account, new MoneyWithdrawn(1)), TIMEOUT);
+    rebuilt.await(append(account, new MoneyWithdrawn(new AccountId(account), 1)), TIMEOUT);
     assertThat(balance("balance")).isEqualTo(2);
   }
 }

@@ -43,7 +43,7 @@ class TestingYourCodeDocTest {
   @EventType("MoneyWithdrawn")
   record MoneyWithdrawn(AccountId account, long amount) {}
 
-  record NotEnough(long balance) implements Rejection {}
+  record NotEnoughMoney(long missing) implements Rejection {}
 
   @Command
   record Withdraw(AccountId account, long amount) {
@@ -56,7 +56,9 @@ class TestingYourCodeDocTest {
                   sum
                       + event.as(MoneyDeposited.class).map(MoneyDeposited::amount).orElse(0L)
                       - event.as(MoneyWithdrawn.class).map(MoneyWithdrawn::amount).orElse(0L));
-      return balance < amount ? new NotEnough(balance) : new MoneyWithdrawn(account, amount);
+      return balance < amount
+          ? new NotEnoughMoney(amount - balance)
+          : new MoneyWithdrawn(account, amount);
     }
   }
 
@@ -68,12 +70,12 @@ class TestingYourCodeDocTest {
   class AccountsTest {
     @Test
     void anAccountIsOpenedOnce(VarveClient client) {
-      NewEvent opened = NewEvent.builder("account-17", "AccountOpened").build();
-      ExpectedVersion unopened = ExpectedVersion.notExists("account-17");
+      NewEvent opened = NewEvent.builder("account/ada", "AccountOpened").build();
+      ExpectedVersion unopened = ExpectedVersion.notExists("account/ada");
 
       client.append(opened, unopened).orThrow();
 
-      assertThat(client.version("account-17")).isEqualTo(1);
+      assertThat(client.version("account/ada")).isEqualTo(1);
     }
   }
 
@@ -83,7 +85,7 @@ class TestingYourCodeDocTest {
   // snippet: specification
   @VarveTest
   class WithdrawTest {
-    private final AccountId account = new AccountId("account-17");
+    private final AccountId account = new AccountId("account/ada");
 
     @Test
     void takesWhatIsThere(Specification specification) {
@@ -98,7 +100,7 @@ class TestingYourCodeDocTest {
       specification
           .given(new MoneyDeposited(account, 100), new MoneyWithdrawn(account, 90))
           .when(new Withdraw(account, 40))
-          .thenRejected(new NotEnough(10));
+          .thenRejected(new NotEnoughMoney(30));
     }
 
     @Test
@@ -118,11 +120,11 @@ class TestingYourCodeDocTest {
     // snippet: embedded
     try (EmbeddedVarve varve = EmbeddedVarve.start()) {
       VarveClient client = varve.client(); // or give varve.target() to what you test
-      client.append(NewEvent.builder("account-17", "AccountOpened").build()).orThrow();
+      client.append(NewEvent.builder("account/ada", "AccountOpened").build()).orThrow();
 
       varve.restart(); // what was acknowledged is still there
 
-      try (EventStream events = client.read(ReadOptions.ofSource("account-17"))) {
+      try (EventStream events = client.read(ReadOptions.ofSource("account/ada"))) {
         assertThat(events.stream().map(Event::type)).containsExactly("AccountOpened");
       }
     }
