@@ -69,7 +69,7 @@ public final class StateContents {
         }
       };
 
-  private final Map<Object, List<?>> partsByObject = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, List<?>> partsByObject = new IdentityHashMap<>();
 
   public StateContents(Object state) {
     Queue<Object> queue = new ArrayDeque<>(List.of(state));
