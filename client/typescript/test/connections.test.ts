@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { ServerCredentials } from '@grpc/grpc-js';
@@ -38,6 +39,18 @@ test('the certificate must name the IP address', async (context) => {
 
 test('a client without TLS gets a hint', async (context) => {
   assert.match(await attempt(await secured(context, 'IP:127.0.0.1', false)), /option tls/);
+});
+
+test('an HTTP server as the target is named as a possible gateway', async (context) => {
+  const server = createHttpServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = new VarveClient({ targets: `127.0.0.1:${(server.address() as AddressInfo).port}` });
+  context.after(async () => {
+    await client.close();
+    server.close();
+  });
+
+  assert.match(await attempt(client), /such as a gateway/);
 });
 
 test('a connection that never becomes ready is replaced, and a ready one is kept', async (context) => {

@@ -42,6 +42,7 @@ const BY_STATUS: Partial<Record<Status, ErrorCode>> = {
 /** How gRPC reports a peer that accepts a connection and closes it before the HTTP/2 handshake. */
 const HANDSHAKE_FAILURE = /Last error: (Failed to connect|Protocol error|Connection closed|read ECONNRESET|write E)/;
 const TLS_HINT = 'the node closed the connection; if it uses TLS, check that the option tls is set: ';
+const GATEWAY_HINT = "this is an HTTP server such as a gateway; use a node's client address: ";
 
 /** An older node sees no item in a filter with fields. */
 const NO_ITEM = 'a filter needs at least one item';
@@ -72,7 +73,8 @@ export function fromStatus(address: string, status: StatusObject): VarveError {
   if (status.code === Status.OK) return unavailable(`${address} ended the stream`);
   const detail = detailOf(status);
   if (detail) return fromDetail(detail);
-  const hint = HANDSHAKE_FAILURE.test(status.details) ? TLS_HINT : '';
+  const isHttp = status.code === Status.UNIMPLEMENTED && status.details.includes('404');
+  const hint = isHttp ? GATEWAY_HINT : HANDSHAKE_FAILURE.test(status.details) ? TLS_HINT : '';
   return new VarveError(
     BY_STATUS[status.code] ?? 'UNAVAILABLE',
     `${address}: ${Status[status.code]}: ${hint}${status.details}`,

@@ -51,6 +51,8 @@ def from_status(address: str, status: Any, trailers: dict[str, Any]) -> VarveErr
     hint = "; if the node uses TLS, check the argument tls" if "failed to connect" in details else ""
     if "refused" in details:
         hint = ""
+    elif name == "UNIMPLEMENTED" and "404" in details:
+        hint = "; this is an HTTP server such as a gateway: use a node's client address"
     elif "empty address list" in details or "Failed to create secure" in details:
         hint = "; check that tls.key belongs to tls.certificate"
     return _BY_STATUS.get(name, UnavailableError)(f"{address}: {name}: {details}{hint}")

@@ -68,8 +68,9 @@ class ExitCodesTest {
     assertThat(result.onlyJson().get("code").asText()).isIn("UNAVAILABLE", "DEADLINE_EXCEEDED");
   }
 
-  @Test
-  void connectionErrorNamesTheAddressesTheCauseAndTheirOrigin() {
+  @ParameterizedTest
+  @ValueSource(strings = {"head", "read"})
+  void connectionErrorNamesTheAddressesTheCauseAndTheirOrigin(String command) {
     String first = Ports.reserveAddress();
     String second = Ports.reserveAddress();
     Cli cli = new Cli().with("VARVE_TARGET", first + "," + second);
@@ -77,7 +78,7 @@ class ExitCodesTest {
     // On a busy machine, the deadline can pass before the connection is refused.
     String error =
         Eventually.value(
-            () -> cli.run("head", "--deadline=1").err(),
+            () -> cli.run(command, "--deadline=1").err(),
             text -> text.contains("Connection refused"));
 
     assertThat(error).contains(first, second, "from VARVE_TARGET");

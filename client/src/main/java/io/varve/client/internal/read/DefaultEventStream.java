@@ -105,8 +105,13 @@ final class DefaultEventStream implements EventStream {
       }
     }
     close();
+    VarveException cause = call.lastFailure();
     throw new UnavailableException(
-        "the read made no progress within " + deadlineNanos / 1_000_000 + " ms", null);
+        "the read made no progress within "
+            + deadlineNanos / 1_000_000
+            + " ms"
+            + (cause == null ? "" : ": " + cause.getMessage()),
+        cause);
   }
 
   private Event take() {

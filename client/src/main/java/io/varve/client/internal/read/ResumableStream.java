@@ -50,6 +50,7 @@ abstract class ResumableStream<Q, R> {
   private @Nullable Attempt attempt;
   private int buffered;
   private boolean over;
+  private @Nullable VarveException lastFailure;
 
   ResumableStream(
       Route route,
@@ -174,7 +175,13 @@ abstract class ResumableStream<Q, R> {
     route.choose(this::openAt, this::lookupFailed);
   }
 
+  /** Why the last attempt failed; null if there was a response since. */
+  final synchronized @Nullable VarveException lastFailure() {
+    return lastFailure;
+  }
+
   private synchronized void lookupFailed(Failure failure) {
+    lastFailure = failure.exception();
     if (failure.retriable()) {
       warnIfPersistent(failure);
       retry(failure);
@@ -236,6 +243,7 @@ abstract class ResumableStream<Q, R> {
       return;
     }
     backoff.reset();
+    lastFailure = null;
     try {
       if (accept(response)) {
         buffered++;
@@ -289,6 +297,7 @@ abstract class ResumableStream<Q, R> {
     if (!(failure.exception() instanceof OverloadedException)) {
       from.nodes.failed(from.address);
     }
+    lastFailure = failure.exception();
     tell(from.address, failure);
     retry(failure);
   }
