@@ -524,19 +524,20 @@ public final class GroupConsumer implements AutoCloseable {
                   group, unreported, handlers.build(), forIntents, onMissing, onErased));
       consumer.startHandlers(concurrency);
       consumer.reader.start();
-      checkFilter(forIntents);
+      checkFilter(forIntents, consumer.done);
       ExitWarning.until(consumer.done, "the consumer of group " + group);
       return consumer;
     }
 
-    private void checkFilter(TypedHandlers<?> handlers) {
+    private void checkFilter(TypedHandlers<?> handlers, CompletableFuture<?> done) {
       Set<String> handled = new TreeSet<>(codec.types().names());
       handled.removeAll(handlers.skippedTypes());
       toCreate
           .filter(any -> groups.isEmpty())
           .map(this::withFormerNames)
           .flatMap(GroupSettings::filter)
-          .ifPresent(filter -> new FilterCheck(client, "group " + group, filter, handled).run());
+          .ifPresent(
+              filter -> new FilterCheck(client, "group " + group, filter, handled).start(done));
     }
 
     private GroupSettings withFormerNames(GroupSettings settings) {

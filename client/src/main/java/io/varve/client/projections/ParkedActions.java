@@ -121,6 +121,13 @@ final class ParkedActions<T> {
       }
     }
     partition.report();
+    retries.update(
+        partition.id(),
+        source ->
+            partition
+                .parked(source)
+                .filter(left -> left.action() != ParkedAction.NONE)
+                .isPresent());
   }
 
   /** Applies the notices of parked sources that a blocked partition has not reached. */
@@ -176,7 +183,6 @@ final class ParkedActions<T> {
   private void release(ParkedSource source) throws Exception {
     partition.commit(new Release(source.source()));
     partition.release(source.source());
-    retries.ended(partition.id(), source.source());
     LOG.info("{} unparked source '{}'", partition, Printable.line(source.source()));
   }
 
@@ -237,7 +243,6 @@ final class ParkedActions<T> {
         source.from(at.position(), source.events(), why.toString(), ParkedAction.NONE);
     partition.commit(new Park(again, source.action()));
     partition.park(again);
-    retries.ended(partition.id(), source.source());
     String name = Printable.line(source.source());
     Warnings.warn(
         LOG,

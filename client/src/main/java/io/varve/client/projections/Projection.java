@@ -7,6 +7,7 @@ import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
 import io.varve.client.serialization.NewerEventException;
+import io.varve.client.text.Warnings;
 import io.varve.sources.TimerRecords;
 import java.time.Duration;
 import java.util.List;
@@ -330,11 +331,11 @@ public final class Projection<T> {
     }
 
     private void warn(ErasureNotice notice) {
-      LoggerFactory.getLogger(Projection.class)
-          .warn(
-              "projection {} has no onErased, and may retain erased data (notice at position {})",
-              name,
-              notice.event().position());
+      Warnings.warn(
+          LoggerFactory.getLogger(Projection.class),
+          "projection {} has no onErased, and may retain erased data (notice at position {})",
+          name,
+          notice.event().position());
     }
 
     /**

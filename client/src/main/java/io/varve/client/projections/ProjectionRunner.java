@@ -55,6 +55,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final CheckpointStore<T> store;
   private final LocalProgress progress = new LocalProgress(this::progressed);
   private final Counters counters = new Counters(Optional.empty());
+  private final StartupRetries retries = new StartupRetries();
   private final Waiters waiters = new Waiters(progress::awaited);
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final Thread thread;
@@ -82,8 +83,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     this.gauges = new Gauges(projection, projection.name());
     this.workers =
         new PartitionWorkers<>(
-            new WorkerContext<>(
-                client, projection, progress, counters, new StartupRetries(), this::reopen),
+            new WorkerContext<>(client, projection, progress, counters, retries, this::reopen),
             this::ended);
     this.overall = new OverallProgress(projection, progress, WAITED_FOR);
     this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
@@ -110,6 +110,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     FailedProjections.started(client, "", projection.name(), projection.generation());
     runner.thread.start();
     ExitWarning.until(runner.done, "the projection " + projection);
+    projection
+        .filter()
+        .ifPresent(
+            filter ->
+                new FilterCheck(
+                        client, "projection " + projection, filter, projection.handledTypes())
+                    .start(runner.done));
     return runner;
   }
 
@@ -409,14 +416,6 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       if (leases.isEmpty()) {
         workers.acquired(0, 0);
       }
-      Optional<FilterCheck> filterCheck =
-          projection
-              .filter()
-              .map(
-                  filter ->
-                      new FilterCheck(
-                          client, "projection " + projection, filter, projection.handledTypes()));
-      filterCheck.ifPresent(FilterCheck::run);
       long headNanos = System.nanoTime();
       long ticked = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
       while (!isClosing()) {
@@ -427,7 +426,6 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         }
         if (now - headNanos >= IDLE.toNanos()) {
           headNanos = now;
-          filterCheck.ifPresent(FilterCheck::run);
           askForHead();
         }
         workers.watch();
@@ -503,7 +501,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     if (waiters.prune()) {
       return;
     }
-    overall.now().ifPresent(now -> waiters.reached(now.position(), now.parked()));
+    // A source that is about to be retried is not reported as parked. Shared partitions may never
+    // come here.
+    boolean retrying = !projection.shared() && !retries.haveEnded();
+    overall
+        .now()
+        .filter(now -> !retrying || now.parked().isEmpty())
+        .ifPresent(now -> waiters.reached(now.position(), now.parked()));
   }
 
   private synchronized void sleep() throws InterruptedException {

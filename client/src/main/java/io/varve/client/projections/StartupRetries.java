@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Tracks the one retry that a runner gives the sources that were parked before it started. It
@@ -18,8 +19,8 @@ final class StartupRetries {
   }
 
   void requested(ProjectionPartition partition, Iterable<ParkedSource> sources) {
-    claimed.add(partition);
     sources.forEach(source -> pending.add(new Source(partition, source.source())));
+    claimed.add(partition);
   }
 
   /** Whether a source's current replay is that retry. */
@@ -27,7 +28,13 @@ final class StartupRetries {
     return pending.contains(new Source(partition, source));
   }
 
-  void ended(ProjectionPartition partition, String source) {
-    pending.remove(new Source(partition, source));
+  boolean haveEnded() {
+    return !claimed.isEmpty() && pending.isEmpty();
+  }
+
+  /** Ends the retries of a partition, except those that are still requested. */
+  void update(ProjectionPartition partition, Predicate<String> isRequested) {
+    pending.removeIf(
+        source -> source.partition.equals(partition) && !isRequested.test(source.name));
   }
 }

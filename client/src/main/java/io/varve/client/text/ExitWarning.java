@@ -31,8 +31,10 @@ public final class ExitWarning {
 
   /** A signal is the usual way to stop a service, and takes neither of these paths. */
   private static void warn(CompletableFuture<?> done, String what) {
+    // A main method that has waited for the work can end before this hook is removed.
+    boolean wasDone = done.isDone();
     boolean mainReturned = isRunning("java.lang.Shutdown", "shutdown");
-    if (mainReturned || (isRunning("java.lang.Runtime", "exit") && !endsSoon(done))) {
+    if (!wasDone && (mainReturned || (isRunning("java.lang.Runtime", "exit") && !endsSoon(done)))) {
       // The logging system may already have stopped.
       Warnings.print(
           "the process exits while {} is running: wait for it with done().join(), or close it first",

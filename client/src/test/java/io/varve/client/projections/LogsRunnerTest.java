@@ -93,7 +93,20 @@ class LogsRunnerTest extends ProjectionTestBase {
     try (var broken = start(1, LogsRunnerTest::failing)) {
       assertThat(broken.await(log, tenants.append("a")).join().parked()).containsExactly("order");
     }
+    database.execute("ALTER TABLE noted ADD CONSTRAINT unfixed CHECK (n < 0)");
     var runner = start(1, projection -> projection.metrics(registry));
+    Eventually.holds(
+        "the retry at the start to fail",
+        () ->
+            database
+                .store()
+                .checkpoints("noted." + log, 1)
+                .get(0)
+                .parked()
+                .get(0)
+                .error()
+                .contains("ConstraintViolation"));
+    database.execute("ALTER TABLE noted DROP CONSTRAINT unfixed");
 
     assertThat(runner.await(log, 1).join().parked()).containsExactly("order");
     assertThat(runner.parked()).containsOnlyKeys(log);

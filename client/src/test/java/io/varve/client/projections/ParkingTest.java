@@ -351,14 +351,15 @@ class ParkingTest extends ProjectionTestBase {
   @Test
   void restartedRunnerRetriesEachParkedSourceOnce() {
     long fixed = append("fixed");
-    bad.addAll(List.of(fixed, append("broken")));
+    long broken = append("broken");
+    bad.addAll(List.of(fixed, broken));
     try (ProjectionRunner<Connection> first = start(projection().build())) {
       assertThat(first.await(append("fixed"), TIMEOUT).parked()).hasSize(2);
     }
     bad.remove(fixed);
     attempts.set(0);
 
-    Applied applied = start(projection().build()).await(append("fixed", "broken"), TIMEOUT);
+    Applied applied = start(projection().build()).await(broken, TIMEOUT);
 
     assertThat(applied.parked()).containsExactly(source("broken"));
     assertThat(judge(source("broken"))).isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.cli.Cli;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
@@ -56,22 +57,24 @@ final class ReleasedBilling {
         RestoredDatabase restored = RestoredDatabase.from(dump)) {
       DataSource database = restored.pool();
       VarveClient log = client.log(ProjectionFixture.LOG);
+      assertThat(
+              JdbcCheckpointStore.of(database).checkpoints("payments", 1).stream()
+                  .flatMap(checkpoint -> checkpoint.parked().stream()))
+          .singleElement()
+          .satisfies(
+              parked -> assertThat(parked.events()).isEqualTo(2),
+              parked -> assertThat(parked.error()).contains("unknown account"));
       try (ProjectionRunner<Connection> runner =
           ProjectionFixture.start(
               log,
               database,
               (event, unused) -> applied.add(event.source() + "@" + event.version()))) {
         runner.await(log.head().position(), Eventually.TIMEOUT);
-        assertThat(applied).containsExactly("healthy@3");
-        assertThat(runner.parked())
-            .singleElement()
-            .satisfies(
-                parked -> assertThat(parked.events()).isEqualTo(3),
-                parked -> assertThat(parked.error()).contains("unknown account"));
-
-        assertThat(runner.resume("parked")).isTrue();
         Eventually.value(runner::parked, List::isEmpty);
-        assertThat(applied).containsExactly("healthy@3", "parked@1", "parked@2", "parked@3");
+        assertThat(applied)
+            .hasSize(4)
+            .contains("healthy@3")
+            .containsSubsequence("parked@1", "parked@2", "parked@3");
       }
     }
   }
