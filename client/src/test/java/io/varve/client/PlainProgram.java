@@ -62,6 +62,20 @@ final class PlainProgram {
     }
   }
 
+  @Command
+  record WithoutPrefix(@Key String id) {
+    Moved handle(Decision decision) {
+      return new WithoutKey("account/" + id).handle(decision);
+    }
+  }
+
+  @Command
+  record WithoutRegistration(EventSourceId account) {
+    Moved handle(Decision decision) {
+      return new Moved(decision.events(account).size());
+    }
+  }
+
   private PlainProgram() {}
 
   public static void main(String[] arguments) {
@@ -87,7 +101,9 @@ final class PlainProgram {
               new WithKey("a"),
               new Creating("a"),
               new WithoutReads(),
-              new Overtaken("a", client))) {
+              new Overtaken("a", client),
+              new WithoutPrefix("7"),
+              new WithoutRegistration(EventSourceId.of("a")))) {
         var unused = Commands.of(client).execute(command);
       }
       Aggregates.of(

@@ -95,6 +95,8 @@ class PlainProgramTest {
         .satisfiesExactly(
             line -> assertThat(line).contains("WithoutKey", "@Key", "createsSource"),
             line -> assertThat(line).contains("Overtaken has conflicted", "orThrow()"),
+            line -> assertThat(line).contains("WithoutPrefix has read the source 'account/7'"),
+            line -> assertThat(line).contains("WithoutRegistration", "unregistered type 'Moved'"),
             line -> assertThat(line).contains("Declined is a Rejection and also an event type"),
             line -> assertThat(line).contains("parked source 'declined'", "no table"),
             line -> assertThat(line).contains("source 'declined' stays parked", "no table"));

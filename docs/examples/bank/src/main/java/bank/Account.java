@@ -10,7 +10,7 @@ public record Account(long balance, boolean hasBonus) {
 
   record NotEnoughMoney(long missing) implements Rejection {}
 
-  Account apply(Object event) {
+  Account apply(AccountEvent event) {
     if (event instanceof MoneyDeposited deposited) {
       return new Account(balance + deposited.amount(), hasBonus);
     } else if (event instanceof MoneyWithdrawn withdrawn) {

@@ -7,7 +7,10 @@ import java.util.List;
 
 final class Step3 {
   static Aggregates<Account> accounts(VarveClient varve) {
-    return Aggregates.of(varve, AccountEvent.TYPES, Aggregate.of(Account.EMPTY, Account::apply));
+    return Aggregates.of(
+        varve,
+        AccountEvent.TYPES,
+        Aggregate.of(Account.EMPTY, (account, event) -> account.apply((AccountEvent) event)));
   }
 
   static void run(Aggregates<Account> accounts) {

@@ -47,7 +47,8 @@ public interface Aggregate<S> {
    */
   default S applyGone(S state, Event gone) {
     throw new EventsGoneException(
-        gone, "override the aggregate's applyGone to handle erased or expired events");
+        gone,
+        "implement Aggregate, and override the aggregate's applyGone to handle erased or expired events");
   }
 
   /** The source type that new events are labelled with; empty = none. */

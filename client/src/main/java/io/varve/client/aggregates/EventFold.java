@@ -125,6 +125,6 @@ final class EventFold<S> {
       return !Objects.equals(applyValue(state, event), state) || guard.isMutable();
     }
     StateContents before = new StateContents(state);
-    return !Objects.equals(applyValue(state, event), state) || before.change(false).isPresent();
+    return !Objects.equals(applyValue(state, event), state) || before.change().isPresent();
   }
 }

@@ -1,45 +1,67 @@
 package io.varve.client.aggregates;
 
 import io.varve.client.internal.StateContents;
+import io.varve.client.internal.StateContents.Change;
+import io.varve.client.internal.StateContents.Kind;
 import io.varve.client.text.WarningPerClass;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether an aggregate changes its states in place, so that callers must not share them.
+ * It refuses only what is certainly wrong, and logs changes that may be those of a cache.
  * Thread-safe.
  */
 final class MutationGuard<S> {
+  private static final String REMEDY =
+      "create each source's own state with Aggregate.mutable(State::new, State::apply), or change only copies. If the field holds only a cache or a service, make it transient";
   private static final WarningPerClass UNDECLARED =
       new WarningPerClass(
           LoggerFactory.getLogger(Aggregates.class),
-          "The aggregate state {} is changed in place ({}), so it is not cached: declare that with Aggregate.mutable or mutatesState(), or change only copies");
+          "The aggregate state {} is changed in place ({}), which is wrong wherever it is shared: "
+              + REMEDY);
 
   /** A check walks the whole state, so a fold that returns copies is trusted after this many. */
   private static final int CHECKS_PER_CLASS = 100;
 
-  /** An initial state that is never folded. If it changes, sources share it or a part of it. */
-  private final S initial;
+  /** A larger state counts as several checks. */
+  private static final int PARTS_PER_CHECK = 200;
 
-  private final StateContents initialContents;
-  private final Map<Class<?>, AtomicInteger> checks = new ConcurrentHashMap<>();
+  /** An initial state that no source was given. If one has it or changes it, sources share it. */
+  private record Sample(Object state, StateContents contents) {}
+
+  private final Aggregate<S> aggregate;
+  private final Map<Class<?>, Integer> checks = new ConcurrentHashMap<>();
+  private volatile @Nullable Sample sample;
   private volatile boolean mutable;
   private volatile boolean returnsCopies;
 
   /** What has changed in the initial state. It stays wrong, so the failure is permanent. */
-  private volatile @Nullable String sharedChange;
+  private volatile @Nullable Change sharedChange;
 
   MutationGuard(Aggregate<S> aggregate) {
+    this.aggregate = aggregate;
     this.mutable = aggregate.mutatesState();
-    this.initial = Objects.requireNonNull(aggregate.initial(), "the aggregate's initial state");
-    this.initialContents = new StateContents(initial);
-    this.returnsCopies = initialContents.isFrozen();
+  }
+
+  /** Taken on first use, because an aggregate may be configured after it is built. */
+  private Sample sample() {
+    Sample known = sample;
+    return known != null ? known : takeSample();
+  }
+
+  private synchronized Sample takeSample() {
+    if (sample == null) {
+      S initial = Objects.requireNonNull(aggregate.initial(), "the aggregate's initial state");
+      StateContents contents = new StateContents(initial);
+      returnsCopies = contents.isFrozen();
+      sample = new Sample(initial, contents);
+    }
+    return sample;
   }
 
   /** Whether states change in place, as declared or detected. Never becomes false again. */
@@ -54,71 +76,69 @@ final class MutationGuard<S> {
 
   /** Runs one step of the fold, for an event of a class. */
   S fold(S state, Class<?> event, Supplier<S> step) {
-    if (mutable ? state != initial : isTrusted(event)) {
-      return step.get();
-    }
-    StateContents before = new StateContents(state);
-    S after = null;
-    try {
-      after = step.get();
-    } finally {
-      // Also if the step throws: it may have changed a cached state first.
-      before.change(after != state).ifPresent(change -> onChange(state, change));
-    }
-    if (after != state) {
+    S after = watch(state, event, step);
+    if (after != state && !returnsCopies) {
       returnsCopies = true;
     }
     return after;
   }
 
-  /** Runs a decision of a class, and returns whether it has changed the state. */
-  boolean isChangedBy(S state, Class<?> decision, Runnable decide) {
-    if (!mutable && isTrusted(decision)) {
-      decide.run();
-      return false;
+  /**
+   * Runs application code that gets a state.
+   *
+   * @param code the class by which checks are counted
+   */
+  <R> R watch(S state, Class<?> code, Supplier<R> run) {
+    boolean shared = state == sample().state;
+    boolean skip =
+        mutable ? !shared : returnsCopies && checks.getOrDefault(code, 0) >= CHECKS_PER_CLASS;
+    // A fold may pass through null, as after a deletion.
+    if (skip || state == null) {
+      return run.get();
     }
     StateContents before = new StateContents(state);
-    Optional<String> change;
+    checks.merge(code, 1 + before.size() / PARTS_PER_CHECK, Integer::sum);
+    R result = null;
     try {
-      decide.run();
+      result = run.get();
+      return result;
     } finally {
-      change = before.change(mayCache() || state == initial);
-      change.ifPresent(what -> onChange(state, what));
+      // Also after an exception: a cached state may have been changed first.
+      boolean returned = result == state;
+      before.change().ifPresent(change -> onChange(state, change, shared, returned));
     }
-    return change.isPresent();
   }
 
-  private boolean isTrusted(Class<?> type) {
-    AtomicInteger done = checks.computeIfAbsent(type, any -> new AtomicInteger());
-    return returnsCopies
-        && (done.get() >= CHECKS_PER_CLASS || done.incrementAndGet() > CHECKS_PER_CLASS);
-  }
-
-  private void onChange(S state, String change) {
-    if (state == initial) {
+  private void onChange(S state, Change change, boolean shared, boolean returned) {
+    if (shared && returned) {
       sharedChange = change;
     }
-    boolean wasKnown = mutable;
-    mutable = true;
-    requireSeparateStates();
-    if (!wasKnown) {
-      UNDECLARED.warn(state.getClass(), change);
+    boolean mayBeLazy = change.kind() == Kind.INITIALIZED && !returned && (shared || returnsCopies);
+    if (!mayBeLazy) {
+      mutable = true;
     }
+    requireSeparateStates();
+    UNDECLARED.warn(state.getClass(), change.name());
   }
 
   /** Throws if one source's events have changed the initial state of the others. */
   void requireSeparateStates() {
+    Sample initial = sample();
     if (mutable && sharedChange == null) {
-      initialContents.change(true).ifPresent(change -> sharedChange = change);
+      initial
+          .contents
+          .change()
+          .filter(change -> change.kind() == Kind.OWN_ELEMENTS)
+          .ifPresent(change -> sharedChange = change);
     }
     if (sharedChange != null) {
       throw new IllegalStateException(
           "the aggregate state "
-              + initial.getClass().getName()
+              + initial.state.getClass().getName()
               + " is changed in place ("
-              + sharedChange
-              + "), but all sources share the initial object: create a new one for each, as in"
-              + " Aggregate.mutable(State::new, State::apply), or change only copies");
+              + sharedChange.name()
+              + "), but all sources share that object: "
+              + REMEDY);
     }
   }
 }

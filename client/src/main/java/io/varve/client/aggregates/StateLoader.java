@@ -228,7 +228,8 @@ final class StateLoader<S> {
     } catch (io.varve.client.VarveException notTheStore) {
       throw notTheStore;
     } catch (Exception e) {
-      LOG.warn(
+      Warnings.warn(
+          LOG,
           "No snapshot of source '{}' could be loaded; folding all of its events",
           Printable.line(source),
           e);
@@ -290,7 +291,8 @@ final class StateLoader<S> {
                     aggregate.foldVersion()));
         snapshot = state.version();
       } catch (Exception e) {
-        LOG.warn("A snapshot of source '{}' could not be saved", Printable.line(state.source()), e);
+        Warnings.warn(
+            LOG, "A snapshot of source '{}' could not be saved", Printable.line(state.source()), e);
       }
     }
     StateCache.Entry<S> entry = new StateCache.Entry<>(state, identity, snapshot);

@@ -59,7 +59,7 @@ final class UpdateDecider<S> {
   }
 
   /**
-   * Decides on a state, and changes it if it is mutable.
+   * Decides on a state.
    *
    * @param copy folds another object that equals the state before the decision
    * @throws RejectedException if the function returns a rejection
@@ -68,15 +68,13 @@ final class UpdateDecider<S> {
       AggregateState<S> before,
       Supplier<S> copy,
       Function<? super S, ? extends Iterable<?>> decide) {
-    List<Object> returned = new ArrayList<>();
+    List<Object> returned =
+        guard.watch(
+            before.state(),
+            decide.getClass(),
+            () -> collect(before.source(), decide.apply(before.state())));
     // A domain method often applies its own event, which the fold must not apply a second time.
-    S start =
-        guard.isChangedBy(
-                before.state(),
-                decide.getClass(),
-                () -> collect(before.source(), decide.apply(before.state()), returned))
-            ? copy.get()
-            : before.state();
+    S start = guard.isMutable() && !returned.isEmpty() ? copy.get() : before.state();
     List<NewEvent> events = new ArrayList<>();
     List<Timer> timers = new ArrayList<>(0);
     List<Share> shares = new ArrayList<>(0);
@@ -127,7 +125,10 @@ final class UpdateDecider<S> {
     return state;
   }
 
-  private void collect(String source, Iterable<?> returned, List<Object> items) {
+  private List<Object> collect(String source, Iterable<?> returned) {
+    Objects.requireNonNull(
+        returned, "an update's function returned null: return List.of() for no events");
+    List<Object> items = new ArrayList<>();
     for (Object item : returned) {
       if (items.size() == MAX_EVENTS) {
         throw new IllegalArgumentException(
@@ -145,6 +146,7 @@ final class UpdateDecider<S> {
       }
       items.add(Objects.requireNonNull(item, "event"));
     }
+    return items;
   }
 
   private boolean isEventType(Class<?> type) {

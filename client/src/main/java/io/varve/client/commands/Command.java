@@ -23,9 +23,9 @@ public @interface Command {
   boolean sourceConcurrency() default false;
 
   /**
-   * Declares that the command's events go to a new source with a generated id, although it reads
-   * another source. Without this, such a command is logged once, because it has usually forgotten
-   * {@link Key}. It has no effect on a command that names its source.
+   * Declares that the command's events go to a new source, although it reads another. Without this,
+   * the command is logged once if its source is random, or is one that it has read without its
+   * prefix: its {@link Key} is then usually missing or incomplete.
    */
   boolean createsSource() default false;
 }

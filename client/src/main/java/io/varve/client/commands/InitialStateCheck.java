@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Refuses a fold that starts from an object which an earlier decision's fold has changed, such as a
- * mutable constant. There is one check per command class. Thread-safe.
+ * mutable constant. Thread-safe.
  */
 final class InitialStateCheck {
   /** A check walks the whole state, so it ends after this many folds that had an effect. */
@@ -25,9 +25,11 @@ final class InitialStateCheck {
 
   private record Changed(WeakReference<?> state, Object decision, String change) {}
 
+  /** Of all command classes, since they may share a constant. */
+  private static final Queue<Changed> CHANGED = new ConcurrentLinkedQueue<>();
+
   private final Class<?> command;
   private final AtomicInteger checks = new AtomicInteger();
-  private final Queue<Changed> changed = new ConcurrentLinkedQueue<>();
 
   private InitialStateCheck(Class<?> command) {
     this.command = command;
@@ -48,9 +50,12 @@ final class InitialStateCheck {
     }
     StateContents before = new StateContents(initial);
     S result = fold.get();
-    var change = before.change(result != initial);
+    var change =
+        before
+            .change()
+            .filter(found -> result == initial || found.kind() == StateContents.Kind.OWN_ELEMENTS);
     change.ifPresent(
-        what -> changed.add(new Changed(new WeakReference<>(initial), decision, what)));
+        what -> CHANGED.add(new Changed(new WeakReference<>(initial), decision, what.name())));
     if (change.isPresent() || result != initial || before.isFrozen()) {
       checks.incrementAndGet();
     }
@@ -59,7 +64,8 @@ final class InitialStateCheck {
   }
 
   private void requireUnchanged(Object decision, Object initial) {
-    for (Changed earlier : changed) {
+    CHANGED.removeIf(earlier -> earlier.state.get() == null);
+    for (Changed earlier : CHANGED) {
       if (earlier.state.get() == initial && earlier.decision != decision) {
         throw new CommandFailedException(
             command,

@@ -6,6 +6,7 @@ import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
+import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
@@ -13,16 +14,27 @@ import io.varve.client.ShareCheck;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.text.Printable;
+import io.varve.client.text.WarningPerClass;
 import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import org.slf4j.LoggerFactory;
 
 /** Reads committed and pending events, and records each read as a condition. */
 final class LogDecision implements Decision {
+
+  private static final WarningPerClass UNREGISTERED =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "The command {} has read an event of the unregistered type '{}', which it cannot decode: add its class to the builder's eventTypes, or declare the type with EventTypes.ignoring");
 
   private static final String NARROW =
       ". A filter by tag alone may have matched any expired event: add its event types, source type or source"
@@ -35,7 +47,7 @@ final class LogDecision implements Decision {
   private final List<NewEvent> decided;
   private final Thread thread = Thread.currentThread();
   private final AtomicBoolean over;
-  private final AtomicBoolean readASource;
+  private final Set<String> sourcesRead;
   private final boolean includesGone;
 
   /**
@@ -55,7 +67,7 @@ final class LogDecision implements Decision {
     this.codec = codec;
     this.checks = checks;
     this.over = new AtomicBoolean();
-    this.readASource = new AtomicBoolean();
+    this.sourcesRead = new HashSet<>();
     this.includesGone = false;
   }
 
@@ -66,7 +78,7 @@ final class LogDecision implements Decision {
     this.codec = strict.codec;
     this.checks = strict.checks;
     this.over = strict.over;
-    this.readASource = strict.readASource;
+    this.sourcesRead = strict.sourcesRead;
     this.includesGone = true;
   }
 
@@ -85,7 +97,14 @@ final class LogDecision implements Decision {
               + " would decide on an incomplete history; to allow that, read with includingGone()"
               + (event.source().isEmpty() ? NARROW : ""));
     }
-    return codec.decodeOrThrow(event);
+    DecodedEvent decoded = codec.decodeOrThrow(event);
+    if (decoded instanceof DecodedEvent.Unknown unknown
+        && unknown.reason() == DecodedEvent.Reason.TYPE_NOT_REGISTERED
+        && !SystemType.isSystem(event.type())
+        && !codec.types().ignores(event.type())) {
+      UNREGISTERED.warn(command, Printable.line(event.type()));
+    }
+    return decoded;
   }
 
   @Override
@@ -174,9 +193,10 @@ final class LogDecision implements Decision {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);
     ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
-    if (filter.anyOf().stream().anyMatch(item -> !item.source().isEmpty())) {
-      readASource.set(true);
-    }
+    filter.anyOf().stream()
+        .map(FilterItem::source)
+        .filter(source -> !source.isEmpty())
+        .forEach(sourcesRead::add);
     S state = initial;
     long head;
     try (EventStream events =
@@ -232,14 +252,15 @@ final class LogDecision implements Decision {
     over.set(true);
   }
 
-  /** Whether a read has named a source, also in a filter. */
-  boolean hasReadASource() {
-    return readASource.get();
+  /** The sources that reads have named, also in filters. */
+  Set<String> sourcesRead() {
+    return sourcesRead;
   }
 
   private String noteRead(EventSourceId source) {
-    readASource.set(true);
-    return Objects.requireNonNull(source.value(), "source.value()");
+    String name = Objects.requireNonNull(source.value(), "source.value()");
+    sourcesRead.add(name);
+    return name;
   }
 
   private void requireActive() {

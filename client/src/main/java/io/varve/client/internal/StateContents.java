@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,7 +59,9 @@ public final class StateContents {
       new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-          if (type.isSynthetic() || OPAQUE.stream().anyMatch(one -> one.isAssignableFrom(type))) {
+          if (hasElements(type)
+              || type.isSynthetic()
+              || OPAQUE.stream().anyMatch(one -> one.isAssignableFrom(type))) {
             return List.of();
           }
           return Stream.<Class<?>>iterate(type, at -> !isOfJdk(at), Class::getSuperclass)
@@ -69,63 +71,116 @@ public final class StateContents {
         }
       };
 
+  private static final ClassValue<Boolean> HAS_PARTS =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return hasElements(type)
+              || type == Optional.class
+              || PRINTED.contains(type)
+              || !FIELDS.get(type).isEmpty();
+        }
+      };
+
+  /** What a change suggests, from the least to the most certain. */
+  public enum Kind {
+    /** A field was null, so an immutable class may have computed it on first use. */
+    INITIALIZED,
+    /** Any other change, which may still be in a cache or a service that the state refers to. */
+    MODIFIED,
+    /** The elements of the state have changed, or those of a collection in one of its fields. */
+    OWN_ELEMENTS
+  }
+
+  /** A changed field or collection, with a name such as {@code Account.balance}. */
+  public record Change(String name, Kind kind) {}
+
   private final IdentityHashMap<Object, List<?>> partsByObject = new IdentityHashMap<>();
+  private final Object state;
 
   public StateContents(Object state) {
+    this.state = state;
     Queue<Object> queue = new ArrayDeque<>(List.of(state));
     while (!queue.isEmpty() && partsByObject.size() < MAX_OBJECTS) {
       Object next = queue.remove();
       if (!partsByObject.containsKey(next)) {
         List<?> parts = parts(next);
         partsByObject.put(next, parts);
-        parts.stream().filter(Objects::nonNull).limit(MAX_OBJECTS).forEach(queue::add);
+        for (Object part : parts) {
+          if (part != null && HAS_PARTS.get(part.getClass())) {
+            queue.add(part);
+          }
+        }
       }
     }
   }
 
   /**
-   * Names a field or collection that has changed, such as {@code Account.balance}.
-   *
-   * @param allowsLazyFields whether to ignore fields that were null, which an immutable class may
-   *     compute on first use
+   * The number of recorded fields and elements, to which the cost of a comparison is proportional.
    */
-  public Optional<String> change(boolean allowsLazyFields) {
-    for (Map.Entry<Object, List<?>> entry : partsByObject.entrySet()) {
-      Class<?> type = entry.getKey().getClass();
-      List<Field> fields = fields(entry.getKey());
-      List<?> before = entry.getValue();
-      List<?> now = parts(entry.getKey());
-      for (int i = 0; i < Math.max(before.size(), now.size()); i++) {
-        if (before.size() != now.size() || !isSame(before.get(i), now.get(i))) {
-          if (fields.isEmpty()) {
-            return Optional.of("its " + type.getSimpleName());
-          }
-          if (!allowsLazyFields || before.get(i) != null) {
-            return Optional.of(type.getSimpleName() + "." + fields.get(i).getName());
-          }
+  public int size() {
+    return partsByObject.values().stream().mapToInt(List::size).sum();
+  }
+
+  /** The most certain change since the contents were recorded. */
+  public Optional<Change> change() {
+    List<Change> changes = new ArrayList<>();
+    partsByObject.forEach((object, before) -> compare(object, before, changes));
+    return changes.stream().max(Comparator.comparing(Change::kind));
+  }
+
+  private void compare(Object object, List<?> before, List<Change> changes) {
+    Class<?> type = object.getClass();
+    List<Field> fields = FIELDS.get(type);
+    List<?> now = parts(object);
+    for (int i = 0; i < Math.max(before.size(), now.size()); i++) {
+      if (before.size() != now.size() || !isSame(before.get(i), now.get(i))) {
+        if (fields.isEmpty()) {
+          changes.add(
+              new Change(
+                  "its " + type.getSimpleName(),
+                  isOwnCollection(object) ? Kind.OWN_ELEMENTS : Kind.MODIFIED));
+          return;
         }
+        changes.add(
+            new Change(
+                type.getSimpleName() + "." + fields.get(i).getName(),
+                before.get(i) == null ? Kind.INITIALIZED : Kind.MODIFIED));
       }
     }
-    return Optional.empty();
+  }
+
+  private boolean isOwnCollection(Object object) {
+    return hasElements(object.getClass())
+        && (object == state || partsByObject.get(state).stream().anyMatch(part -> part == object));
   }
 
   /** Whether the state consists of final fields alone, so that no fold can change it in place. */
   public boolean isFrozen() {
     return partsByObject.keySet().stream()
+        .map(Object::getClass)
         .allMatch(
-            value ->
-                !(value instanceof Collection
-                        || value instanceof Map
-                        || value.getClass().isArray()
-                        || PRINTED.contains(value.getClass()))
-                    && fields(value).stream()
+            type ->
+                !hasElements(type)
+                    && !PRINTED.contains(type)
+                    && FIELDS.get(type).stream()
                         .allMatch(field -> Modifier.isFinal(field.getModifiers())));
   }
 
-  /** An application's {@code equals} may compare only ids. */
+  /**
+   * Boxes and map entries may be new at each reading. An application's equals may compare only ids.
+   */
   private static boolean isSame(@Nullable Object before, @Nullable Object now) {
     return before == now
-        || (before instanceof Comparable && isOfJdk(before.getClass()) && before.equals(now));
+        || ((before instanceof Map.Entry
+                || (before instanceof Comparable && isOfJdk(before.getClass())))
+            && before.equals(now));
+  }
+
+  private static boolean hasElements(Class<?> type) {
+    return type.isArray()
+        || Collection.class.isAssignableFrom(type)
+        || Map.class.isAssignableFrom(type);
   }
 
   private static List<?> parts(Object value) {
@@ -150,13 +205,7 @@ public final class StateContents {
     }
     return PRINTED.contains(value.getClass())
         ? List.of(value.toString())
-        : fields(value).stream().map(field -> read(field, value)).toList();
-  }
-
-  private static List<Field> fields(Object value) {
-    return value instanceof Collection || value instanceof Map
-        ? List.of()
-        : FIELDS.get(value.getClass());
+        : FIELDS.get(value.getClass()).stream().map(field -> read(field, value)).toList();
   }
 
   private static boolean holdsState(Field field) {

@@ -10,6 +10,7 @@ import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -140,5 +141,47 @@ class MutableStateTest {
 
     assertThat(ledgers.load(source).state()).isSameAs(ledgers.load(source).state());
     assertThat(ledgers.load(source).state().balance()).isEqualTo(7);
+  }
+
+  record WithService(long balance, Account service) {
+    WithService apply(Object event) {
+      service.apply(event);
+      return new WithService(balance + ((Moved) event).amount(), service);
+    }
+  }
+
+  @Test
+  void stateThatRefersToAChangingServiceIsNotRefused() {
+    Account service = new Account();
+    for (var aggregate :
+        List.of(
+            Aggregate.of(new WithService(0, service), WithService::apply),
+            Aggregate.mutable(() -> new WithService(0, service), WithService::apply))) {
+      var result = of(aggregate).update(RealNode.unique("account"), any -> List.of(new Moved(5)));
+
+      assertThat(result.orThrow().state().balance).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void declaredStateNeedsNoDetectionIfTheDecisionAppliesItsEvent() {
+    var sums =
+        of(
+            Aggregate.mutable(
+                LongAdder::new,
+                (sum, event) -> {
+                  sum.increment();
+                  return sum;
+                }));
+
+    var result =
+        sums.update(
+            source,
+            sum -> {
+              sum.increment();
+              return List.of(new Moved(1));
+            });
+
+    assertThat(result.orThrow().state().sum()).isOne();
   }
 }
