@@ -45,8 +45,8 @@ test('an HTTP server as the target is named as a possible gateway', async (conte
   const server = createHttpServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const client = new VarveClient({ targets: `127.0.0.1:${(server.address() as AddressInfo).port}` });
-  context.after(async () => {
-    await client.close();
+  context.after(() => {
+    client.close();
     server.close();
   });
 
