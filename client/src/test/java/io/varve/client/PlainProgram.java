@@ -76,6 +76,27 @@ final class PlainProgram {
     }
   }
 
+  @Command
+  record WithoutUnwrapping(EventSourceId account) {
+    Moved handle(Decision decision) {
+      return new Moved(decision.fold(account, 0, WithoutUnwrapping::apply));
+    }
+
+    static int apply(int count, Object event) {
+      return event instanceof Moved ? count + 1 : count;
+    }
+  }
+
+  @Command
+  record WithSoundFolds(EventSourceId account) {
+    Moved handle(Decision decision) {
+      int all = decision.fold(account, 0, (count, event) -> count + 1);
+      int texts = decision.fold(account, 0, (n, event) -> event.as(String.class).isEmpty() ? n : 1);
+      int erased = decision.fold(account, 0, (n, event) -> event.event().isErased() ? 1 : n);
+      return new Moved(all - texts - erased);
+    }
+  }
+
   private PlainProgram() {}
 
   public static void main(String[] arguments) {
@@ -84,6 +105,10 @@ final class PlainProgram {
     switch (arguments[1]) {
       case "mistakes" -> makeMistakes(client);
       case "return" -> startWork(client);
+      case "close" -> {
+        startWork(client);
+        client.close();
+      }
       case "exit" -> {
         startWork(client);
         System.exit(0);
@@ -106,6 +131,9 @@ final class PlainProgram {
               new WithoutRegistration(EventSourceId.of("a")))) {
         var unused = Commands.of(client).execute(command);
       }
+      Commands decoding = Commands.builder(client).eventTypes(EventTypes.of(Moved.class)).build();
+      decoding.execute(new WithSoundFolds(EventSourceId.of("b"))).orThrow();
+      decoding.execute(new WithoutUnwrapping(EventSourceId.of("b"))).orThrow();
       Aggregates.of(
               client, EventTypes.of(Declined.class), Aggregate.of(0, (count, event) -> count + 1))
           .update("declined", count -> List.of(new Declined()));

@@ -97,10 +97,18 @@ class PlainProgramTest {
             line -> assertThat(line).contains("Overtaken has conflicted", "orThrow()"),
             line -> assertThat(line).contains("WithoutPrefix has read the source 'account/7'"),
             line -> assertThat(line).contains("WithoutRegistration", "unregistered type 'Moved'"),
+            line -> assertThat(line).contains("WithoutUnwrapping ignores its events", "event.as"),
             line -> assertThat(line).contains("Declined is a Rejection and also an event type"),
             line -> assertThat(line).contains("parked source 'declined'", "no table"),
             line -> assertThat(line).contains("source 'declined' stays parked", "no table"));
     assertThat(NODE.client().version("declined")).isEqualTo(2);
+  }
+
+  @Test
+  void closingTheClientNamesTheWorkThatItStops() throws Exception {
+    assertThat(warnings("close"))
+        .anyMatch(line -> line.contains("group mailer") && line.contains("done().join()"))
+        .anyMatch(line -> line.contains("projection balances"));
   }
 
   @ParameterizedTest

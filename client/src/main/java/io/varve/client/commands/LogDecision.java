@@ -153,17 +153,17 @@ final class LogDecision implements Decision {
       EventSourceId source,
       S initial,
       BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
-    return InitialStateCheck.OF_COMMAND
+    return FoldCheck.OF_COMMAND
         .get(command)
-        .fold(over, initial, () -> foldSource(source, initial, step));
+        .fold(over, initial, step, checked -> foldSource(source, initial, checked));
   }
 
   @Override
   public <S> S fold(
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
-    return InitialStateCheck.OF_COMMAND
+    return FoldCheck.OF_COMMAND
         .get(command)
-        .fold(over, initial, () -> foldFilter(filter, initial, step));
+        .fold(over, initial, step, checked -> foldFilter(filter, initial, checked));
   }
 
   private <S> S foldSource(

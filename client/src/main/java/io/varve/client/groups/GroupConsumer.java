@@ -211,6 +211,12 @@ public final class GroupConsumer implements AutoCloseable {
       }
       done.complete(null);
     } catch (ClientClosedException e) {
+      if (!inbox.isClosed()) {
+        Warnings.warn(
+            LOG,
+            "consumer of group {} stopped, because its client was closed: wait for it with done().join(), or close it first",
+            group);
+      }
       done.complete(null);
     } catch (Throwable e) {
       Warnings.error(LOG, "consumer of group {} stopped after an error: {}", group, e.toString());
@@ -227,13 +233,19 @@ public final class GroupConsumer implements AutoCloseable {
     }
   }
 
+  private static GroupNotFoundException withRemedy(GroupNotFoundException missing) {
+    return new GroupNotFoundException(
+        missing.getMessage()
+            + ": create it with 'varve group create', or with the consumer's createIfMissing");
+  }
+
   /** Joins the group and consumes until the stream ends. */
   private void attend() throws InterruptedException {
     try {
       try (DeliveryStream stream = groups.joinResumable(group, name, batchEvents, inbox.claims())) {
         read(stream);
       } catch (GroupNotFoundException e) {
-        create(toCreate.orElseThrow(() -> e));
+        create(toCreate.orElseThrow(() -> declared.isEmpty() ? withRemedy(e) : e));
       } catch (InvalidArgumentException e) {
         if (e.field().endsWith(".verdict")) {
           throw new UnimplementedException(

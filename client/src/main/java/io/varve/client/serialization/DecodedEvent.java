@@ -1,6 +1,7 @@
 package io.varve.client.serialization;
 
 import io.varve.client.Event;
+import io.varve.client.text.AccessProbe;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -48,6 +49,19 @@ public sealed interface DecodedEvent {
     public Known {
       Objects.requireNonNull(event, "event");
       Objects.requireNonNull(value, "value");
+    }
+
+    @Override
+    public Event event() {
+      AccessProbe.onAccess();
+      return event;
+    }
+
+    /** The object, in the newest registered generation. */
+    @Override
+    public Object value() {
+      AccessProbe.onAccess();
+      return value;
     }
   }
 

@@ -1,25 +1,37 @@
 package io.varve.client.commands;
 
 import io.varve.client.internal.StateContents;
+import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.text.AccessProbe;
+import io.varve.client.text.WarningPerClass;
 import java.lang.ref.WeakReference;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a fold that starts from an object which an earlier decision's fold has changed, such as a
- * mutable constant. Thread-safe.
+ * Checks a command's first folds. Refuses one that starts from an object which an earlier
+ * decision's fold has changed, such as a mutable constant, and warns of one that never unwraps its
+ * events. Thread-safe.
  */
-final class InitialStateCheck {
+final class FoldCheck {
+  private static final WarningPerClass NOT_UNWRAPPED =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "A fold of the command {} ignores its events. Unlike an aggregate's, it gets each as a DecodedEvent: unwrap it with event.as(Type.class). To only collect the events, use decision.events");
+
   /** A check walks the whole state, so it ends after this many folds that had an effect. */
   private static final int MAX_CHECKS = 100;
 
-  static final ClassValue<InitialStateCheck> OF_COMMAND =
+  static final ClassValue<FoldCheck> OF_COMMAND =
       new ClassValue<>() {
         @Override
-        protected InitialStateCheck computeValue(Class<?> command) {
-          return new InitialStateCheck(command);
+        protected FoldCheck computeValue(Class<?> command) {
+          return new FoldCheck(command);
         }
       };
 
@@ -31,7 +43,7 @@ final class InitialStateCheck {
   private final Class<?> command;
   private final AtomicInteger checks = new AtomicInteger();
 
-  private InitialStateCheck(Class<?> command) {
+  private FoldCheck(Class<?> command) {
     this.command = command;
   }
 
@@ -39,24 +51,39 @@ final class InitialStateCheck {
    * Runs a fold.
    *
    * @param decision identifies the decision, which may fold several sources into one object
+   * @param fold reads the events, and applies a step to each
    */
-  <S> S fold(Object decision, S initial, Supplier<S> fold) {
+  <S> S fold(
+      Object decision,
+      S initial,
+      BiFunction<? super S, ? super DecodedEvent, ? extends S> step,
+      Function<BiFunction<? super S, ? super DecodedEvent, ? extends S>, S> fold) {
     if (initial == null) {
-      return fold.get();
+      return fold.apply(step);
     }
     requireUnchanged(decision, initial);
     if (checks.get() >= MAX_CHECKS) {
-      return fold.get();
+      return fold.apply(step);
     }
     StateContents before = new StateContents(initial);
-    S result = fold.get();
+    AccessProbe probe = new AccessProbe();
+    AtomicBoolean hasEvents = new AtomicBoolean();
+    S result =
+        fold.apply(
+            (state, event) -> {
+              hasEvents.compareAndSet(false, event instanceof DecodedEvent.Known);
+              return probe.watch(() -> step.apply(state, event));
+            });
     var change =
         before
             .change()
             .filter(found -> result == initial || found.kind() == StateContents.Kind.OWN_ELEMENTS);
     change.ifPresent(
         what -> CHANGED.add(new Changed(new WeakReference<>(initial), decision, what.name())));
-    if (change.isPresent() || result != initial || before.isFrozen()) {
+    if (hasEvents.get() && !probe.wasAccessed() && change.isEmpty() && initial.equals(result)) {
+      NOT_UNWRAPPED.warn(command);
+    }
+    if (change.isPresent() || result != initial || (hasEvents.get() && before.isFrozen())) {
       checks.incrementAndGet();
     }
     requireUnchanged(decision, initial);
