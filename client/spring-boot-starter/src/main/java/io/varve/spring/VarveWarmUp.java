@@ -4,8 +4,8 @@ import io.varve.client.PermissionDeniedException;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -38,11 +38,19 @@ final class VarveWarmUp implements SmartLifecycle {
     if (timeout.isZero()) {
       return;
     }
-    Future<?> connected = client.connectAsync();
+    CompletableFuture<?> connected = client.connectAsync();
     try {
       connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException late) {
       unavailable("no response within varve.warm-up.timeout, " + timeout, late);
+      // The client reports the cause at its own deadline.
+      var unused =
+          connected.whenComplete(
+              (done, failure) -> {
+                if (failure != null && running) {
+                  LOG.warn("The Varve cluster is still not available: {}", failure.getMessage());
+                }
+              });
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
       // A token for other logs has connected all the same.
@@ -52,8 +60,6 @@ final class VarveWarmUp implements SmartLifecycle {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       unavailable("interrupted", interrupted);
-    } finally {
-      connected.cancel(false);
     }
   }
 

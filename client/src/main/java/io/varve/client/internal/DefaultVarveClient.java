@@ -234,12 +234,17 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public CompletableFuture<Void> connectAsync() {
     CompletableFuture<Void> connected = new CompletableFuture<>();
-    deadlines.failAfter(connected, settings.deadline(), "the cluster did not respond");
+    long start = System.nanoTime();
     CompletableFuture<Head> unused =
         headAsync(ReadConsistency.linearizable())
             .whenComplete(
                 (head, failure) -> {
                   if (failure == null) {
+                    // Only now, so that a failed read can report its address and cause.
+                    deadlines.failAfter(
+                        connected,
+                        settings.deadline().minusNanos(System.nanoTime() - start),
+                        "the cluster did not respond");
                     appender.connect(connected);
                   } else {
                     connected.completeExceptionally(failure);

@@ -126,8 +126,18 @@ final class JdbcTables {
   }
 
   private boolean comparesExactly() {
-    exact = exact || transactions.run(JdbcTables::probe);
-    return exact;
+    try {
+      exact = exact || transactions.run(JdbcTables::probe);
+      return exact;
+    } catch (CheckpointStoreException e) {
+      // This is a store's first statement.
+      throw Causes.isRefusal(e) && !Causes.isTimeout(e)
+          ? new CheckpointStoreException(
+              "cannot use the checkpoint tables; if they are missing, call createTables() or run JdbcCheckpointStore.ddl(): "
+                  + e.getMessage(),
+              e.getCause())
+          : e;
+    }
   }
 
   private static boolean probe(Connection connection) throws SQLException {

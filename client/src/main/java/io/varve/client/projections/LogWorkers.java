@@ -242,6 +242,7 @@ final class LogWorkers<T> {
       if (gauges.isEmpty() && !scheduler.hasEnded()) {
         gauges = Optional.of(new Gauges(projection, opened.pattern().orElse(prefix + "*")));
         gauges.get().register(this::metrics);
+        projection.checkFilter(client.log(log), done);
         FailedProjections.started(
             client, "", opened.pattern().orElse(name), projection.generation());
       }

@@ -6,6 +6,8 @@ import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.FilterCheck;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.Warnings;
 import io.varve.sources.TimerRecords;
@@ -13,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
@@ -108,9 +110,12 @@ public final class Projection<T> {
         : Optional.empty();
   }
 
-  /** The types that have typed handlers. */
-  Set<String> handledTypes() {
-    return handler instanceof TypedHandlers<?> typed ? typed.handledTypes() : Set.of();
+  /** Starts a {@link FilterCheck} on the client's log, for as long as a runner is not done. */
+  void checkFilter(VarveClient client, CompletableFuture<?> done) {
+    if (filter().isPresent() && handler instanceof TypedHandlers<?> typed) {
+      new FilterCheck(client, "projection " + this, filter().get(), typed.handledTypes())
+          .start(done);
+    }
   }
 
   /** Whether a failure only means that the handler has opted to leave an event to a newer one. */

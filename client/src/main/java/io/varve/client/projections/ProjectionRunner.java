@@ -4,7 +4,6 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.FilterCheck;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.ExitWarning;
 import io.varve.client.text.Warnings;
@@ -110,13 +109,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     FailedProjections.started(client, "", projection.name(), projection.generation());
     runner.thread.start();
     ExitWarning.until(runner.done, "the projection " + projection);
-    projection
-        .filter()
-        .ifPresent(
-            filter ->
-                new FilterCheck(
-                        client, "projection " + projection, filter, projection.handledTypes())
-                    .start(runner.done));
+    projection.checkFilter(client, runner.done);
     return runner;
   }
 

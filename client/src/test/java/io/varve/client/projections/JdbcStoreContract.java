@@ -176,7 +176,8 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
     assertThatThrownBy(() -> store.open("q", 1, 1, false, LOG))
         .isInstanceOf(CheckpointStoreException.class)
         .message()
-        .containsIgnoringCase("varve_parked");
+        .containsIgnoringCase("varve_parked")
+        .contains("createTables()");
   }
 
   @Test

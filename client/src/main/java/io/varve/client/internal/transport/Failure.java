@@ -154,6 +154,9 @@ public record Failure(
       return "UNAVAILABLE: the node closed the connection; it has stopped, or it speaks TLS and this"
           + " client does not";
     }
+    if (String.valueOf(status.getCause()).contains("First received frame was not SETTINGS")) {
+      return "UNAVAILABLE: this port does not speak gRPC; use a node's client address, not its admin address or a gateway";
+    }
     if ("io exception".equals(status.getDescription()) && status.getCause() != null) {
       Throwable root = status.getCause();
       while (root.getCause() != null) {
