@@ -441,5 +441,5 @@ def test_hung_handler_on_a_daemon_thread_lets_the_process_exit(client, database,
         handling.wait()
     """)
 
-    assert "the process is exiting" in process.communicate(timeout=TIMEOUT)[1]
+    assert "the transaction has not ended" in process.communicate(timeout=TIMEOUT)[1]
     assert process.returncode == 0

@@ -15,6 +15,7 @@ from .._decide import AsyncDecider, AsyncDecision
 from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
+from .._exit_warning import log_exit_warnings
 from .._filters import Filter
 from .._groups.consumer import AsyncConsumer
 from .._groups.context import AsyncContext
@@ -27,6 +28,7 @@ from .._tracing import Tracing
 from .._transport.channels import Tls
 from .._waiting import run_handler
 from .bridge import HandlerThreads, is_running, is_serving, on_caller, require_blocking, run, run_inline, submit
+from .exit_hooks import at_child_exit
 from .projection import BlockingExecutor
 from .submissions import Submissions, defer_if_submitting, report_failures
 from .wrappers import blocking, reading, streaming, submitting
@@ -163,6 +165,12 @@ class Context:
         return run(self._core.decide(_on_caller(decider), log=log, attempts=attempts, timeout=timeout))
 
 
+def _warn_at_exit(worker: AsyncConsumer | AsyncProjection) -> AbstractContextManager[None]:
+    """Arms the warning on the caller's thread: the process may exit before the background loop starts the worker."""
+    at_child_exit(log_exit_warnings)
+    return worker._exit_warning.armed()
+
+
 class Consumer:
     """A consumer of a group; see `AsyncConsumer`. Handlers run on its own threads."""
 
@@ -171,6 +179,10 @@ class Consumer:
 
     def run(self) -> None:
         """Runs until it is stopped. After Ctrl-C it stops gracefully and raises; a second one ends it at once."""
+        with _warn_at_exit(self._core):
+            self._run()
+
+    def _run(self) -> None:
         running = submit(self._core.run())
         try:
             running.result()
@@ -254,7 +266,11 @@ class Projection:
     def stop(self) -> None:
         self._core.stop()
 
-    run = blocking(AsyncProjection.run)
+    def run(self) -> None:
+        """As `AsyncProjection.run`."""
+        with _warn_at_exit(self._core):
+            run(self._core.run())
+
     wait_for = blocking(AsyncProjection.wait_for)
 
 
@@ -292,7 +308,7 @@ class Client(Log):
         )
         super().__init__(core, Submissions(core._cluster))
         self.logs = Logs(core.logs)
-        atexit.register(self.close)
+        atexit.register(self._close_at_exit)
 
     def log(self, name: str) -> Log:
         """As `AsyncClient.log`."""
@@ -335,7 +351,11 @@ class Client(Log):
             futures = self._submissions.pending_or_failed()
             run(self._core.close())
             report_failures(futures | self._submissions.pending_or_failed())
-        atexit.unregister(self.close)
+        atexit.unregister(self._close_at_exit)
+
+    def _close_at_exit(self) -> None:
+        log_exit_warnings(self._core._cluster)
+        self.close()
 
     def __enter__(self) -> "Client":
         return self
