@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { status } from '@grpc/grpc-js';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
 import { MockNode } from './mock-node.js';
 
@@ -95,4 +96,41 @@ test("the main thread reports a stopped worker's pending appends once", async (c
 
     assert.match(printed, /^varve-client: exiting with 1 unacknowledged append.*\n$/, outside);
   }
+});
+
+for (const [name, start] of Object.entries({
+  'a consumer of the group g': "client.groups.consume('g', () => {}, { signal })",
+  'the projection p':
+    "client.projection('p', { transaction: () => new Promise(() => {}), handler() {} }).run({ signal })",
+})) {
+  const started = (node: MockNode) => `${connect(node)}
+    const stop = new AbortController(), { signal } = stop;
+    ${start};`;
+
+  test(`an exit reports ${name} once`, async (context) => {
+    const [node] = await MockNode.start(context);
+    const warning = `varve-client: exiting while ${name} is running; await it, or abort its signal first\n`;
+
+    assert.equal(await run(`${started(node)} process.exit();`), warning);
+    assert.equal(await run(inWorker(`${started(node)} process.exit();`)), warning);
+    assert.ok((await run(`${started(node)} throw new Error();`)).includes(warning));
+  });
+
+  test(`an exit does not report ${name} after an abort, a close or a signal`, async (context) => {
+    const [node] = await MockNode.start(context);
+
+    for (const ending of [
+      'stop.abort(); process.exit();',
+      'client.close(); process.exit();',
+      'process.kill(process.pid);',
+    ])
+      assert.equal(await run(started(node) + ending), '', ending);
+  });
+}
+
+test('an exit does not report a consumer that has failed', async (context) => {
+  const [node] = await MockNode.start(context);
+  node.onConsume = (call) => call.emit('error', { code: status.PERMISSION_DENIED });
+
+  assert.equal(await run(`${connect(node)} client.groups.consume('g', () => {}).catch(() => process.exit());`), '');
 });

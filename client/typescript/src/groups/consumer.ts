@@ -4,6 +4,7 @@ import type { ClientContext } from '../client-context.js';
 import { clock, nextTurn } from '../clock.js';
 import { VarveError } from '../errors.js';
 import { toRecordedEvent } from '../events.js';
+import { warnIfRunningAtExit } from '../exit-warning.js';
 import type { ConsumeResponse, GroupName, Join } from '../generated/varve/v1/group_service.js';
 import { locateOrPause, type Route } from '../routing/route.js';
 import type { Cluster } from '../transport/cluster.js';
@@ -73,6 +74,7 @@ export class Consumer {
     const what = `a consumer of the group ${this.group.name}`;
     if (this.options.signal?.aborted) return;
     const unlisten = onAbort([this.options.signal], () => this.stop());
+    const cancelExitWarning = warnIfRunningAtExit(what, [...signals, this.options.signal]);
     try {
       while (this.needsStream()) {
         const cluster = await locateOrPause(this.route, what, this.backoff, signals);
@@ -88,6 +90,7 @@ export class Consumer {
       if (this.failure) throw this.failure;
     } finally {
       unlisten();
+      cancelExitWarning();
       this.pool.cancelRunning('the consumer has ended');
       while (this.pool.running.size > 0) await this.bell.rung();
       clock.clearInterval(this.timer);

@@ -4,6 +4,7 @@ import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
+import { warnIfRunningAtExit } from '../exit-warning.js';
 import { copyFilter, indexNames } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import type { LogInfo } from '../generated/varve/v1/log_service.js';
@@ -98,6 +99,7 @@ export class Projection<T> {
     this.health.fatal = undefined;
     const over = new AbortController();
     const signal = AbortSignal.any([over.signal, ...(options.signal ? [options.signal] : [])]);
+    const cancelExitWarning = warnIfRunningAtExit(this.description, this.client.cluster.signals(options));
     const tasks = [
       this.work(signal),
       ...this.clusters.map((cluster) => this.watch(cluster, signal)),
@@ -110,6 +112,7 @@ export class Projection<T> {
       this.health.fatal = error;
       throw error;
     } finally {
+      cancelExitWarning();
       over.abort();
       await Promise.allSettled(tasks);
       this.stored.clear();
