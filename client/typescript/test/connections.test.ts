@@ -53,6 +53,19 @@ test('an HTTP server as the target is named as a possible gateway', async (conte
   assert.match(await attempt(client), /such as a gateway/);
 });
 
+test('a connection error names all addresses and the cause', async (context) => {
+  const servers = [0, 1].map(() => createServer((socket) => socket.destroy()).listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const targets = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`).sort();
+  const client = new VarveClient({ targets });
+  context.after(() => {
+    client.close();
+    for (const server of servers) server.close();
+  });
+
+  assert.match(await attempt(client), new RegExp(`\\(of ${targets.join(', ')}\\): UNAVAILABLE: .*connection`));
+});
+
 test('a connection that never becomes ready is replaced, and a ready one is kept', async (context) => {
   const advance = simulateTime(context);
   const [node] = await MockNode.start(context);

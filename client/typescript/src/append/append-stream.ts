@@ -49,7 +49,7 @@ export class AppendStream {
       this.receive(frame);
     });
     this.call.on('status', (status: StatusObject) => {
-      this.end(fromStatus(address, status));
+      this.end(fromStatus(cluster.nodes.nameOf(address), status));
     });
   }
 

@@ -56,7 +56,7 @@ export class ConsumeStream {
     });
     this.call.on('status', (status: StatusObject) => {
       clock.clearInterval(timer);
-      this.end(this.left && status.code === Status.OK ? undefined : fromStatus(address, status));
+      this.end(this.left && status.code === Status.OK ? undefined : fromStatus(cluster.nodes.nameOf(address), status));
     });
   }
 

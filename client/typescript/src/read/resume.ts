@@ -63,7 +63,7 @@ export async function* answersOf<Q, R>(
       } else if (state.abandoned) {
         throw unavailable(`${address} is ${state.abandoned}`);
       } else if (state.status) {
-        throw fromStatus(address, state.status);
+        throw fromStatus(cluster.nodes.nameOf(address), state.status);
       } else {
         const timer = clock.setInterval(() => void check(), patience.millis);
         await new Promise<void>((resolve) => (state.wake = resolve));

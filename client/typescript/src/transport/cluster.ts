@@ -105,7 +105,11 @@ export class Cluster {
           unlisten();
           connection.calls--;
           if (!status) resolve({ answer: answer as R, leader });
-          else resolve({ error: fromStatus(address, status), leader: this.learn(address, status.metadata) ?? leader });
+          else
+            resolve({
+              error: fromStatus(this.nodes.nameOf(address), status),
+              leader: this.learn(address, status.metadata) ?? leader,
+            });
         },
       );
       call.on('metadata', (headers: Metadata) => (leader = this.learn(address, headers)));

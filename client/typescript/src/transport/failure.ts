@@ -69,15 +69,15 @@ export function fromDetail(error: pb.Error): VarveError {
   });
 }
 
-export function fromStatus(address: string, status: StatusObject): VarveError {
-  if (status.code === Status.OK) return unavailable(`${address} ended the stream`);
+export function fromStatus(node: string, status: StatusObject): VarveError {
+  if (status.code === Status.OK) return unavailable(`${node} ended the stream`);
   const detail = detailOf(status);
   if (detail) return fromDetail(detail);
   const isHttp = status.code === Status.UNIMPLEMENTED && status.details.includes('404');
   const hint = isHttp ? GATEWAY_HINT : HANDSHAKE_FAILURE.test(status.details) ? TLS_HINT : '';
   return new VarveError(
     BY_STATUS[status.code] ?? 'UNAVAILABLE',
-    `${address}: ${Status[status.code]}: ${hint}${status.details}`,
+    `${node}: ${Status[status.code]}: ${hint}${status.details}`,
   );
 }
 

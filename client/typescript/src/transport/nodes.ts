@@ -55,6 +55,11 @@ export class Nodes {
     return this.leader !== undefined && !this.failedRecently(this.leader) ? this.leader : this.any();
   }
 
+  /** Names a node for an error message, with the others that the client tries. */
+  nameOf(address: string): string {
+    return this.addresses.length > 1 ? `${address} (of ${[...this.addresses].sort().join(', ')})` : address;
+  }
+
   /** Turns to the next node, but to a lagging one only if all others have failed recently. */
   failed(address: string): void {
     if (address === this.leader) this.leader = undefined;

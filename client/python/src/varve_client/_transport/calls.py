@@ -12,11 +12,13 @@ from .._protocol.rpc import Method, Request, Response
 from .channels import Channels
 from .failure import from_status
 from .node_watch import NodeWatch
+from .nodes import Nodes
 
 
 class CallOwner(Protocol):
     """What a call needs from the client that makes it."""
 
+    nodes: Nodes
     channels: Channels
     watch: NodeWatch
     headers: list[tuple[str, str]]
@@ -70,7 +72,7 @@ class Call(Generic[Response]):
         except grpc.RpcError as status:
             trailers = dict(tuple(status.trailing_metadata() or ()))
             self.leader = self._owner.learn(self.address, trailers) or self.leader
-            self.end(from_status(self.address, status, trailers))
+            self.end(from_status(self._owner.nodes.name_of(self.address), status, trailers))
         except asyncio.CancelledError:
             # gRPC also raises this for a call that `end` has cancelled.
             if not self.ended:

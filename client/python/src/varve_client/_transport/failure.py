@@ -43,7 +43,7 @@ def from_detail(detail: pb.Error) -> VarveError:
     return error
 
 
-def from_status(address: str, status: Any, trailers: dict[str, Any]) -> VarveError:
+def from_status(node: str, status: Any, trailers: dict[str, Any]) -> VarveError:
     for detail in pb.Status.FromString(trailers.get("grpc-status-details-bin", b"")).details:
         if detail.type_url.endswith("/varve.v1.Error"):
             return from_detail(pb.Error.FromString(detail.value))
@@ -55,4 +55,4 @@ def from_status(address: str, status: Any, trailers: dict[str, Any]) -> VarveErr
         hint = "; this is an HTTP server such as a gateway: use a node's client address"
     elif "empty address list" in details or "Failed to create secure" in details:
         hint = "; check that tls.key belongs to tls.certificate"
-    return _BY_STATUS.get(name, UnavailableError)(f"{address}: {name}: {details}{hint}")
+    return _BY_STATUS.get(name, UnavailableError)(f"{node}: {name}: {details}{hint}")

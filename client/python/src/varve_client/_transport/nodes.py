@@ -44,6 +44,10 @@ class Nodes:
     def leader_or_any(self) -> str:
         return self.leader if self.leader and not self._failed_recently(self.leader) else self.any()
 
+    def name_of(self, address: str) -> str:
+        """Names a node for an error message, with the others that the client tries."""
+        return f"{address} (of {', '.join(sorted(self.addresses))})" if len(self.addresses) > 1 else address
+
     def failed(self, address: str) -> None:
         """Turns to the next node, but to a lagging one only if all others have failed recently."""
         if address == self.leader:
