@@ -18,6 +18,7 @@
     <module>node</module>
     <module>deploy/tests/support</module>
     <module>client</module>
+    <module>client/mvstore</module>
     <module>client/transport</module>
     <module>client/spring-boot-starter</module>
     <module>deploy/testkit/junit</module>
@@ -152,6 +153,11 @@
       <dependency>
         <groupId>io.varve</groupId>
         <artifactId>varve-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
+        <artifactId>varve-mvstore</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -328,7 +334,7 @@
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
       </dependency>
-      <!-- The file store of the local buffer. -->
+      <!-- The file store of the local buffer. Only client/mvstore may depend on it. -->
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
@@ -715,6 +721,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

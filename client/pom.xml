@@ -71,8 +71,8 @@
       io.varve.client.localfirst loads it.
     -->
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2-mvstore</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-mvstore</artifactId>
       <scope>provided</scope>
     </dependency>
     <!-- Tests run against a real node; the node knows nothing of the client. -->
@@ -81,10 +81,7 @@
       <artifactId>varve-node</artifactId>
       <scope>test</scope>
     </dependency>
-    <!--
-      Tests of transactional checkpoints run against real databases. H2 has MVStore's classes too: the
-      same ones, because both have one version.
-    -->
+    <!-- Tests of transactional checkpoints run against real databases. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

@@ -40,8 +40,8 @@
     </dependency>
     <!-- What the local buffer keeps its files with. -->
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2-mvstore</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-mvstore</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -42,6 +42,11 @@
       </dependency>
       <dependency>
         <groupId>io.varve</groupId>
+        <artifactId>varve-mvstore</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
         <artifactId>varve-transport</artifactId>
         <version>${project.version}</version>
         <type>pom</type>

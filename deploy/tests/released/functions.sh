@@ -2,9 +2,11 @@
 
 varve() { "$release/varve" "$@"; }
 
-# The release has only H2's storage engine, so add the database of the same version.
+# The release has only H2's storage engine, so add the database of the same version. Up to 0.6 the engine is not shaded,
+# and its jar's name has the version.
 fetch_h2() {
   h2=$(basename "$release"/lib/*h2-mvstore-*.jar .jar)
+  [ -f "$release/lib/$h2.jar" ] || h2=$(sed -n 's/.*H2 MVStore \([0-9.]*\);.*/\1/p' "$release/THIRD-PARTY.txt")
   mvn -B -q dependency:copy -Dartifact="com.h2database:h2:${h2##*-}" -DoutputDirectory=h2
 }
 

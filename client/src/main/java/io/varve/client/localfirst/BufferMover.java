@@ -1,6 +1,7 @@
 package io.varve.client.localfirst;
 
 import io.varve.client.localfirst.BufferStore.Landed;
+import io.varve.shaded.h2.mvstore.Cursor;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.h2.mvstore.Cursor;
 
 /**
  * Moves local events to a new buffer id when the log was replaced or disagrees with this buffer's

@@ -6,6 +6,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Kept;
 import io.varve.client.localfirst.BufferStore.Landed;
+import io.varve.shaded.h2.mvstore.Cursor;
 import io.varve.sources.Intents;
 import io.varve.sources.SystemType;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.h2.mvstore.Cursor;
 
 /**
  * The open sources, and the stored state of all sources ever opened. Each has its pulled events and

@@ -5,6 +5,7 @@ import io.varve.client.OverloadedException;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Invalid;
 import io.varve.client.localfirst.StoreThread.RefusedException;
+import io.varve.shaded.h2.mvstore.Cursor;
 import io.varve.sources.Intents;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.h2.mvstore.Cursor;
 
 /**
  * The ordered queue of local events that have not landed, including rejected ones. Store thread

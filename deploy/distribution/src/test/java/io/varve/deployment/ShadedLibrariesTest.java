@@ -80,6 +80,7 @@ class ShadedLibrariesTest {
         .doesNotHaveDuplicates()
         .anyMatch(ref -> ref.matches("ratis-thirdparty.*!pkg:maven/io.netty/netty-codec-http2@.*"))
         .anyMatch(ref -> ref.matches("armeria.*!pkg:maven/org.bouncycastle/bcprov.*"))
+        .anyMatch(ref -> ref.matches("varve-mvstore.*!pkg:maven/com.h2database/h2-mvstore@.*"))
         .noneMatch(ref -> ref.startsWith("icu4j"));
   }
 

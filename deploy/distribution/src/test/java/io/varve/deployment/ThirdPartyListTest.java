@@ -61,7 +61,7 @@ class ThirdPartyListTest {
       return files
           .filter(Files::isRegularFile)
           .map(file -> LIB.relativize(file).toString())
-          .filter(file -> !file.matches("varve-(?!grpc-netty-).*|cache/.*"))
+          .filter(file -> !file.matches("varve-(?!grpc-netty-|mvstore-).*|cache/.*"))
           .toList();
     }
   }

@@ -31,7 +31,7 @@ class VersionTest {
       k8s/chart/Chart.yaml;                   (?m)^version: (.*)
       k8s/chart/Chart.yaml;                   appVersion: "(.*)"
       deploy/Dockerfile;                      image.version="(.*)"
-      deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-)([\\d.]*\\d)
+      deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-|varve-mvstore-)([\\d.]*\\d)
       docs/examples/field/package-lock.json;  varve-\\w+",\\s+"version": "(.*)"
       docs/examples/spring-boot/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
       docs/examples/bank/pom.xml;             varve-bom</artifactId>\\s+<version>(.*)<

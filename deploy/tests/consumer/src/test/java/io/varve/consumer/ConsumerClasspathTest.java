@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -77,7 +79,7 @@ class ConsumerClasspathTest {
         "io.grpc.netty.shaded.io.netty.buffer.ByteBuf",
         "com.google.protobuf.Message",
         "io.varve.proto.v1.AppendRequest",
-        "org.h2.mvstore.MVStore",
+        "io.varve.shaded.h2.mvstore.MVStore",
       })
   void whatOnlyTheInsidesNeedIsThereToRunButNotToCompile(String type) {
     String source = "class Peeping { " + type + " seen; }";
@@ -98,17 +100,23 @@ class ConsumerClasspathTest {
         .noneMatch(name -> name.startsWith("netty-"));
   }
 
+  /** They would replace the classes of an application's own H2 database. */
+  @Tag("smoke")
+  @Test
+  void runtimeClasspathHasNoH2Classes() throws IOException {
+    for (String entry : classpath("runtime")) {
+      assertThat(filesIn(Path.of(entry)))
+          .as(entry)
+          .noneMatch(file -> file.matches("(META-INF/versions/\\d+/)?org/h2/.*"));
+    }
+  }
+
   @Test
   void nothingOfTheServerIsThereAtAll() {
     assertThat(names(classpath("runtime")))
         .anyMatch(name -> name.startsWith("grpc-core"))
         .noneMatch(
-            name ->
-                name.contains("rocksdb")
-                    || name.contains("ratis")
-                    || name.contains("junit")
-                    // Of H2 only the file store, not the database.
-                    || name.startsWith("h2-2"));
+            name -> name.contains("rocksdb") || name.contains("ratis") || name.contains("junit"));
     assertThat(classpath("runtime"))
         .noneMatch(path -> path.contains("statemachine") || path.contains("varve-node"));
   }
@@ -119,6 +127,21 @@ class ConsumerClasspathTest {
       return List.of(written.strip().split(File.pathSeparator, -1));
     } catch (IOException e) {
       throw new UncheckedIOException("the build has not written the class path down", e);
+    }
+  }
+
+  /** Lists a class path entry: a directory, a jar, or a POM, which contains no files. */
+  private static List<String> filesIn(Path entry) throws IOException {
+    if (Files.isDirectory(entry)) {
+      try (Stream<Path> files = Files.walk(entry)) {
+        return files.map(file -> entry.relativize(file).toString()).toList();
+      }
+    }
+    if (!entry.toString().endsWith(".jar")) {
+      return List.of();
+    }
+    try (ZipFile jar = new ZipFile(entry.toFile())) {
+      return jar.stream().map(ZipEntry::getName).toList();
     }
   }
 

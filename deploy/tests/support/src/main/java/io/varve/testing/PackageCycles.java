@@ -33,12 +33,13 @@ public final class PackageCycles {
     NONE.check(production(packages));
   }
 
-  /** Imports these packages' classes, excluding tests and test jars. */
+  /** Imports these packages' classes, excluding tests, test jars and shaded libraries. */
   public static JavaClasses production(String... packages) {
     return new ClassFileImporter()
         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
         .withImportOption(location -> !location.contains("-tests.jar"))
         .withImportOption(location -> !location.contains("/io/varve/testing/"))
+        .withImportOption(location -> !location.contains("/io/varve/shaded/"))
         .importPackages(packages);
   }
 }
