@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the store's transaction type
  */
 final class HandlerCalls<T> {
+  /** Marks the stored error of a source that was parked by a timeout. */
+  static final String TIMEOUT_SETTING = "(handlerTimeout)";
 
   private final Projection<T> projection;
   private final OwnedPartition<T> partition;
@@ -124,8 +126,9 @@ final class HandlerCalls<T> {
 
   private synchronized ProjectionException overdue(String consequence, Throwable cause) {
     return new ProjectionException(
-        "the handler of %s took longer than %s (handlerTimeout) for position %d, and %s"
-            .formatted(partition, projection.handlerTimeout(), position, consequence),
+        "the handler of %s took longer than %s %s for position %d, and %s"
+            .formatted(
+                partition, projection.handlerTimeout(), TIMEOUT_SETTING, position, consequence),
         cause);
   }
 }

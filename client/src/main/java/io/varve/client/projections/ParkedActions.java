@@ -79,7 +79,7 @@ final class ParkedActions<T> {
     }
     List<ParkedSource> resumed =
         partition.allParked().stream()
-            .filter(source -> source.action() == ParkedAction.NONE)
+            .filter(source -> source.action() == ParkedAction.NONE && mayRetry(source))
             .map(
                 source ->
                     source.from(
@@ -97,6 +97,43 @@ final class ParkedActions<T> {
       partition.report();
     }
     retries.requested(partition.id(), resumed);
+  }
+
+  /** Logs why a source is not retried at the start. */
+  private boolean mayRetry(ParkedSource source) {
+    String reason;
+    if (source.error().contains(HandlerCalls.TIMEOUT_SETTING)) {
+      reason = "its handler has timed out, which would hold up the other sources again";
+    } else if (!projection.skips(source.source()) && !selectsParkedEvents(source)) {
+      reason = "this version of the projection would skip some of its parked events";
+    } else {
+      return true;
+    }
+    Warnings.warn(
+        LOG,
+        "{}: source '{}' stays parked until you resume it, because {}",
+        partition,
+        Printable.line(source.source()),
+        reason);
+    return false;
+  }
+
+  /** After a rollback, the events that a newer version has parked must wait for its successor. */
+  private boolean selectsParkedEvents(ParkedSource source) {
+    List<Event> events =
+        ParkedEvents.read(
+                client,
+                projection.filter(),
+                source.source(),
+                source.firstPosition(),
+                partition.position())
+            .stream()
+            .filter(event -> event.position() <= partition.position())
+            .toList();
+    return !events.isEmpty()
+        && events.size() >= Math.min(source.events(), ParkedEvents.SLICE)
+        && events.get(0).position() == source.firstPosition()
+        && projection.hasHandlerFor(events.get(0));
   }
 
   /** Performs the requested actions, if woken or if a poll is due. */

@@ -10,6 +10,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.Warnings;
+import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
 import java.time.Duration;
 import java.util.List;
@@ -108,6 +109,12 @@ public final class Projection<T> {
     return handler instanceof TypedHandlers<?> typed && typed.defers()
         ? Optional.of(typed)
         : Optional.empty();
+  }
+
+  boolean hasHandlerFor(Event event) {
+    return !(handler instanceof TypedHandlers<?> typed)
+        || SystemType.isSystem(event.type())
+        || typed.handles(event.type());
   }
 
   /** Starts a {@link FilterCheck} on the client's log, for as long as a runner is not done. */

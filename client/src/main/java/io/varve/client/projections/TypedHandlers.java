@@ -129,6 +129,11 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     return names;
   }
 
+  /** Whether an event of a type reaches a handler. */
+  boolean handles(String type) {
+    return types.contains(type) || unhandled.hasFallback();
+  }
+
   Set<String> handledTypes() {
     return types;
   }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.RetryPolicy;
 import io.varve.testing.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -346,6 +349,37 @@ class ParkingTest extends ProjectionTestBase {
     assertThat(seen)
         .extracting(Event::position)
         .containsExactlyInAnyOrderElementsOf(logPositions());
+  }
+
+  @Test
+  void rolledBackRunnerLeavesTheEventsThatItDoesNotSelectParked() {
+    long position = append("newer");
+    bad.add(position);
+    try (ProjectionRunner<Connection> newer = start(projection().build())) {
+      newer.await(position, TIMEOUT);
+    }
+
+    var older = start(projection().filter(Filter.types("Other")).build());
+
+    assertThat(older.await(position, TIMEOUT).parked()).containsExactly(source("newer"));
+  }
+
+  @Test
+  void sourceThatTimedOutIsNotRetriedAtTheStart() {
+    long position = append("slow");
+    try (ProjectionRunner<Connection> first =
+        start(
+            projection()
+                .retry(RetryPolicy.defaults().withMaxAttempts(1))
+                .handlerTimeout(Duration.ofSeconds(2))
+                .handler(event -> new CountDownLatch(1).await())
+                .build())) {
+      first.await(position, TIMEOUT);
+    }
+
+    Applied applied = start(projection().build()).await(position, TIMEOUT);
+
+    assertThat(applied.parked()).containsExactly(source("slow"));
   }
 
   @Test
