@@ -704,7 +704,11 @@ public final class Appender implements AppendStream.Owner {
   private long endExpired(Iterable<AppendOp> ops, long now, long never) {
     long wake = never;
     for (AppendOp op : ops) {
-      results.failIfExpired(op, now, connectFailure);
+      boolean isUnanswered = stream != null && op.maybeLanded && op.deadlineNanos - now <= 0;
+      results.failIfExpired(
+          op,
+          now,
+          isUnanswered ? Failure.local(stream.address() + " does not respond") : connectFailure);
       if (op.open) {
         wake = earlier(wake, op.deadlineNanos);
       }

@@ -104,13 +104,14 @@ final class DefaultEventStream implements EventStream {
         call.restart("no progress");
       }
     }
+    String silent = call.node().map(node -> ": " + node + " does not respond").orElse("");
     close();
     VarveException cause = call.lastFailure();
     throw new UnavailableException(
         "the read made no progress within "
             + deadlineNanos / 1_000_000
             + " ms"
-            + (cause == null ? "" : ": " + cause.getMessage()),
+            + (cause == null ? silent : ": " + cause.getMessage()),
         cause);
   }
 

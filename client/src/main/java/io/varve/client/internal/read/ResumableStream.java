@@ -19,6 +19,7 @@ import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.TaskThread;
 import io.varve.client.retry.Backoff;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,6 +179,11 @@ abstract class ResumableStream<Q, R> {
   /** Why the last attempt failed; null if there was a response since. */
   final synchronized @Nullable VarveException lastFailure() {
     return lastFailure;
+  }
+
+  /** Names the node of the open call, if there is one. */
+  final synchronized Optional<String> node() {
+    return Optional.ofNullable(attempt).map(open -> open.nodes.nameOf(open.address));
   }
 
   private synchronized void lookupFailed(Failure failure) {

@@ -127,7 +127,8 @@ public record Failure(
       case UNIMPLEMENTED ->
           refused(
               new UnimplementedException(
-                  "the node does not support this call: it runs an older release of Varve, or is"
+                  node
+                      + ": the node does not support this call: it runs an older release of Varve, or is"
                       + " not a Varve node ("
                       + message
                       + ")"));

@@ -193,7 +193,10 @@ public final class Unary {
     }
 
     private void retry(Failure failure) {
-      last = failure.exception();
+      // The deadline cuts the last attempt short, which must not hide why the others have failed.
+      if (last == null || deadlineNanos - network.clock().nanoTime() > timeoutNanos / 20) {
+        last = failure.exception();
+      }
       if (!failure.retriable() || backoff.failures() + 1 >= policy.maxAttempts()) {
         completions.fail(future, failure.exception());
         return;
