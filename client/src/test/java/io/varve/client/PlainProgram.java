@@ -16,6 +16,7 @@ import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.serialization.EventTypes;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The program of {@link PlainProgramTest}. Its arguments are the target and a scenario. */
 final class PlainProgram {
@@ -97,6 +98,38 @@ final class PlainProgram {
     }
   }
 
+  @Command
+  record WithAnotherId(String room, EventSourceId guest) {
+    Moved handle(Decision decision) {
+      return new WithoutKey(room).handle(decision);
+    }
+  }
+
+  @Command
+  record WithIgnoredKey(@Key String room, EventSourceId guest) {
+    Moved handle() {
+      return new Moved(0);
+    }
+  }
+
+  @Command
+  record WithSharedState(EventSourceId room) {
+    static final AtomicLong EMPTY = new AtomicLong();
+
+    Moved handle(Decision decision) {
+      return new Moved(decision.fold(room, EMPTY, (state, event) -> state).incrementAndGet());
+    }
+  }
+
+  @Command
+  record WithWrongFilters() {
+    Moved handle(Decision decision) {
+      return new Moved(
+          decision.events(Filter.types("Mvoed")).size()
+              + decision.events(Filter.tags("guest:ann")).size());
+    }
+  }
+
   private PlainProgram() {}
 
   public static void main(String[] arguments) {
@@ -126,8 +159,13 @@ final class PlainProgram {
               new WithKey("a"),
               new Creating("a"),
               new WithoutReads(),
+              new WithWrongFilters(),
               new Overtaken("a", client),
               new WithoutPrefix("7"),
+              new WithAnotherId("room", EventSourceId.of("guest")),
+              new WithIgnoredKey("room", EventSourceId.of("guest")),
+              new WithSharedState(EventSourceId.random()),
+              new WithSharedState(EventSourceId.random()),
               new WithoutRegistration(EventSourceId.of("a")))) {
         var unused = Commands.of(client).execute(command);
       }

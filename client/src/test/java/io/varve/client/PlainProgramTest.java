@@ -94,8 +94,13 @@ class PlainProgramTest {
     assertThat(warnings("mistakes"))
         .satisfiesExactly(
             line -> assertThat(line).contains("WithoutKey", "@Key", "createsSource"),
+            line -> assertThat(line).contains("WithWrongFilters", "unregistered type 'Mvoed'"),
+            line -> assertThat(line).contains("WithWrongFilters", "appends a Moved without tags"),
             line -> assertThat(line).contains("Overtaken has conflicted", "orThrow()"),
             line -> assertThat(line).contains("WithoutPrefix has read the source 'account/7'"),
+            line -> assertThat(line).contains("WithAnotherId", "its events go to 'guest'"),
+            line -> assertThat(line).contains("WithIgnoredKey ignores the @Key on 'room'"),
+            line -> assertThat(line).contains("WithSharedState", "an object that has changed"),
             line -> assertThat(line).contains("WithoutRegistration", "unregistered type 'Moved'"),
             line -> assertThat(line).contains("WithoutUnwrapping ignores its events", "event.as"),
             line -> assertThat(line).contains("Declined is a Rejection and also an event type"),

@@ -275,6 +275,8 @@ public final class Aggregates<S> {
     try {
       return Optional.of(decider.decide(before, () -> states.copyOf(before), decide))
           .filter(one -> asked || !one.isEmpty());
+    } catch (StateLoader.OutdatedException outdated) {
+      return Optional.empty();
     } catch (RuntimeException refused) {
       if (asked) {
         throw refused;

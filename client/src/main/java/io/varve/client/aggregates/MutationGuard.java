@@ -25,11 +25,8 @@ final class MutationGuard<S> {
           "The aggregate state {} is changed in place ({}), which is wrong wherever it is shared: "
               + REMEDY);
 
-  /** A check walks the whole state, so a fold that returns copies is trusted after this many. */
+  /** A check walks the whole state, so those of a class end when they have cost this much. */
   private static final int CHECKS_PER_CLASS = 100;
-
-  /** A larger state counts as several checks. */
-  private static final int PARTS_PER_CHECK = 200;
 
   /** An initial state that no source was given. If one has it or changes it, sources share it. */
   private record Sample(Object state, StateContents contents) {}
@@ -39,6 +36,12 @@ final class MutationGuard<S> {
   private volatile @Nullable Sample sample;
   private volatile boolean mutable;
   private volatile boolean returnsCopies;
+
+  /** Whether the last state was too large to check at every event until the fold returns a copy. */
+  private volatile boolean isLarge;
+
+  /** Whether the fold has returned the shared initial object. */
+  private volatile boolean returnsShared;
 
   /** What has changed in the initial state. It stays wrong, so the failure is permanent. */
   private volatile @Nullable Change sharedChange;
@@ -76,7 +79,11 @@ final class MutationGuard<S> {
 
   /** Runs one step of the fold, for an event of a class. */
   S fold(S state, Class<?> event, Supplier<S> step) {
-    S after = watch(state, event, step);
+    boolean isSpent = isLarge && !mutable && checks.getOrDefault(event, 0) >= CHECKS_PER_CLASS;
+    S after = isSpent ? step.get() : watch(state, event, step);
+    if (after == state && !returnsCopies && state == sample().state) {
+      returnsShared = true;
+    }
     if (after != state && !returnsCopies) {
       returnsCopies = true;
     }
@@ -97,7 +104,9 @@ final class MutationGuard<S> {
       return run.get();
     }
     StateContents before = new StateContents(state);
-    checks.merge(code, 1 + before.size() / PARTS_PER_CHECK, Integer::sum);
+    int cost = before.cost();
+    checks.merge(code, cost, Integer::sum);
+    isLarge = cost > 1;
     R result = null;
     try {
       result = run.get();
@@ -124,12 +133,15 @@ final class MutationGuard<S> {
   /** Throws if one source's events have changed the initial state of the others. */
   void requireSeparateStates() {
     Sample initial = sample();
-    if (mutable && sharedChange == null) {
-      initial
-          .contents
-          .change()
-          .filter(change -> change.kind() == Kind.OWN_ELEMENTS)
-          .ifPresent(change -> sharedChange = change);
+    // This finds what the checks of single events did not see, as when an update has applied one.
+    boolean neverCopies = returnsShared && !returnsCopies;
+    if ((mutable || neverCopies) && sharedChange == null) {
+      Change change = initial.contents.change().orElse(null);
+      if (change != null && (neverCopies || change.kind() == Kind.OWN_ELEMENTS)) {
+        sharedChange = change;
+      } else if (change != null) {
+        UNDECLARED.warn(initial.state.getClass(), change.name());
+      }
     }
     if (sharedChange != null) {
       throw new IllegalStateException(

@@ -71,12 +71,21 @@ final class StateLoader<S> {
     return guard.mayCache() ? cache.get(source, client.logIdentity()) : Optional.empty();
   }
 
-  /** Folds a second object with the same events as a state. */
+  /** A snapshot shows that a state is no longer current. The events before it may have expired. */
+  static final class OutdatedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /**
+   * Folds a second object with the same events as a state.
+   *
+   * @throws OutdatedException if there is a newer snapshot
+   */
   S copyOf(AggregateState<S> state) {
-    StateCache.Entry<S> snapshot = snapshotOrNothing(state.source());
-    AggregateState<S> start =
-        (snapshot.state().version() <= state.version() ? snapshot : nothing(state.source()))
-            .state();
+    AggregateState<S> start = snapshotOrNothing(state.source()).state();
+    if (start.version() > state.version()) {
+      throw new OutdatedException();
+    }
     return start.version() == state.version()
         ? start.state()
         : foldUntil(start, event -> event.version() > state.version()).state();
@@ -289,6 +298,8 @@ final class StateLoader<S> {
                     state.position(),
                     identity.get(),
                     aggregate.foldVersion()));
+        snapshot = state.version();
+      } catch (OutdatedException newerIsSaved) {
         snapshot = state.version();
       } catch (Exception e) {
         Warnings.warn(

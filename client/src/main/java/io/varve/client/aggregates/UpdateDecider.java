@@ -74,7 +74,7 @@ final class UpdateDecider<S> {
             decide.getClass(),
             () -> collect(before.source(), decide.apply(before.state())));
     // A domain method often applies its own event, which the fold must not apply a second time.
-    S start = guard.isMutable() && !returned.isEmpty() ? copy.get() : before.state();
+    S start = guard.isMutable() ? copy.get() : before.state();
     List<NewEvent> events = new ArrayList<>();
     List<Timer> timers = new ArrayList<>(0);
     List<Share> shares = new ArrayList<>(0);

@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.text.WarningPerClass;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -18,11 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A command type's declaration, inspected once and then invoked through method handles. Immutable.
  */
 final class CommandModel {
+  private static final WarningPerClass IGNORED_KEY =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "The command {} ignores the @Key on '{}', because the EventSourceId '{}' takes precedence: make the key an EventSourceId too, or remove @Key");
 
   /** The server's limit on a label, in bytes of UTF-8. */
   private static final int MAX_LABEL_BYTES = 512;
@@ -60,6 +66,7 @@ final class CommandModel {
 
   private final boolean providesSource;
   private final boolean createsSource;
+  private final boolean hasAmbiguousSource;
   private final Optional<Component> sourceComponent;
 
   /** The scope, if every label in it is constant. */
@@ -101,6 +108,11 @@ final class CommandModel {
     this.constantStreamId = constantStreamId(streamIdLabel);
     this.streamIdFlagged = streamIdLabel != null && streamIdLabel.concurrency();
     this.createsSource = command.createsSource();
+    List<RecordComponent> components = List.of(type.getRecordComponents());
+    this.hasAmbiguousSource =
+        !CanProvideEventSourceId.class.isAssignableFrom(type)
+            && components.stream().noneMatch(this::isKey)
+            && components.stream().anyMatch(component -> component.getType() == String.class);
     this.sourceFlagged = command.sourceConcurrency();
 
     Method method = handleMethod();
@@ -236,6 +248,9 @@ final class CommandModel {
       }
     }
     if (ids.size() == 1) {
+      if (!keys.isEmpty() && !keys.equals(ids)) {
+        IGNORED_KEY.warn(type, keys.get(0).getName(), ids.get(0).getName());
+      }
       return Optional.of(component(ids.get(0)));
     }
     if (!keys.isEmpty() && (ids.isEmpty() || ids.contains(keys.get(0)))) {
@@ -290,6 +305,11 @@ final class CommandModel {
   /** Whether there is a declared scope, and so a boundary. */
   boolean scoped() {
     return sourceTypeFlagged || streamTypeFlagged || streamIdFlagged || sourceFlagged;
+  }
+
+  /** Whether its source is chosen by type alone, although a string component could name it too. */
+  boolean hasAmbiguousSource() {
+    return hasAmbiguousSource;
   }
 
   boolean createsSource() {

@@ -1,30 +1,19 @@
 package io.varve.client.commands;
 
+import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.EventCodec;
-import io.varve.client.text.Printable;
-import io.varve.client.text.WarningPerClass;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a command's {@code handle()} and collects its events and conditions, without appending.
  * Thread-safe.
  */
 final class DecisionMaker {
-  private static final WarningPerClass MISSING_PREFIX =
-      new WarningPerClass(
-          LoggerFactory.getLogger(Commands.class),
-          "The command {} has read the source '{}', but its events go to '{}': give its key the whole name of the source, or declare @Command(createsSource = true)");
-  private static final WarningPerClass MISSING_KEY =
-      new WarningPerClass(
-          LoggerFactory.getLogger(Commands.class),
-          "The command {} has read a source, but its events go to a new random one, where the next command will not find them: annotate the component that names its source with @Key, or declare @Command(createsSource = true)");
 
   /** The events and conditions of one decision, and its rejection, if any. */
   record Decided(UnitOfWork unit, Optional<Rejection> rejection) {}
@@ -160,7 +149,10 @@ final class DecisionMaker {
     source
         .map(EventSourceId::value)
         .filter(contribution.sources()::contains)
-        .ifPresent(own -> checkPrefix(model, own, decision.sourcesRead()));
+        .ifPresent(own -> ReadChecks.checkKey(model, own, decision.sourcesRead()));
+    for (FilterItem item : decision.unmatched()) {
+      ReadChecks.checkUnmatched(model, item, codec.types(), contribution.events());
+    }
     model.addScope(checks, streamId, contribution.sources(), position.orElse(0));
     unit.add(contribution.events(), contribution.firstSource());
     unit.timers().addAll(contribution.timers());
@@ -168,23 +160,8 @@ final class DecisionMaker {
     return Optional.empty();
   }
 
-  /** Warns of a command that reads item/7, and writes to 7. */
-  private static void checkPrefix(CommandModel model, String own, Set<String> read) {
-    if (model.createsSource() || read.contains(own)) {
-      return;
-    }
-    for (String other : read) {
-      if (other.endsWith(own)
-          && !Character.isLetterOrDigit(other.charAt(other.length() - own.length() - 1))) {
-        MISSING_PREFIX.warn(model.type(), Printable.line(other), Printable.line(own));
-      }
-    }
-  }
-
   private EventSourceId newSource(CommandModel model, LogDecision decision) {
-    if (!decision.sourcesRead().isEmpty() && !model.createsSource()) {
-      MISSING_KEY.warn(model.type());
-    }
+    ReadChecks.checkRandomSource(model, decision.sourcesRead());
     return newSource.get();
   }
 

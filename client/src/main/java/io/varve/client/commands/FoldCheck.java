@@ -4,9 +4,10 @@ import io.varve.client.internal.StateContents;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.text.AccessProbe;
 import io.varve.client.text.WarningPerClass;
-import java.lang.ref.WeakReference;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -24,8 +25,19 @@ final class FoldCheck {
           LoggerFactory.getLogger(Commands.class),
           "A fold of the command {} ignores its events. Unlike an aggregate's, it gets each as a DecodedEvent: unwrap it with event.as(Type.class). To only collect the events, use decision.events");
 
-  /** A check walks the whole state, so it ends after this many folds that had an effect. */
+  private static final String REMEDY =
+      "create the initial state inside handle(), or change only copies";
+  private static final WarningPerClass SHARED =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "A fold of the command {} starts from an object that has changed since an earlier command used it ({}): "
+              + REMEDY
+              + ". If the field holds only a cache or a service, make it transient");
+
+  /** A check walks the whole state, so checks end when they have cost this much. */
   private static final int MAX_CHECKS = 100;
+
+  private static final int MAX_REMEMBERED = 64;
 
   static final ClassValue<FoldCheck> OF_COMMAND =
       new ClassValue<>() {
@@ -35,10 +47,25 @@ final class FoldCheck {
         }
       };
 
-  private record Changed(WeakReference<?> state, Object decision, String change) {}
+  /** An initial object, as its first fold found it. */
+  private static final class Initial {
+    final Object state;
+    final StateContents contents;
+    volatile Object lastDecision;
+    volatile boolean changedByFold;
 
-  /** Of all command classes, since they may share a constant. */
-  private static final Queue<Changed> CHANGED = new ConcurrentLinkedQueue<>();
+    Initial(Object state, StateContents contents, Object decision) {
+      this.state = state;
+      this.contents = contents;
+      this.lastDecision = decision;
+    }
+  }
+
+  /** Of all command classes, since they may share a constant. Guarded by this class. */
+  private static final List<Initial> RECENT = new ArrayList<>();
+
+  /** These stay refused for as long as they are changed. */
+  private static final CopyOnWriteArrayList<Initial> REFUSED = new CopyOnWriteArrayList<>();
 
   private final Class<?> command;
   private final AtomicInteger checks = new AtomicInteger();
@@ -61,11 +88,21 @@ final class FoldCheck {
     if (initial == null) {
       return fold.apply(step);
     }
-    requireUnchanged(decision, initial);
+    for (Initial refused : REFUSED) {
+      if (refused.state == initial) {
+        requireUnchanged(refused);
+        REFUSED.remove(refused);
+      }
+    }
     if (checks.get() >= MAX_CHECKS) {
       return fold.apply(step);
     }
     StateContents before = new StateContents(initial);
+    Initial first = remember(initial, before, decision);
+    if (first.lastDecision != decision) {
+      requireUnchanged(first);
+      first.lastDecision = decision;
+    }
     AccessProbe probe = new AccessProbe();
     AtomicBoolean hasEvents = new AtomicBoolean();
     S result =
@@ -74,35 +111,51 @@ final class FoldCheck {
               hasEvents.compareAndSet(false, event instanceof DecodedEvent.Known);
               return probe.watch(() -> step.apply(state, event));
             });
-    var change =
-        before
-            .change()
-            .filter(found -> result == initial || found.kind() == StateContents.Kind.OWN_ELEMENTS);
-    change.ifPresent(
-        what -> CHANGED.add(new Changed(new WeakReference<>(initial), decision, what.name())));
+    var change = before.change();
+    if (change.isPresent()
+        && (result == initial || change.get().kind() == StateContents.Kind.OWN_ELEMENTS)) {
+      first.changedByFold = true;
+    }
     if (hasEvents.get() && !probe.wasAccessed() && change.isEmpty() && initial.equals(result)) {
       NOT_UNWRAPPED.warn(command);
     }
-    if (change.isPresent() || result != initial || (hasEvents.get() && before.isFrozen())) {
-      checks.incrementAndGet();
+    // A fold without an effect proves nothing, so only its size counts.
+    boolean isEvidence =
+        change.isPresent() || result != initial || (hasEvents.get() && before.isFrozen());
+    checks.addAndGet(before.cost() - (isEvidence ? 0 : 1));
+    if (first.lastDecision != decision) {
+      requireUnchanged(first);
     }
-    requireUnchanged(decision, initial);
     return result;
   }
 
-  private void requireUnchanged(Object decision, Object initial) {
-    CHANGED.removeIf(earlier -> earlier.state.get() == null);
-    for (Changed earlier : CHANGED) {
-      if (earlier.state.get() == initial && earlier.decision != decision) {
-        throw new CommandFailedException(
-            command,
-            "its fold starts from a "
-                + initial.getClass().getName()
-                + " that an earlier fold has changed ("
-                + earlier.change
-                + "): create the initial state inside handle(), or change only copies",
-            null);
+  private static synchronized Initial remember(
+      Object state, StateContents contents, Object decision) {
+    Initial first =
+        RECENT.stream()
+            .filter(initial -> initial.state == state)
+            .findAny()
+            .orElseGet(() -> new Initial(state, contents, decision));
+    if (!contents.isFrozen()) {
+      RECENT.remove(first);
+      RECENT.add(first);
+      if (RECENT.size() > MAX_REMEMBERED) {
+        RECENT.remove(0);
       }
     }
+    return first;
+  }
+
+  private void requireUnchanged(Initial initial) {
+    Optional<String> change = initial.contents.change().map(StateContents.Change::name);
+    if (change.isPresent() && initial.changedByFold) {
+      REFUSED.addIfAbsent(initial);
+      throw new CommandFailedException(
+          command,
+          "its fold starts from a %s that an earlier fold has changed (%s): %s"
+              .formatted(initial.state.getClass().getName(), change.get(), REMEDY),
+          null);
+    }
+    change.ifPresent(name -> SHARED.warn(command, name));
   }
 }

@@ -48,6 +48,7 @@ final class LogDecision implements Decision {
   private final Thread thread = Thread.currentThread();
   private final AtomicBoolean over;
   private final Set<String> sourcesRead;
+  private final List<FilterItem> unmatched;
   private final boolean includesGone;
 
   /**
@@ -68,6 +69,7 @@ final class LogDecision implements Decision {
     this.checks = checks;
     this.over = new AtomicBoolean();
     this.sourcesRead = new HashSet<>();
+    this.unmatched = new ArrayList<>();
     this.includesGone = false;
   }
 
@@ -79,6 +81,7 @@ final class LogDecision implements Decision {
     this.checks = strict.checks;
     this.over = strict.over;
     this.sourcesRead = strict.sourcesRead;
+    this.unmatched = strict.unmatched;
     this.includesGone = true;
   }
 
@@ -199,12 +202,17 @@ final class LogDecision implements Decision {
         .forEach(sourcesRead::add);
     S state = initial;
     long head;
+    boolean matched = false;
     try (EventStream events =
         client.read(ReadOptions.builder().filter(filter).tellMissing().build())) {
       for (Event event : events) {
         state = step.apply(state, decode(event));
+        matched = true;
       }
       head = events.head();
+    }
+    if (!matched) {
+      unmatched.addAll(requested.anyOf());
     }
     checks.scope(filter, head);
     if (head == 0 && filter.hasFields()) {
@@ -255,6 +263,11 @@ final class LogDecision implements Decision {
   /** The sources that reads have named, also in filters. */
   Set<String> sourcesRead() {
     return sourcesRead;
+  }
+
+  /** The items of the filters that have matched no committed event. */
+  List<FilterItem> unmatched() {
+    return unmatched;
   }
 
   private String noteRead(EventSourceId source) {

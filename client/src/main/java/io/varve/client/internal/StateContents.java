@@ -13,16 +13,23 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Date;
+import java.util.DoubleSummaryStatistics;
 import java.util.IdentityHashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +41,10 @@ import org.slf4j.Logger;
  */
 public final class StateContents {
   private static final int MAX_OBJECTS = 10_000;
+  private static final int PARTS_PER_COST = 200;
+  private static final Pattern IMMUTABLE_COLLECTION =
+      Pattern.compile(
+          "java\\.util\\.(ImmutableCollections|Collections\\$(Empty|Singleton)).*|kotlin\\.collections\\.Empty.*|com\\.google\\.common\\.collect\\.\\w*Immutable.*");
 
   /** Services and immutable values whose internal caches change when they are used. */
   private static final List<Class<?>> OPAQUE =
@@ -53,6 +64,11 @@ public final class StateContents {
           AtomicLong.class,
           BitSet.class,
           Date.class,
+          DoubleAdder.class,
+          LongAdder.class,
+          IntSummaryStatistics.class,
+          LongSummaryStatistics.class,
+          DoubleSummaryStatistics.class,
           StringBuilder.class);
 
   private static final ClassValue<List<Field>> FIELDS =
@@ -115,11 +131,9 @@ public final class StateContents {
     }
   }
 
-  /**
-   * The number of recorded fields and elements, to which the cost of a comparison is proportional.
-   */
-  public int size() {
-    return partsByObject.values().stream().mapToInt(List::size).sum();
+  /** The cost of a comparison, from 1 for a small state. */
+  public int cost() {
+    return 1 + partsByObject.values().stream().mapToInt(List::size).sum() / PARTS_PER_COST;
   }
 
   /** The most certain change since the contents were recorded. */
@@ -136,6 +150,9 @@ public final class StateContents {
     for (int i = 0; i < Math.max(before.size(), now.size()); i++) {
       if (before.size() != now.size() || !isSame(before.get(i), now.get(i))) {
         if (fields.isEmpty()) {
+          if (before.size() == now.size() && createsElements(object, now, i)) {
+            return;
+          }
           changes.add(
               new Change(
                   "its " + type.getSimpleName(),
@@ -150,18 +167,32 @@ public final class StateContents {
     }
   }
 
+  /** A transforming view has new elements at each reading. */
+  private static boolean createsElements(Object view, List<?> elements, int index) {
+    if (isOfJdk(view.getClass())) {
+      return false;
+    }
+    List<?> again = parts(view);
+    return again.size() == elements.size() && !isSame(elements.get(index), again.get(index));
+  }
+
+  /** A concurrent map is usually a cache. */
   private boolean isOwnCollection(Object object) {
     return hasElements(object.getClass())
+        && !(object instanceof ConcurrentMap)
         && (object == state || partsByObject.get(state).stream().anyMatch(part -> part == object));
   }
 
-  /** Whether the state consists of final fields alone, so that no fold can change it in place. */
+  /**
+   * Whether the state consists of final fields and immutable collections, so that no fold can
+   * change it in place.
+   */
   public boolean isFrozen() {
     return partsByObject.keySet().stream()
         .map(Object::getClass)
         .allMatch(
             type ->
-                !hasElements(type)
+                (!hasElements(type) || IMMUTABLE_COLLECTION.matcher(type.getName()).matches())
                     && !PRINTED.contains(type)
                     && FIELDS.get(type).stream()
                         .allMatch(field -> Modifier.isFinal(field.getModifiers())));
@@ -213,9 +244,14 @@ public final class StateContents {
     boolean isCache =
         (field.getType() == int.class && name.contains("hash"))
             || field.getType().getName().equals("kotlin.Lazy");
+    // Guava's multimaps keep their contents in a transient field.
+    boolean isSerializedByHand =
+        field.getDeclaringClass().getName().startsWith("com.google.common.collect.")
+            && name.equals("map");
     return !isCache
         && !field.isSynthetic()
-        && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
+        && !Modifier.isStatic(field.getModifiers())
+        && (!Modifier.isTransient(field.getModifiers()) || isSerializedByHand);
   }
 
   private static boolean isOfJdk(Class<?> type) {

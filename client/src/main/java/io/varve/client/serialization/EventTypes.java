@@ -302,7 +302,8 @@ public final class EventTypes {
       throw new IllegalArgumentException(
           type.getName()
               + " is not an event type: annotate it with @EventType(\"…\"), or register it in"
-              + " EventTypes with a name");
+              + " EventTypes with a name"
+              + (type.isSealed() ? ". For a sealed type, name each of its classes instead" : ""));
     }
     String name = annotation.value().isEmpty() ? type.getSimpleName() : annotation.value();
     if (annotation.generation() < 1) {

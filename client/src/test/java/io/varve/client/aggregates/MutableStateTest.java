@@ -10,7 +10,10 @@ import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -143,6 +146,65 @@ class MutableStateTest {
     assertThat(ledgers.load(source).state().balance()).isEqualTo(7);
   }
 
+  @Test
+  void sharedInitialObjectThatTheUpdateChangesIsRefused() {
+    var accounts = of(Aggregate.of(new Account(), (account, event) -> account));
+
+    assertThatThrownBy(
+            () ->
+                accounts.update(source, one -> List.of(new Moved(one.apply(new Moved(1)).balance))))
+        .hasMessageContaining("all sources share that object");
+    assertThat(client.version(source)).isZero();
+  }
+
+  record Prices(Map<Long, Long> byAmount) {}
+
+  @Test
+  void stateOfImmutableCollectionsIsCachedBeforeItsFirstCopy() {
+    AtomicInteger folds = new AtomicInteger();
+    var prices =
+        of(
+            Aggregate.of(
+                new Prices(Map.of()),
+                (same, event) -> {
+                  folds.incrementAndGet();
+                  return same;
+                }));
+    prices.update(source, any -> List.of(new Moved(1)));
+    folds.set(0);
+
+    assertThat(prices.load(source).version()).isOne();
+    assertThat(folds).hasValue(0);
+  }
+
+  @Test
+  void concurrentMapAsACacheIsNotRefused() {
+    var prices =
+        of(
+            Aggregate.of(
+                new Prices(new ConcurrentHashMap<>()),
+                (before, event) -> {
+                  before.byAmount.put(((Moved) event).amount(), 1L);
+                  return new Prices(before.byAmount);
+                }));
+
+    assertThat(prices.update(source, any -> List.of(new Moved(1))).orThrow().version()).isOne();
+  }
+
+  @Test
+  void updateWithoutEventsReturnsTheCommittedState() {
+    var result =
+        of(Aggregate.mutable(Account::new, Account::apply))
+            .update(
+                source,
+                account -> {
+                  account.balance = 5;
+                  return List.of();
+                });
+
+    assertThat(result.orThrow().state().balance).isZero();
+  }
+
   record WithService(long balance, Account service) {
     WithService apply(Object event) {
       service.apply(event);
@@ -168,9 +230,9 @@ class MutableStateTest {
     var sums =
         of(
             Aggregate.mutable(
-                LongAdder::new,
+                () -> new LongAccumulator(Long::sum, 0),
                 (sum, event) -> {
-                  sum.increment();
+                  sum.accumulate(1);
                   return sum;
                 }));
 
@@ -178,10 +240,10 @@ class MutableStateTest {
         sums.update(
             source,
             sum -> {
-              sum.increment();
+              sum.accumulate(1);
               return List.of(new Moved(1));
             });
 
-    assertThat(result.orThrow().state().sum()).isOne();
+    assertThat(result.orThrow().state().get()).isOne();
   }
 }

@@ -66,5 +66,8 @@ class CommandMistakesTest {
     assertThatThrownBy(() -> commands.execute(new Count(account, shared)))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("create the initial state inside handle()");
+
+    shared.clear();
+    commands.execute(new Count(account, shared)).orThrow();
   }
 }
