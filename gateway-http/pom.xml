@@ -126,7 +126,7 @@
               <target>
                 <property name="local" location="../client/local"/>
                 <!-- The header, and the classes that others extend. -->
-                <property name="first" value="index.js, outbox/stored-outbox.js, store/memory-store.js"/>
+                <property name="first" value="index.js, store/stored-outbox.js, store/memory-store.js"/>
                 <concat destfile="${local}/target/varve-local.js" force="false" fixlastline="true"
                         encoding="UTF-8" outputencoding="UTF-8" eol="unix">
                   <filelist dir="${local}/src" files="${first}"/>
@@ -134,9 +134,10 @@
                     <fileset dir="${local}/src" includes="**/*.js" excludes="${first}, react.js, store-contract.js"/>
                   </sort>
                   <filterchain>
-                    <linecontainsregexp negate="true">
-                      <regexp pattern="^import .* from '\.|^/\*\* @import |^export \{ "/>
-                    </linecontainsregexp>
+                    <tokenfilter>
+                      <filetokenizer/>
+                      <replaceregex pattern="^(import \{[^}]*\} from '\.|/\*\* @import |export \{[^}]*\}).*\r?\n" replace="" flags="gm"/>
+                    </tokenfilter>
                   </filterchain>
                 </concat>
                 <copy todir="${project.build.outputDirectory}/io/varve/gateway/static" overwrite="true" flatten="true">

@@ -1,13 +1,13 @@
 // @ts-check
 import { closedError } from './errors.js';
 import { Intents } from './intents/intents.js';
-import { Verdicts } from './intents/verdicts.js';
-import { Grants } from './login/grants.js';
+import { Verdicts } from './sync/verdicts.js';
+import { Grants } from './sync/grants.js';
 import { Login } from './login/login.js';
 import { Appends } from './outbox/appends.js';
 import { Outbox } from './outbox/outbox.js';
 import { Rejections } from './outbox/rejections.js';
-import { Keep } from './replica/keep.js';
+import { Keep } from './sync/keep.js';
 import { Replica } from './replica/replica.js';
 import { Status } from './status.js';
 import { Connection } from './sync/connection.js';

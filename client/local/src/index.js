@@ -10,7 +10,7 @@ export { VarveError } from './errors.js';
 export { dataJson } from './events/json.js';
 export { SseParser } from './sync/sse-parser.js';
 export { ClientKeys } from './login/identity.js';
-export { readablePrefixes } from './login/grants.js';
+export { readablePrefixes } from './sync/grants.js';
 export { customStore } from './store/store.js';
 export { memoryStore } from './store/memory-store.js';
 export { fileStore } from './store/file-store.js';

@@ -2,7 +2,7 @@
 import { invalid, VarveError } from './errors.js';
 import { name } from './events/event-body.js';
 import { LIMITS } from './limits.js';
-import { Scope } from './replica/scope.js';
+import { Scope } from './events/scope.js';
 /** @import { Client } from './client.js' */
 
 // The objects that applications get. varve-local.d.ts documents them.

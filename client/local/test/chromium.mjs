@@ -9,7 +9,7 @@ const released = JSON.parse(file('released/database.json'));
 const FILES = {
   '/varve-local.js': () => file('../target/varve-local.js'),
   '/store-contract.mjs': () => file('store-contract.mjs'),
-  ...Object.fromEntries(['/src/replica/scope.js', '/src/events/own-types.js'].map((path) => [path, () => file(`..${path}`)])),
+  ...Object.fromEntries(['/src/events/scope.js', '/src/events/own-types.js'].map((path) => [path, () => file(`..${path}`)])),
   '/released.json': () => JSON.stringify({ ...released, jwk: JSON.parse(file('released/key.json')) }),
   '/page.mjs': () => file('browser/page.mjs'),
   '/frame.mjs': () => file('browser/frame.mjs'),

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test, { describe } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { Scope } from '../src/replica/scope.js';
+import { Scope } from '../src/events/scope.js';
 import * as library from '../target/varve-local.js';
 import { DeviceModel, lineOf, linesOf } from './device-model.mjs';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';

@@ -1,4 +1,4 @@
-import { Scope } from '../src/replica/scope.js';
+import { Scope } from '../src/events/scope.js';
 
 /**
  * What every store of varve-local.js must do, whatever it keeps its events in. It runs in

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileStore, openVarve, memoryStore } from '../target/varve-local.js';
-import { Scope } from '../src/replica/scope.js';
+import { Scope } from '../src/events/scope.js';
 import { TABLES } from '../src/store/tables.js';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 

@@ -1,8 +1,8 @@
 // @ts-check
 import { invalid } from '../errors.js';
 import { eventBody, name } from '../events/event-body.js';
-import { uuid } from '../login/identity.js';
-/** @import { IntentSeed } from './intent-record.js' */
+import { uuid } from '../runtime.js';
+/** @import { IntentSeed } from '../events/intent-record.js' */
 
 const INTENT_FIELDS = ['type', 'data', 'source', 'key', 'buildsOn', 'metadata'];
 
@@ -37,7 +37,7 @@ function intentBody(source, wish, limits) {
   }
   if (wish.key !== undefined && wish.source === undefined) throw invalid('key', 'key says where in a source the intent shows, so it needs source');
   if (wish.metadata !== undefined) checkIntentMetadata(wish.metadata);
-  /** @type {import('./intent-record.js').IntentSeed} */
+  /** @type {import('../events/intent-record.js').IntentSeed} */
   const seed = { id: uuid(), created: Date.now() };
   if (wish.source !== undefined) seed.source = name(wish.source, 'source', limits);
   if (wish.key !== undefined) seed.key = name(wish.key, 'key', limits);

@@ -2,13 +2,13 @@
 import { asVarveError, closedError, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { coalesced, Listeners } from '../listeners.js';
-import { NOT_LOADED } from '../replica/coverage.js';
-import { applyIntentChanges, decidedFor, intentRecord, isWished, publicIntent, publicState, wishEvent } from './intent-record.js';
+import { NOT_LOADED } from '../store/coverage.js';
+import { applyIntentChanges, decidedFor, intentRecord, isWished, publicIntent, publicState, wishEvent } from '../events/intent-record.js';
 /** @import { Client } from '../client.js' */
 
 /**
- * @typedef {import('./intent-record.js').IntentRecord} IntentRecord
- * @typedef {import('./intent-record.js').IntentChange} IntentChange
+ * @typedef {import('../events/intent-record.js').IntentRecord} IntentRecord
+ * @typedef {import('../events/intent-record.js').IntentChange} IntentChange
  * @typedef {ReturnType<typeof publicIntent>} Intent
  */
 

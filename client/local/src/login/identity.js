@@ -1,7 +1,7 @@
 import { base64url, UTF8 } from '../encoding.js';
 import { invalid, VarveError } from '../errors.js';
+import { inNode, KEY_ALGORITHM, nodeModule } from '../runtime.js';
 
-const KEY_ALGORITHM = Object.freeze({ name: 'ECDSA', namedCurve: 'P-256' });
 const SIGNATURE = Object.freeze({ name: 'ECDSA', hash: 'SHA-256' });
 
 async function webCrypto() {
@@ -16,11 +16,6 @@ async function webCrypto() {
       'serve the page over https, or from localhost',
   );
 }
-
-/** Hidden from bundlers: Metro and Hermes refuse a computed import. Node.js has getBuiltinModule from 20.16 on. */
-const nodeModule = async (name) => globalThis.process?.getBuiltinModule?.(name) ?? (await new Function('id', 'return import(id)')(`node:${name}`)).default;
-
-const inNode = () => typeof globalThis.process?.versions?.node === 'string' && globalThis.document === undefined;
 
 /** A P-256 key pair and the client id that derives from it. The private key stays where it is. */
 export class ClientKeys {
@@ -57,13 +52,4 @@ export class ClientKeys {
   }
 }
 
-/** A random UUID, version 4. It must be unique, not secret, so a runtime without Web Crypto will do. */
-function uuid() {
-  const b = globalThis.crypto?.getRandomValues?.(new Uint8Array(16)) ?? Uint8Array.from({ length: 16 }, () => Math.random() * 256);
-  b[6] = (b[6] & 0x0f) | 0x40;
-  b[8] = (b[8] & 0x3f) | 0x80;
-  const hex = Array.from(b, (v) => v.toString(16).padStart(2, '0')).join('');
-  return hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
-}
-
-export { KEY_ALGORITHM, webCrypto, nodeModule, inNode, uuid };
+export { webCrypto };

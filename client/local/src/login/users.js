@@ -3,7 +3,7 @@ import { bytesOf, utf8Decoder } from '../encoding.js';
 import { VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { withTimeout } from '../waiting.js';
-import { uuid } from './identity.js';
+import { uuid } from '../runtime.js';
 /** @import { Store } from '../store/store.js' */
 
 /**

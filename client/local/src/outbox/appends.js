@@ -4,11 +4,11 @@ import { eventBody, name } from '../events/event-body.js';
 import { parseEvents, seenEvent } from '../events/numbers.js';
 import { intentBody } from '../intents/intent-body.js';
 import { LIMITS } from '../limits.js';
-import { asUnit, pushedBytes } from './entries.js';
-import { FIRST_DRAFT_ORDER } from './own-event.js';
+import { asUnit, pushedBytes } from '../events/entries.js';
+import { FIRST_DRAFT_ORDER } from '../events/own-event.js';
 /** @import { Client } from '../client.js' */
-/** @import { Entry, NewEntry } from './entries.js' */
-/** @import { Own } from './own-event.js' */
+/** @import { Entry, NewEntry } from '../events/entries.js' */
+/** @import { Own } from '../events/own-event.js' */
 
 /**
  * @typedef {{source: string, body: string | Promise<string>, intent?: object}} Item a Blob's body has to be read first

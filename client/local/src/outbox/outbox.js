@@ -1,11 +1,11 @@
 // @ts-check
-import { rowKey } from '../replica/scope.js';
-import { afterPush, committedAt, supersedes } from './entries.js';
-import { ownEntry, sameEvent } from './own-event.js';
+import { rowKey } from '../events/scope.js';
+import { afterPush, committedAt, supersedes } from '../events/entries.js';
+import { ownEntry, sameEvent } from '../events/own-event.js';
 /** @import { Client } from '../client.js' */
-/** @import { Entry } from './entries.js' */
-/** @import { OwnEntry } from './own-event.js' */
-/** @import { StoredOutbox } from './stored-outbox.js' */
+/** @import { Entry } from '../events/entries.js' */
+/** @import { OwnEntry } from '../events/own-event.js' */
+/** @import { StoredOutbox } from '../store/stored-outbox.js' */
 
 /**
  * One tab's copy of the stored outbox, kept current by the tabs' messages. It passes every change on to the views. A

@@ -2,11 +2,11 @@
 import { asVarveError, VarveError } from '../errors.js';
 import { callListener } from '../listeners.js';
 import { onAbort } from '../waiting.js';
-import { unitsOf } from './entries.js';
-import { ownEntry } from './own-event.js';
+import { unitsOf } from '../events/entries.js';
+import { ownEntry } from '../events/own-event.js';
 /** @import { Client } from '../client.js' */
-/** @import { Entry } from './entries.js' */
-/** @import { OwnEntry } from './own-event.js' */
+/** @import { Entry } from '../events/entries.js' */
+/** @import { OwnEntry } from '../events/own-event.js' */
 
 /** @param {OwnEntry} own */
 const rejectionOf = ({ entry, event }) => ({ clientSeq: entry.seq, event, problem: entry.problem, ...(entry.superseded && { superseded: true }) });

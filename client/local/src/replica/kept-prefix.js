@@ -2,7 +2,7 @@
 import { plainError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { Subscription } from '../sync/subscription.js';
-import { Scope } from './scope.js';
+import { Scope } from '../events/scope.js';
 /** @import { Client } from '../client.js' */
 /** @import { Expired, Sink } from '../sync/subscription.js' */
 

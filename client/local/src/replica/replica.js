@@ -3,11 +3,11 @@ import { getOrCreate } from '../collections.js';
 import { ifFull } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { TaskQueue } from '../task-queue.js';
-import { isUnder } from './scope.js';
+import { isUnder } from '../events/scope.js';
 /** @import { Client } from '../client.js' */
 /** @import { Expired } from '../sync/subscription.js' */
-/** @import { Scope } from './scope.js' */
-/** @import { Change } from './stored-replica.js' */
+/** @import { Scope } from '../events/scope.js' */
+/** @import { Change } from '../store/stored-replica.js' */
 
 /**
  * @typedef {object} Writer a view, or a kept prefix

@@ -1,5 +1,5 @@
-import { applyIntentChanges, intentRecord } from '../intents/intent-record.js';
-import { afterPush, asUnsent, movable } from '../outbox/entries.js';
+import { applyIntentChanges, intentRecord } from '../events/intent-record.js';
+import { afterPush, asUnsent, movable } from '../events/entries.js';
 import { seqKey } from './tables.js';
 
 /** Replays the journal of a file store before 0.6. Each op is a JSON array, its kind first. */

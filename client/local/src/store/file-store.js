@@ -1,6 +1,6 @@
 import { UTF8, utf8Length } from '../encoding.js';
 import { closedError, invalid, VarveError } from '../errors.js';
-import { nodeModule, uuid } from '../login/identity.js';
+import { nodeModule, uuid } from '../runtime.js';
 import { BufferModel } from './buffer-model.js';
 import { MemoryBackend } from './memory-store.js';
 import { Store } from './store.js';

@@ -1,6 +1,6 @@
 // @ts-check
 import { closedError, VarveError } from '../errors.js';
-import { uuid } from '../login/identity.js';
+import { uuid } from '../runtime.js';
 import { withTimeout } from '../waiting.js';
 import { becomesUnused, markInUse } from './database-use.js';
 import { createObjectStores, IndexedDbTables, OBJECT_STORES, resultOf } from './indexed-db-tables.js';

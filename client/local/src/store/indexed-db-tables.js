@@ -1,7 +1,7 @@
 // @ts-check
 import { seqKey } from './tables.js';
-/** @import { Entry } from '../outbox/entries.js' */
-/** @import { ReleasedCache } from '../replica/stored-replica.js' */
+/** @import { Entry } from '../events/entries.js' */
+/** @import { ReleasedCache } from './stored-replica.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 
 // Maps the tables onto the object stores of the first release. A new object store would need a higher database version,

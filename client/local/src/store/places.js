@@ -1,5 +1,5 @@
 import { VarveError } from '../errors.js';
-import { unitsOf } from '../outbox/entries.js';
+import { unitsOf } from '../events/entries.js';
 
 /**
  * The buffers of one store, each for the gateways of one log, so that nothing goes to a log that it was not written for.

@@ -1,9 +1,9 @@
 // @ts-check
 import { asVarveError, closedError, invalid } from '../errors.js';
-import { KEY_ALGORITHM } from '../login/identity.js';
-import { StoredOutbox } from '../outbox/stored-outbox.js';
-import { StoredReducers } from '../replica/stored-reducers.js';
-import { StoredReplica } from '../replica/stored-replica.js';
+import { KEY_ALGORITHM } from '../runtime.js';
+import { StoredOutbox } from './stored-outbox.js';
+import { StoredReducers } from './stored-reducers.js';
+import { StoredReplica } from './stored-replica.js';
 import { TABLES } from './tables.js';
 /** @import { User } from '../login/users.js' */
 /** @import { StoreBackend } from '../varve-local.js' */

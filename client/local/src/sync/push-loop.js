@@ -1,7 +1,7 @@
 import { utf8Length } from '../encoding.js';
 import { asVarveError, plainError, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { isWholeUnit, pendingUnits, unitsOf } from '../outbox/entries.js';
+import { isWholeUnit, pendingUnits, unitsOf } from '../events/entries.js';
 import { Wakeup } from '../waiting.js';
 import { Pace } from './pace.js';
 import { firstUndecidedIntent, isPrematureDenial, rejectRefused } from './refusals.js';

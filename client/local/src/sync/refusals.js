@@ -1,9 +1,9 @@
 // @ts-check
-import { writablePrefixes } from '../login/grants.js';
-import { pendingUnits } from '../outbox/entries.js';
-import { isUnder } from '../replica/scope.js';
+import { writablePrefixes } from './grants.js';
+import { pendingUnits } from '../events/entries.js';
+import { isUnder } from '../events/scope.js';
 /** @import { Client } from '../client.js' */
-/** @import { Entry } from '../outbox/entries.js' */
+/** @import { Entry } from '../events/entries.js' */
 
 const UNGRANTED = { code: 'PERMISSION_DENIED', status: 403, detail: 'this client has no grant or share to append to its source' };
 

@@ -1,8 +1,8 @@
 import { asVarveError, refusesSource, VarveError } from '../errors.js';
 import { parseEvents } from '../events/numbers.js';
-import { decidedFor } from '../intents/intent-record.js';
+import { decidedFor } from '../events/intent-record.js';
 import { LIMITS } from '../limits.js';
-import { isUnder, outermost, Scope, streamParameters } from '../replica/scope.js';
+import { isUnder, outermost, Scope, streamParameters } from '../events/scope.js';
 import { deadline, Wakeup } from '../waiting.js';
 import { SseParser } from './sse-parser.js';
 

@@ -1,15 +1,15 @@
 // @ts-check
 import { plainError, refusesSource } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
-import { decidedFor } from '../intents/intent-record.js';
+import { decidedFor } from '../events/intent-record.js';
 import { LIMITS } from '../limits.js';
-import { NOT_LOADED } from '../replica/coverage.js';
+import { NOT_LOADED } from '../store/coverage.js';
 import { Wakeup } from '../waiting.js';
 import { ExpiryChecks } from './expiry-checks.js';
 import { mayBeTooLarge } from './pace.js';
 /** @import { Client } from '../client.js' */
 /** @import { VarveError } from '../errors.js' */
-/** @import { Scope } from '../replica/scope.js' */
+/** @import { Scope } from '../events/scope.js' */
 
 /**
  * @typedef {{source: string, upToVersion: number}} Expired

@@ -1,10 +1,10 @@
 // @ts-check
 import { refusesSource } from '../errors.js';
 import { coalesced } from '../listeners.js';
-import { isUnder, Scope } from '../replica/scope.js';
+import { isUnder, Scope } from '../events/scope.js';
 import { TaskQueue } from '../task-queue.js';
 /** @import { Client } from '../client.js' */
-/** @import { Own } from '../outbox/own-event.js' */
+/** @import { Own } from '../events/own-event.js' */
 /** @import { Subscription } from './subscription.js' */
 
 /** Leaves half of HTTP/1.1's six connections to the stream, pushes and open views. */

@@ -1,5 +1,5 @@
 import { LIMITS } from '../limits.js';
-import { inNode } from '../login/identity.js';
+import { inNode } from '../runtime.js';
 
 /**
  * Notices that this tab has slept, has lost or regained the network, or goes into or returns from the back/forward cache, and that

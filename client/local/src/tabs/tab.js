@@ -2,7 +2,7 @@
 import { getOrCreate } from '../collections.js';
 import { asVarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { uuid } from '../login/identity.js';
+import { uuid } from '../runtime.js';
 import { SleepWatch } from './sleep-watch.js';
 import { Alone, Tabs } from './tabs.js';
 /** @import { Client } from '../client.js' */

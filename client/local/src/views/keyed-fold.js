@@ -1,11 +1,11 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
 import { seenEvent } from '../events/numbers.js';
-import { supersedes } from '../outbox/entries.js';
-import { replaceInOrder } from '../outbox/own-event.js';
-import { Scope } from '../replica/scope.js';
+import { supersedes } from '../events/entries.js';
+import { replaceInOrder } from '../events/own-event.js';
+import { Scope } from '../events/scope.js';
 import { KeyOrderedMap } from './key-ordered-map.js';
-/** @import { Own } from '../outbox/own-event.js' */
+/** @import { Own } from '../events/own-event.js' */
 
 /** @typedef {{name: string, rows: Map<string, any>, own?: Map<string, Own[]>, shown: KeyOrderedMap<any>}} SourceState */
 

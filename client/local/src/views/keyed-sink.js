@@ -1,12 +1,12 @@
 // @ts-check
 import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { LIMITS } from '../limits.js';
-import { ownEntry } from '../outbox/own-event.js';
-import { rowKey } from '../replica/scope.js';
+import { ownEntry } from '../events/own-event.js';
+import { rowKey } from '../events/scope.js';
 import { inOwnTask } from '../waiting.js';
 import { KeyedFold } from './keyed-fold.js';
 /** @import { Client } from '../client.js' */
-/** @import { Scope } from '../replica/scope.js' */
+/** @import { Scope } from '../events/scope.js' */
 /** @import { Expired, Sink } from '../sync/subscription.js' */
 /** @import { StoredState, View } from './view.js' */
 

@@ -1,8 +1,8 @@
 // @ts-check
-import { orderOf } from '../outbox/own-event.js';
+import { orderOf } from '../events/own-event.js';
 /** @import { Client } from '../client.js' */
-/** @import { Own } from '../outbox/own-event.js' */
-/** @import { Scope } from '../replica/scope.js' */
+/** @import { Own } from '../events/own-event.js' */
+/** @import { Scope } from '../events/scope.js' */
 /** @import { KeyedFold } from './keyed-fold.js' */
 /** @import { ReducerFold } from './reducer-fold.js' */
 

@@ -1,8 +1,8 @@
 // @ts-check
 import { partitionPoint } from '../collections.js';
 import { VarveError } from '../errors.js';
-import { FIRST_DRAFT_ORDER, replaceInOrder } from '../outbox/own-event.js';
-/** @import { Own } from '../outbox/own-event.js' */
+import { FIRST_DRAFT_ORDER, replaceInOrder } from '../events/own-event.js';
+/** @import { Own } from '../events/own-event.js' */
 
 /** The application's own state: the log's events, then own events, reduced in order. */
 class ReducerFold {

@@ -1,11 +1,11 @@
 // @ts-check
 import { seenEvent } from '../events/numbers.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
-import { ownEntry, ownRow } from '../outbox/own-event.js';
-import { UNCACHED } from '../replica/stored-reducers.js';
+import { ownEntry, ownRow } from '../events/own-event.js';
+import { UNCACHED } from '../store/stored-reducers.js';
 import { ReducerFold } from './reducer-fold.js';
 /** @import { Client } from '../client.js' */
-/** @import { Scope } from '../replica/scope.js' */
+/** @import { Scope } from '../events/scope.js' */
 /** @import { Sink } from '../sync/subscription.js' */
 /** @import { StoredState, View } from './view.js' */
 

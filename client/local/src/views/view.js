@@ -1,14 +1,14 @@
 // @ts-check
 import { coalesced, Listeners } from '../listeners.js';
-import { Coverage, NOT_LOADED } from '../replica/coverage.js';
-import { isUnder } from '../replica/scope.js';
+import { Coverage, NOT_LOADED } from '../store/coverage.js';
+import { isUnder } from '../events/scope.js';
 import { Subscription } from '../sync/subscription.js';
 import { TaskQueue } from '../task-queue.js';
 import { KeyedSink } from './keyed-sink.js';
 import { Overlay } from './overlay.js';
 /** @import { Client } from '../client.js' */
-/** @import { Own } from '../outbox/own-event.js' */
-/** @import { Scope } from '../replica/scope.js' */
+/** @import { Own } from '../events/own-event.js' */
+/** @import { Scope } from '../events/scope.js' */
 /** @import { ReducerSink } from './reducer-sink.js' */
 
 /**

@@ -1,10 +1,10 @@
 // @ts-check
-import { isUnder, Scope } from '../replica/scope.js';
+import { isUnder, Scope } from '../events/scope.js';
 import { KeyedSink } from './keyed-sink.js';
 import { ReducerSink } from './reducer-sink.js';
 import { View } from './view.js';
 /** @import { Client } from '../client.js' */
-/** @import { Own } from '../outbox/own-event.js' */
+/** @import { Own } from '../events/own-event.js' */
 /** @import { ReducerOptions } from './reducer-sink.js' */
 
 /** The views that are open in this tab. */

@@ -1,15 +1,15 @@
 // @ts-check
 import { ifFull } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
-import { Scope } from '../replica/scope.js';
+import { Scope } from '../events/scope.js';
 import { Wakeup } from '../waiting.js';
 /** @import { Client } from '../client.js' */
 /** @import { VarveError } from '../errors.js' */
-/** @import { IntentChange, IntentRecord } from './intent-record.js' */
+/** @import { IntentChange, IntentRecord } from '../events/intent-record.js' */
 
 /**
- * @typedef {import('./intent-record.js').IntentRecord} VerdictRecord
- * @typedef {import('./intent-record.js').IntentChange} VerdictChange
+ * @typedef {import('../events/intent-record.js').IntentRecord} VerdictRecord
+ * @typedef {import('../events/intent-record.js').IntentChange} VerdictChange
  */
 
 /** What an erasure takes from an intent's record. */

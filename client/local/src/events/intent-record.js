@@ -1,5 +1,5 @@
 // @ts-check
-import { parseEvents, seenEvent } from '../events/numbers.js';
+import { parseEvents, seenEvent } from './numbers.js';
 
 /**
  * @typedef {object} IntentSeed what a buffered event carries if it is an intent

@@ -2,14 +2,14 @@
 import { getOrCreate } from '../collections.js';
 import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { LIMITS } from '../limits.js';
-import { committedAt } from '../outbox/entries.js';
-import { deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from '../store/tables.js';
+import { committedAt } from '../events/entries.js';
+import { deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
-import { isUnder, rowKey, Scope } from './scope.js';
+import { isUnder, rowKey, Scope } from '../events/scope.js';
 import { keepForReducers, resetReducers } from './stored-reducers.js';
-/** @import { Entry } from '../outbox/entries.js' */
-/** @import { OwnEntry } from '../outbox/own-event.js' */
-/** @import { Store } from '../store/store.js' */
+/** @import { Entry } from '../events/entries.js' */
+/** @import { OwnEntry } from '../events/own-event.js' */
+/** @import { Store } from './store.js' */
 /** @import { Expired } from '../sync/subscription.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 

@@ -1,7 +1,7 @@
 // @ts-check
 import { plainError } from '../errors.js';
 import { Listeners } from '../listeners.js';
-import { isUnder, Scope } from '../replica/scope.js';
+import { isUnder, Scope } from '../events/scope.js';
 import { TaskQueue } from '../task-queue.js';
 import { Wakeup } from '../waiting.js';
 /** @import { Client } from '../client.js' */

@@ -1,5 +1,5 @@
 // @ts-check
-import { isOwnType } from '../events/own-types.js';
+import { isOwnType } from './own-types.js';
 
 /** What a view follows: one source or all sources of a prefix, and in them all events or those of a key prefix. */
 class Scope {

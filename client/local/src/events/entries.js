@@ -1,7 +1,7 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
 import { utf8Length } from '../encoding.js';
-import { uuid } from '../login/identity.js';
+import { uuid } from '../runtime.js';
 
 /**
  * @typedef {object} Entry one buffered event. Immutable

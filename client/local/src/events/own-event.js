@@ -1,6 +1,6 @@
 // @ts-check
 import { partitionPoint } from '../collections.js';
-import { parseEvents, seenEvent } from '../events/numbers.js';
+import { parseEvents, seenEvent } from './numbers.js';
 import { committedAt } from './entries.js';
 /** @import { Client } from '../client.js' */
 /** @import { Entry } from './entries.js' */

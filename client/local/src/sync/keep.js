@@ -3,11 +3,11 @@ import { getOrCreate } from '../collections.js';
 import { invalid } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { onAbort } from '../waiting.js';
-import { KeptPrefix } from './kept-prefix.js';
-import { isUnder, outermost, Scope } from './scope.js';
+import { KeptPrefix } from '../replica/kept-prefix.js';
+import { isUnder, outermost, Scope } from '../events/scope.js';
 /** @import { Client } from '../client.js' */
 /** @import { VarveError } from '../errors.js' */
-/** @import { Coverage } from './coverage.js' */
+/** @import { Coverage } from '../store/coverage.js' */
 
 /** More prefixes than this catch up through one stream, which is not compressed, instead of a request each. */
 const MAX_PAGED_PREFIXES = 10;

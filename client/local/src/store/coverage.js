@@ -1,8 +1,8 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
-import { uuid } from '../login/identity.js';
-import { recordsOf } from '../store/tables.js';
-import { Scope } from './scope.js';
+import { uuid } from '../runtime.js';
+import { recordsOf } from './tables.js';
+import { Scope } from '../events/scope.js';
 /** @import { StoreTransaction } from '../varve-local.js' */
 
 /** The position of a state that has nothing of the log yet. */

@@ -1,13 +1,13 @@
 // @ts-check
 import { ifFull } from '../errors.js';
-import { changedIntent, intentRecord } from '../intents/intent-record.js';
-import { uuid } from '../login/identity.js';
-import { rowKey } from '../replica/scope.js';
-import { recordsOf, REPLICA_TABLES, seqKey } from '../store/tables.js';
-import { afterPush, asUnit, asUnsent, isWholeUnit, movable, pushedBytes, supersedes, unitsOf } from './entries.js';
-/** @import { IntentChange, IntentRecord } from '../intents/intent-record.js' */
+import { changedIntent, intentRecord } from '../events/intent-record.js';
+import { uuid } from '../runtime.js';
+import { rowKey } from '../events/scope.js';
+import { recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
+import { afterPush, asUnit, asUnsent, isWholeUnit, movable, pushedBytes, supersedes, unitsOf } from '../events/entries.js';
+/** @import { IntentChange, IntentRecord } from '../events/intent-record.js' */
 /** @import { StoreBackend, StoreTransaction } from '../varve-local.js' */
-/** @import { Entry, NewEntry } from './entries.js' */
+/** @import { Entry, NewEntry } from '../events/entries.js' */
 
 /**
  * @typedef {object} BufferRecord

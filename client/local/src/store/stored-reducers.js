@@ -1,12 +1,12 @@
 // @ts-check
-import { committedAt } from '../outbox/entries.js';
-import { deleteRecords, forEachRecord, recordsOf, seqKey } from '../store/tables.js';
+import { committedAt } from '../events/entries.js';
+import { deleteRecords, forEachRecord, recordsOf, seqKey } from './tables.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
-/** @import { Entry } from '../outbox/entries.js' */
-/** @import { OwnEntry } from '../outbox/own-event.js' */
-/** @import { Store } from '../store/store.js' */
+/** @import { Entry } from '../events/entries.js' */
+/** @import { OwnEntry } from '../events/own-event.js' */
+/** @import { Store } from './store.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
-/** @import { Scope } from './scope.js' */
+/** @import { Scope } from '../events/scope.js' */
 
 /** @typedef {{position: number, state?: unknown, firstVersion?: number | null}} Reduced a reducer's state, from that version of its source on */
 
