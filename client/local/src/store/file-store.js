@@ -294,7 +294,11 @@ class FileBackend extends MemoryBackend {
       await this.#file.truncate(at);
       await this.#file.datasync();
     }
-    this.#size = this.#sizeWhenWritten = at;
+    this.#size = at;
+    // Measured against its own size, a journal that grows a little at each start would never be compacted.
+    for (const { records } of at > FILE_LIMITS.compactBytes ? this.tables.values() : []) {
+      for (const record of records) this.#sizeWhenWritten += JSON.stringify(record).length;
+    }
     for (const old of numbers.slice(0, -1)) await fsp.rm(path.join(this.#dir, `journal-${old}`), { force: true });
   }
 
