@@ -1,103 +1,135 @@
 // @ts-check
-import { closedError } from './errors.js';
-import { Intents } from './intents/intents.js';
-import { Verdicts } from './sync/verdicts.js';
-import { Grants } from './sync/grants.js';
-import { Login } from './login/login.js';
-import { Appends } from './outbox/appends.js';
-import { Outbox } from './outbox/outbox.js';
-import { Rejections } from './outbox/rejections.js';
-import { Keep } from './sync/keep.js';
-import { Replica } from './replica/replica.js';
-import { Status } from './status.js';
-import { Connection } from './sync/connection.js';
-import { SentEvents } from './sync/sent-events.js';
-import { Subscriptions } from './sync/subscriptions.js';
-import { Sync } from './sync/sync.js';
+import { asVarveError, closedError } from './errors.js';
+import { LIMITS } from './limits.js';
+import { messageHandlers } from './message-handlers.js';
+import { Parts } from './parts.js';
+import { unsentError } from './store/places.js';
+import { SleepWatch } from './tabs/sleep-watch.js';
 import { Tab } from './tabs/tab.js';
-import { Views } from './views/views.js';
 /** @import { VarveError } from './errors.js' */
-/** @import { DEFAULT_TIMING, LOG_LIMITS } from './limits.js' */
-/** @import { ClientKeys } from './login/identity.js' */
-/** @import { Users } from './login/users.js' */
-/** @import { Places } from './store/places.js' */
-/** @import { Store } from './store/store.js' */
-/** @import { Gateway } from './sync/gateway.js' */
+/** @import { ClientOptions } from './parts.js' */
 
-/**
- * @typedef {object} ClientOptions the options of `openVarve`, checked and with their defaults, and what it has opened
- * @property {Store} store
- * @property {Gateway} gateway
- * @property {Places} places
- * @property {Users} [users]
- * @property {ClientKeys} [identity]
- * @property {VarveError} [insecure] why this page can neither store nor sync
- * @property {string} name shared by the tabs of one store
- * @property {typeof DEFAULT_TIMING} timing
- * @property {typeof LOG_LIMITS} limits
- * @property {boolean} overlay
- * @property {'all' | string[]} [keep]
- * @property {(error: VarveError) => void} [onError]
- * @property {(rejected: object) => void} [onRejected]
- * @property {string | ((rejected: object) => unknown)} whenRejected
- * @property {(known: string | null, logIdentity: string) => Promise<void>} onLog
- * @property {() => Promise<void>} [onClose]
- * @property {(discardUnsent: boolean) => Promise<void>} [onSignOut]
- */
-
-/** The parts of one open store in one tab. They handle the tabs' messages in the order in which they are created. */
+/** The life of one open store in one tab: its start, sleep, sign-out and end. */
 class Client {
+  #beginClosing = new AbortController();
+  /** Aborted once a closing client has stored its last writes. */
   #stop = new AbortController();
   /** @type {Promise<void> | undefined} */
   #closing;
-  /** Aborted once a closing client has stored its last writes. */
-  signal = this.#stop.signal;
+  /** @type {Record<string, (message: any) => unknown>} */
+  #handlers;
+  #sleep;
+  /** @type {Promise<void> | undefined} */
+  #resigned;
 
   /** @param {ClientOptions} options */
   constructor(options) {
     this.options = options;
-    this.store = options.store;
-    this.gateway = options.gateway;
-    this.timing = options.timing;
-    /** @type {string} */
-    this.clientId = options.identity?.clientId ?? '';
-    this.tab = new Tab(this);
-    this.status = new Status(this);
-    this.connection = new Connection(this);
-    this.login = new Login(this);
-    this.grants = new Grants(this);
-    this.outbox = new Outbox(this);
-    this.appends = new Appends(this);
-    this.rejections = new Rejections(this);
-    this.intents = new Intents(this);
-    this.verdicts = new Verdicts(this);
-    this.replica = new Replica(this);
-    this.keep = new Keep(this);
-    this.views = new Views(this);
-    this.sent = new SentEvents(this.clientId);
-    this.sync = new Sync(this);
-    this.subscriptions = new Subscriptions(this);
+    const { signal } = this.#stop;
+    const tab = new Tab(options.store.shared ? options.name : undefined, (message, isOwn) => {
+      // After a sign-out, the channel carries the next user's events. A newer tab may send unknown kinds.
+      if (!(isOwn ? signal.aborted : this.#closing)) this.#handlers[message.t]?.(message);
+    });
+    this.parts = new Parts(options, {
+      tab,
+      closing: this.#beginClosing.signal,
+      signal,
+      requireWritable: () => this.requireWritable(),
+    });
+    this.#handlers = messageHandlers(this.parts, {
+      users: options.users,
+      heardLeader: () => this.#sleep.heardLeader(),
+      closeWith: (error) => this.#closeWith(error),
+    });
+    this.#sleep = new SleepWatch({
+      isAside: () => tab.isSuspended,
+      leads: () => tab.leads,
+      askLeader: () => tab.post({ t: 'hi', runs: true }),
+      takeOver: () => tab.takeOver(),
+      awake: (atMostEveryMs = LIMITS.renewMs) => this.#awake(atMostEveryMs),
+      online: () => this.parts.connection.retryAll(),
+      offline: () => this.parts.connection.abortRequests(),
+      putAside: () => this.#suspend(),
+      comeBack: () => this.#resume(),
+    });
   }
 
   async start() {
-    this.store.onScrubError = (error) => this.status.storeFailed(error);
-    if (this.options.insecure) this.status.notify(this.options.insecure);
-    else {
-      this.replica.migrate();
-      await this.tab.start();
-      this.login.start();
-    }
-    if (this.keep.prefixes.length > 0) this.grants.follow();
-    this.grants.run();
+    const { store, insecure } = this.options;
+    const { reporter, keep, grants } = this.parts;
+    store.onScrubError = reporter.storeFailed;
+    if (insecure) reporter.notify(insecure);
+    else await this.#startSync();
+    if (keep.prefixes.length > 0) grants.follow();
+    grants.run();
     return this;
   }
 
-  get isClosing() {
-    return this.#closing !== undefined;
+  async #startSync() {
+    const { tab, writes, outbox, grants } = this.parts;
+    const { users } = this.options;
+    writes.migrate();
+    // Listen first, so that nothing is missed between the read and the first message.
+    tab.connect();
+    await outbox.reload();
+    await grants.readCache();
+    if (this.#closing) return;
+    this.#sleep.start();
+    this.#join();
+    if (users === undefined) return;
+    users.onClaimed = () => tab.post({ t: 'claimed' });
+    users.onOtherUser = (error) => this.#closeWith(error);
+    if (users.isClaimed) users.onClaimed();
+  }
+
+  #join() {
+    const { tab, sync, reporter } = this.parts;
+    tab.join(
+      (signal) => sync.lead(signal),
+      (error) => reporter.report(asVarveError(error, 'INTERNAL', 'this tab cannot lead')),
+    );
+  }
+
+  /**
+   * Connections may have died silently, and messages may be lost.
+   * @param {number} atMostEveryMs
+   */
+  #awake(atMostEveryMs) {
+    const { tab, connection, outbox, subscriptions, replica, keep } = this.parts;
+    this.#sleep.reset();
+    connection.renew(atMostEveryMs);
+    tab.post({ t: 'awake', atMostEveryMs });
+    tab.post({ t: 'hi' });
+    outbox.reload();
+    if (!tab.isAlone && keep.prefixes.length > 0) replica.reread();
+    // A kept prefix notices a gap in the stream by itself, without a request for each.
+    subscriptions.catchUp(subscriptions.all.filter(({ isKept }) => !isKept));
+  }
+
+  /** A page that holds a lock is not admitted to the back/forward cache. */
+  #suspend() {
+    const { tab, writes, connection } = this.parts;
+    writes.flush();
+    tab.isSuspended = true;
+    this.#resigned = tab.resign();
+    connection.abortRequests();
+    tab.leave();
+  }
+
+  async #resume() {
+    const { tab } = this.parts;
+    await this.#resigned;
+    // This page has missed any message about a sign-out.
+    await this.options.store.buffer().catch(({ code }) => code === 'STORE_LOST' && tab.emit({ t: 'signed-out' }));
+    if (this.#closing || !tab.isSuspended) return;
+    tab.isSuspended = false;
+    tab.connect();
+    this.#join();
+    this.#awake(0);
   }
 
   requireOpen() {
-    if (this.isClosing) throw closedError();
+    if (this.#closing) throw closedError();
   }
 
   requireWritable() {
@@ -105,24 +137,60 @@ class Client {
     this.requireOpen();
   }
 
+  async signOut({ discardUnsent = false } = {}) {
+    const { tab, appends, outbox } = this.parts;
+    this.requireWritable();
+    await appends.storing;
+    const { pending, rejected } = outbox.counts;
+    if (pending + rejected > 0 && !discardUnsent) throw unsentError(pending + rejected);
+    tab.post({ t: 'signed-out' });
+    // Close first, or a request in flight would sign in again.
+    await this.#leave();
+    await this.options.gateway.signOut();
+    await this.options.onSignOut?.(discardUnsent);
+  }
+
+  /** @param {VarveError} error */
+  #closeWith(error) {
+    if (this.#closing) return;
+    const { status, reporter } = this.parts;
+    status.closedBy = error;
+    status.changed();
+    this.#leave();
+    reporter.notify(error);
+  }
+
+  /** Closes the client and empties its views, because their user has left. */
+  #leave() {
+    const closing = this.close();
+    this.parts.views.clear();
+    return closing;
+  }
+
   close() {
     return (this.#closing ??= this.#close());
   }
 
   async #close() {
-    this.verdicts.close();
-    await this.appends.storing;
-    await this.replica.flush();
+    const { tab, connection, intents, outbox, appends, writes, views, verdicts, keep, feeds, status } = this.parts;
+    const { store, gateway, onClose } = this.options;
+    this.#beginClosing.abort();
+    verdicts.close();
+    await appends.storing;
+    await writes.flush();
     this.#stop.abort();
-    for (const view of this.views.all) view.close();
-    this.gateway?.close();
-    await this.tab.resign();
-    await this.intents.close();
-    this.tab.leave();
-    await this.outbox.reloading;
-    this.status.changed();
-    await this.store.close();
-    await this.options.onClose?.();
+    for (const view of views.all) views.close(view);
+    for (const part of [keep, feeds, gateway]) part?.close();
+    this.#sleep.stop();
+    const resigned = tab.resign();
+    connection.abortRequests();
+    await resigned;
+    await intents.close();
+    tab.leave();
+    await outbox.reloading;
+    status.changed();
+    await store.close();
+    await onClose?.();
   }
 }
 

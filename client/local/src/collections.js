@@ -28,4 +28,28 @@ function getOrCreate(map, key, create) {
   return value;
 }
 
-export { partitionPoint, getOrCreate };
+/**
+ * @template K, V
+ * @param {Iterable<V>} items
+ * @param {(item: V) => K} keyOf
+ */
+function groupBy(items, keyOf) {
+  /** @type {Map<K, V[]>} */
+  const groups = new Map();
+  for (const item of items) getOrCreate(groups, keyOf(item), () => []).push(item);
+  return groups;
+}
+
+/**
+ * Closes and removes the values whose keys are no longer wanted.
+ * @type {(open: Map<string, {close: () => void}>, wanted: {has: (key: string) => boolean}) => void}
+ */
+const closeUnwanted = (open, wanted) => {
+  for (const [key, value] of open) {
+    if (wanted.has(key)) continue;
+    open.delete(key);
+    value.close();
+  }
+};
+
+export { partitionPoint, getOrCreate, groupBy, closeUnwanted };

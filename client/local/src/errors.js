@@ -11,7 +11,7 @@ export class VarveError extends Error {
     this.code = code;
     this.detail = detail;
     this.status = more.status ?? 0;
-    for (const name of ['field', 'retryAfterMs', 'expectedSeq', 'clientSeq', 'pointer', 'rule']) {
+    for (const name of ['field', 'retryAfterMs', 'expectedSeq', 'clientSeq', 'pointer', 'rule', 'others']) {
       if (more[name] !== undefined) this[name] = more[name];
     }
   }

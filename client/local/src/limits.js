@@ -13,6 +13,7 @@ const LIMITS = Object.freeze({
   keptIntents: 1000, // decided intents; older ones are forgotten
   listReplay: 10_000, // missed events that a list replays before it loads a snapshot instead
   sentCharacters: 8 * 1024 * 1024, // of pushed events, kept until the stream has brought them without their payloads
+  sentBytes: 16 * 1024 * 1024, // of committed own events that no view or kept prefix has synced
   pushAnswerMs: 5000, // for a push's answer, when the stream has brought its events already
   retryAfterMs: 5 * 60_000, // the longest that a gateway may tell us to wait
   refusedMs: 30_000, // between attempts of a client that is not known or was revoked

@@ -32,7 +32,7 @@ class Listeners {
     return this.#all.size === 0;
   }
 
-  /** @param {unknown} value */
+  /** @param {unknown} [value] */
   emit(value) {
     for (const listener of [...this.#all]) callListener(listener, value);
   }

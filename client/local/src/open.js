@@ -1,6 +1,6 @@
 import { Client } from './client.js';
 import { invalid } from './errors.js';
-import { name } from './events/event-body.js';
+import { parseKeep } from './keep-option.js';
 import { DEFAULT_TIMING, LIMITS, LOG_LIMITS } from './limits.js';
 import { ClientKeys, webCrypto } from './login/identity.js';
 import { checkSigner, signerKeys } from './login/signer.js';
@@ -12,7 +12,7 @@ import { Gateway } from './sync/gateway.js';
 import { publicVarve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'signer', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep']);
+const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'signer', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep', 'maxSentBytes']);
 
 const isName = (text) => typeof text === 'string' && text.length >= 1 && text.length <= 512;
 
@@ -30,18 +30,12 @@ function basesOf(gateway) {
   });
 }
 
-function checkKeep(keep, limits) {
-  if (keep === undefined || keep === 'all') return;
-  if (!Array.isArray(keep)) throw invalid('keep', "keep must be 'all', or an array of source prefixes");
-  keep.forEach((prefix, i) => name(prefix, `keep[${i}]`, limits));
-}
-
 /** Opens a buffer and starts to sync it. */
 export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, keep, signer } = options;
+  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, maxSentBytes, signer } = options;
   if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
   if (!isName(given)) throw invalid('name', 'name must be a text of 1 to 512 characters');
   if (user !== undefined && !isName(user)) throw invalid('user', "user must be the user's id, a text of 1 to 512 characters");
@@ -64,7 +58,8 @@ export async function openVarve(options = {}) {
     if (!(key in limits) || !(Number.isSafeInteger(value) && value > 0)) throw invalid(`limits.${key}`, `limits has ${Object.keys(limits).join(', ')}, each from 1, as they are configured for the log`);
     limits[key] = value;
   }
-  checkKeep(keep, limits);
+  const keep = parseKeep(options.keep, limits);
+  if (maxSentBytes !== undefined && !(typeof maxSentBytes === 'number' && maxSentBytes >= 0)) throw invalid('maxSentBytes', 'maxSentBytes must be a number of bytes, from 0');
   if (options.fetch && typeof options.fetch !== 'function') throw invalid('fetch', 'fetch must be a function');
   if (signer !== undefined) checkSigner(signer);
   const keysOf = (store) => (signer === undefined ? ClientKeys.of(store) : signerKeys(store, signer));
@@ -93,7 +88,7 @@ export async function openVarve(options = {}) {
     const gatewayOf = () => new Gateway({ bases, log, fetch, identity, timing, cookie, login: token && (() => users.token()) });
     const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '') + (log === undefined ? '' : `?log=${log}`)));
     const place = await places.open(async () => (await askOrigin(gatewayOf(), identity.clientId)).logIdentity ?? null);
-    const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places };
+    const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places, maxSentBytes };
     const left = new Map(); // other places of the same log → what sends the events that they still hold
     const client = new Client({
       ...common, users, keep, store: place, name: name + places.suffix, gateway: gatewayOf(),
@@ -106,7 +101,7 @@ export async function openVarve(options = {}) {
         for (const other of left.values()) await other.close();
         await places.close();
       },
-      onSignOut: (discardUnsent) => users.signOut(() => places.erase(discardUnsent)),
+      onSignOut: (discardUnsent) => users.signOut((own) => new Places(own, []).erase(discardUnsent)),
     });
     return publicVarve(await client.start());
   } catch (error) {

@@ -4,17 +4,26 @@
 import { useMemo, useSyncExternalStore } from 'react';
 import { readablePrefixes, VarveError } from 'varve-local';
 
-const INITIAL_STATUS = Object.freeze({ state: 'syncing', pending: 0, rejected: 0, simulatedOffline: false, leader: false });
+const INITIAL_STATUS = Object.freeze({
+  state: 'syncing',
+  pending: 0,
+  rejected: 0,
+  simulatedOffline: false,
+  leader: false,
+});
 /** @type {readonly unknown[]} */
 const NONE = Object.freeze([]);
 const NO_GRANTS = Object.freeze({ state: undefined, error: undefined, ready: false });
+const IS_READY = Symbol.for('varve.isReady');
 const subscribeToNothing = () => () => {};
 
 /** @typedef {(now: any, before: any, changed?: Set<string>) => any} Copy makes a state that stays as it is */
 
 /** @type {Copy} */
 const copySources = (now, before, changed) =>
-  new Map([...now].map(([source, keys]) => [source, (changed?.has(source) === false && before.get(source)) || new Map(keys)]));
+  new Map(
+    [...now].map(([source, keys]) => [source, (changed?.has(source) === false && before.get(source)) || new Map(keys)]),
+  );
 
 /**
  * Another tab can close the client at any time, and an exception in `subscribe` would unmount the application.
@@ -31,7 +40,7 @@ function unlessClosed(open) {
 
 /**
  * A source or list as React's external store. It is open only while React is subscribed, so a render that is thrown
- * away opens nothing.
+ * away leaves nothing open.
  * @param {() => any} open returns undefined if there is no `varve`
  * @param {any} initial
  * @param {Copy} copy
@@ -48,27 +57,55 @@ function storeOf(open, initial, copy) {
     if (used !== view) used.close();
     return appended;
   };
-  const first = { state: initial, ready: false, pending: 0, position: 0, caughtUp: false, loaded: 0, error: undefined, append };
-  // React's snapshot is a function that copies the state when it is rendered, so that many appends in a row cost one copy.
-  let snapshot = () => first;
+  const first = {
+    state: initial,
+    ready: false,
+    pending: 0,
+    position: 0,
+    caughtUp: false,
+    loaded: 0,
+    error: undefined,
+    append,
+  };
+  /** @type {(opened: any, state: unknown, ready: boolean) => typeof first} */
+  const shown = ({ pending, position, caughtUp, loaded, error }, state, ready) => ({
+    state,
+    ready,
+    pending,
+    position,
+    caughtUp,
+    loaded,
+    error,
+    append,
+  });
+  /** What other views have in memory. A view that is closed at once reads and requests nothing. */
+  const peek = () => {
+    const opened = unlessClosed(open);
+    const known = opened?.[IS_READY] ? shown(opened, copy(opened.state, initial), true) : first;
+    opened?.close();
+    return () => known;
+  };
+  /** @type {(() => typeof first) | undefined} copies the state when it is rendered, so that many appends in a row cost one copy */
+  let snapshot;
   return {
-    initial: snapshot,
-    snapshot: () => snapshot,
+    initial: () => first,
+    snapshot: () => (snapshot ??= peek()),
     /** @param {() => void} tell */
     subscribe(tell) {
       const opened = (view = unlessClosed(open));
       if (opened === undefined) return subscribeToNothing();
-      let [state, isReady] = [initial, false];
+      let [state, isReady] = [initial, opened[IS_READY] === true];
+      const wasReady = snapshot?.().ready;
       /** @type {Set<string> | undefined} since the last copy; undefined: anything may have */
       let changed;
       const render = () => {
-        const { pending, position, caughtUp, loaded, error } = opened;
         if (changed?.size !== 0) state = copy(opened.state, state, changed);
         changed = new Set();
-        return { state, ready: isReady, pending, position, caughtUp, loaded, error, append };
+        return shown(opened, state, isReady);
       };
       /** @param {Set<string> | undefined} keys */
       const update = (keys) => {
+        if (wasReady && !isReady) return;
         if (keys === undefined) changed = undefined;
         keys?.forEach((key) => changed?.add(key));
         /** @type {typeof first | undefined} */
@@ -106,7 +143,12 @@ function useStore(varve, { subscribe, snapshot, initial }) {
  */
 export function useSource(varve, source, options = {}) {
   const isReduced = options.reduce !== undefined;
-  const store = () => storeOf(() => varve?.source(source, options), isReduced ? options.initial : new Map(), (now) => (isReduced ? now : new Map(now)));
+  const store = () =>
+    storeOf(
+      () => varve?.source(source, options),
+      isReduced ? options.initial : new Map(),
+      (now) => (isReduced ? now : new Map(now)),
+    );
   // Not by `reduce` and `initial`, which are usually new objects in each render.
   return useStore(varve, useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]))();
 }
@@ -117,7 +159,13 @@ export function useSource(varve, source, options = {}) {
  * @param {any} options
  */
 export function useList(varve, prefix, options = {}) {
-  return useStore(varve, useMemo(() => storeOf(() => varve?.list(prefix, options), new Map(), copySources), [varve, prefix, options.keyPrefix]))();
+  return useStore(
+    varve,
+    useMemo(
+      () => storeOf(() => varve?.list(prefix, options), new Map(), copySources),
+      [varve, prefix, options.keyPrefix],
+    ),
+  )();
 }
 
 /** @param {any} varve */
@@ -130,7 +178,10 @@ export function useStatus(varve) {
  * @param {string | null | undefined} id
  */
 export function useIntent(varve, id) {
-  return useStore(varve, { subscribe: varve?.onIntents, snapshot: () => varve.intents().find((/** @type {{id: string}} */ intent) => intent.id === id) });
+  return useStore(varve, {
+    subscribe: varve?.onIntents,
+    snapshot: () => varve.intents().find((/** @type {{id: string}} */ intent) => intent.id === id),
+  });
 }
 
 /** @param {any} varve */
@@ -140,36 +191,50 @@ export function useIntents(varve) {
 
 /** @param {any} varve */
 export function useRejected(varve) {
-  return useStore(varve, useMemo(() => {
-    /** @type {readonly any[]} */
-    let last = NONE;
-    const snapshot = () => {
-      const now = varve.rejected();
-      if (now.length !== last.length || last.some(({ event, superseded }, i) => event !== now[i].event || superseded !== now[i].superseded)) last = now;
-      return last;
-    };
-    return { subscribe: varve?.onStatus, snapshot, initial: NONE };
-  }, [varve]));
+  return useStore(
+    varve,
+    useMemo(() => {
+      /** @type {readonly any[]} */
+      let last = NONE;
+      const snapshot = () => {
+        const now = varve.rejected();
+        if (
+          now.length !== last.length ||
+          last.some(({ event, superseded }, i) => event !== now[i].event || superseded !== now[i].superseded)
+        )
+          last = now;
+        return last;
+      };
+      return { subscribe: varve?.onStatus, snapshot, initial: NONE };
+    }, [varve]),
+  );
 }
 
 /** @param {any} varve */
 export function useGrants(varve) {
-  return useStore(varve, useMemo(() => {
-    /** @type {object} */
-    let last = NO_GRANTS;
-    /** @param {() => void} tell */
-    const subscribe = (tell) => {
-      const grants = unlessClosed(varve.grants);
-      if (grants === undefined) return subscribeToNothing();
-      const update = () => {
-        last = { state: grants.state, error: grants.error, ready: true };
-        tell();
+  return useStore(
+    varve,
+    useMemo(() => {
+      /** @type {object | undefined} */
+      let last;
+      const peek = () => {
+        const { state, error } = unlessClosed(varve.grants) ?? {};
+        return (state ?? error) ? { state, error, ready: true } : NO_GRANTS;
       };
-      grants.ready.then(update);
-      return grants.onChange(update);
-    };
-    return { subscribe, snapshot: () => last, initial: NO_GRANTS };
-  }, [varve]));
+      /** @param {() => void} tell */
+      const subscribe = (tell) => {
+        const grants = unlessClosed(varve.grants);
+        if (grants === undefined) return subscribeToNothing();
+        const update = () => {
+          last = { state: grants.state, error: grants.error, ready: true };
+          tell();
+        };
+        grants.ready.then(update);
+        return grants.onChange(update);
+      };
+      return { subscribe, snapshot: () => (last ??= peek()), initial: NO_GRANTS };
+    }, [varve]),
+  );
 }
 
 /**

@@ -8,13 +8,16 @@ const nodeProcess = () => /** @type {any} */ (globalThis).process;
  * Hidden from bundlers: Metro and Hermes refuse a computed import. Node.js has getBuiltinModule from 20.16 on.
  * @param {string} name
  */
-const nodeModule = async (name) => nodeProcess()?.getBuiltinModule?.(name) ?? (await new Function('id', 'return import(id)')(`node:${name}`)).default;
+const nodeModule = async (name) =>
+  nodeProcess()?.getBuiltinModule?.(name) ?? (await new Function('id', 'return import(id)')(`node:${name}`)).default;
 
 const inNode = () => typeof nodeProcess()?.versions?.node === 'string' && globalThis.document === undefined;
 
 /** A random UUID, version 4. It must be unique, not secret, so a runtime without Web Crypto will do. */
 function uuid() {
-  const b = globalThis.crypto?.getRandomValues?.(new Uint8Array(16)) ?? Uint8Array.from({ length: 16 }, () => Math.random() * 256);
+  const b =
+    globalThis.crypto?.getRandomValues?.(new Uint8Array(16)) ??
+    Uint8Array.from({ length: 16 }, () => Math.random() * 256);
   b[6] = (b[6] & 0x0f) | 0x40;
   b[8] = (b[8] & 0x3f) | 0x80;
   const hex = Array.from(b, (v) => v.toString(16).padStart(2, '0')).join('');

@@ -1,7 +1,6 @@
 // @ts-check
 import { invalid, VarveError } from './errors.js';
 import { name } from './events/event-body.js';
-import { LIMITS } from './limits.js';
 import { Scope } from './events/scope.js';
 /** @import { Client } from './client.js' */
 
@@ -10,65 +9,104 @@ import { Scope } from './events/scope.js';
 /** @type {(method: string, options: object, known: string[]) => void} */
 const checkOptions = (method, options, known) => {
   const unknown = Object.keys(options).find((option) => !known.includes(option));
-  if (unknown !== undefined) throw invalid(unknown, `${method}() has no option '${unknown}'; it has ${known.join(', ')}`);
+  if (unknown !== undefined)
+    throw invalid(unknown, `${method}() has no option '${unknown}'; it has ${known.join(', ')}`);
 };
 
 /** @type {(client: Client, field: 'source' | 'prefix', given: string, options: any) => object} */
 const openPublicView = (client, field, given, { keyPrefix = '', ...reducer }) => {
-  const { views, appends, options: { limits } } = client;
+  const { views, appends } = client.parts;
+  const { limits } = client.options;
   client.requireOpen();
-  const scope = new Scope(name(given, field, limits), field === 'prefix', keyPrefix === '' ? '' : name(keyPrefix, 'keyPrefix', limits));
-  if (new Set(views.all.map((view) => view.scope.id)).add(scope.id).size > LIMITS.sources) throw invalid(field, `at most ${LIMITS.sources} sources can be open: close one first`);
+  const scope = new Scope(
+    name(given, field, limits),
+    field === 'prefix',
+    keyPrefix === '' ? '' : name(keyPrefix, 'keyPrefix', limits),
+  );
   const view = views.open(scope, reducer.reduce && reducer);
-  const { sink, overlay, subscription } = view;
+  const { fold, overlay } = view;
   /** @type {(source: unknown, event: unknown) => Promise<unknown>} */
   const append = async (source, event) => {
-    if (subscription.isClosed) throw new VarveError('CLOSED', `the ${scope.isList ? 'list' : 'source'} ${given} was closed`);
-    if (typeof source !== 'string' || !scope.covers(source)) throw invalid('source', `source must be a name that begins with '${given}'`);
+    if (view.isClosed) throw new VarveError('CLOSED', `the ${scope.isList ? 'list' : 'source'} ${given} was closed`);
+    if (typeof source !== 'string' || !scope.covers(source))
+      throw invalid('source', `source must be a name that begins with '${given}'`);
     return appends.append(source, event);
   };
   return Object.freeze({
     [field]: given,
-    get state() { return sink.fold.state; },
-    get pending() { return overlay.pending; },
-    get pendingEvents() { return overlay.pendingEvents; },
-    get position() { return Math.max(subscription.position, 0); },
-    get caughtUp() { return view.caughtUp; },
-    get loaded() { return subscription.loaded; },
-    get error() { return subscription.error; },
+    get state() {
+      return fold.state;
+    },
+    get pending() {
+      return overlay.pending;
+    },
+    get pendingEvents() {
+      return overlay.pendingEvents;
+    },
+    get position() {
+      return view.progress.position;
+    },
+    get caughtUp() {
+      return view.progress.caughtUp;
+    },
+    get loaded() {
+      return view.progress.loaded;
+    },
+    get error() {
+      return view.progress.error;
+    },
     ready: view.ready,
+    // For the hooks' first render.
+    get [Symbol.for('varve.isReady')]() {
+      return view.isReady;
+    },
     append: scope.isList ? append : append.bind(null, given),
     onChange: view.onChange.bind(view),
-    close: () => view.close(),
+    close: () => views.close(view),
   });
 };
 
 /** @param {Client} client */
 function publicVarve(client) {
-  const { status, outbox, connection, grants, intents, appends, rejections, login, options: { identity } } = client;
+  const { status, outbox, connection, grants, intents, appends, rejections, tab } = client.parts;
+  const { identity } = client.options;
   /** @type {(method: (argument: any) => unknown) => (argument: unknown) => Promise<unknown>} */
   const whenWritable = (method) => async (argument) => {
     client.requireWritable();
     return method(argument);
   };
   const publicGrants = Object.freeze({
-    get state() { return grants.state; },
-    get error() { return grants.error; },
+    get state() {
+      return grants.state;
+    },
+    get error() {
+      return grants.error;
+    },
     ready: grants.ready,
     onChange: grants.onChange.bind(grants),
   });
   return Object.freeze({
-    clientId: client.clientId,
+    clientId: outbox.clientId,
     publicKey: identity ? Object.freeze({ ...identity.jwk }) : null,
-    get bufferId() { return outbox.bufferId; },
-    get logIdentity() { return connection.logIdentity; },
-    get status() { return status.current; },
+    get bufferId() {
+      return outbox.bufferId;
+    },
+    get logIdentity() {
+      return connection.logIdentity;
+    },
+    get status() {
+      return status.current;
+    },
     /** @type {(source: string, options?: any) => object} */
     source(source, options = {}) {
       checkOptions('source', options, ['reduce', 'initial', 'cacheAs', 'keyPrefix']);
-      if (options.reduce !== undefined && typeof options.reduce !== 'function') throw invalid('reduce', 'reduce must be a function (state, event) → state');
+      if (options.reduce !== undefined && typeof options.reduce !== 'function')
+        throw invalid('reduce', 'reduce must be a function (state, event) → state');
       if (options.reduce === undefined && (options.initial !== undefined || options.cacheAs !== undefined)) {
-        throw invalid('initial', 'initial and cacheAs go with reduce: the default fold starts empty and is always cached');
+        throw invalid(
+          'initial',
+          'initial and cacheAs go with reduce: the default fold starts empty and is always cached',
+        );
       }
       return openPublicView(client, 'source', source, options);
     },
@@ -89,12 +127,12 @@ function publicVarve(client) {
     verdict: whenWritable((id) => intents.verdict(id)),
     forget: whenWritable((id) => intents.forget(id)),
     onStatus: status.listeners.add.bind(status.listeners),
-    simulateOffline: (/** @type {unknown} */ on) => client.tab.publish({ t: 'simulate', on: on === true }),
+    simulateOffline: (/** @type {unknown} */ on) => tab.publish({ t: 'simulate', on: on === true }),
     rejected: () => rejections.list(),
     discard: whenWritable((clientSeq) => rejections.discard(clientSeq)),
     retry: whenWritable(() => rejections.retry()),
     drained: () => status.drained(),
-    signOut: whenWritable((options) => login.signOut(options)),
+    signOut: client.signOut.bind(client),
     close: () => client.close(),
   });
 }

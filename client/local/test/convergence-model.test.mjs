@@ -2,8 +2,10 @@
 // convergence.test.mjs lets such steps overlap instead, and checks the end.
 import assert from 'node:assert/strict';
 import test, { describe } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Scope } from '../src/events/scope.js';
+import { KeptStates } from '../src/store/kept-states.js';
 import * as library from '../target/varve-local.js';
 import { DeviceModel, lineOf, linesOf } from './device-model.mjs';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';
@@ -13,9 +15,15 @@ import { file } from './run-page.mjs';
 const STEPS = 150;
 const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
+const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
+const KEEP_REDUCERS = ['own/', 'p/'].map((prefix) => ({ prefix, ...KEPT }));
+const MAX_SENT_BYTES = 8_000;
+const MANY_VIEWS = 40;
+
+const isPhoto = ({ source }) => source.startsWith('photos/');
 
 function shown({ kind, view: { state } }) {
-  if (kind === 'reducer') return [...state].sort();
+  if (kind === 'reducer' || kind === 'kept') return [...state].sort();
   return (kind === 'list' ? [...state.values()] : [state]).flatMap((keys) => [...keys.values()].map(lineOf)).sort();
 }
 
@@ -28,15 +36,24 @@ class Device {
   tabs = [];
   views = [];
   isOnline = true;
+  /** By tab, a view without events, whose position says what the stream has brought. */
+  clocks = new Map();
+  /** The sources whose events it has requested. */
+  reads = [];
 
   constructor({ openVarve, memoryStore }, options) {
     this.store = memoryStore();
     this.keep = options.keep;
+    this.keepsReducers = options.keep === KEEP_REDUCERS;
     const tab = browserOf(this.store);
-    const send = (...request) => (this.isOnline ? fetch(...request) : Promise.reject(new Error('offline')));
+    const send = (url, init) => {
+      if (/latest|events/.test(url)) this.reads.push(new URL(url).searchParams.get('source'));
+      return this.isOnline ? fetch(url, init) : Promise.reject(new Error('offline'));
+    };
     this.openTab = async () => {
-      this.tabs.push(await openVarve({ ...options, ...tab(), fetch: send }));
+      this.tabs.push(await openVarve({ ...options, ...tab(), fetch: send, ...(this.keepsReducers && { maxSentBytes: MAX_SENT_BYTES }) }));
       this.tabs.at(-1).grants();
+      this.clocks.set(this.tabs.at(-1), this.tabs.at(-1).source('own/clock'));
     };
   }
 
@@ -49,10 +66,29 @@ class Device {
     const count = (state) => this.model.units.flat().filter((event) => event[state]).length;
     for (const tab of this.tabs) await becomes('the status', () => [tab.status.pending, tab.status.rejected], [count('pending'), count('rejected')]);
     if (this.isOnline) await Promise.allSettled(this.tabs.map((tab) => tab.drained()));
+    if (this.isOnline) await this.#checkIfOnline(gateway);
+    const photos = (await this.store.replica.read(new Scope('photos/', true))).sent;
+    assert.ok(JSON.stringify(photos).length < MAX_SENT_BYTES, 'the sent events exceed their limit');
     for (const one of this.views) {
       await becomes(`the ${one.kind} ${one.name}`, () => shown(one), this.model.view(one));
       if (this.isOnline && gateway.allows(one.name)) await becomes('the position', () => one.view.position, gateway.head);
     }
+  }
+
+  /** The status cannot know of events and shares that are still on their way, so this waits for those alone. */
+  async #checkIfOnline(gateway) {
+    for (const tab of this.tabs) {
+      await becomes('the stream', () => [this.clocks.get(tab).position, tab.grants().state?.shares], [gateway.head, gateway.shares]);
+      await eventually('the sync ends', () => ['online', 'rejected'].includes(tab.status.state));
+      const readable = this.views.filter(({ tab: own, name, view }) => own === tab && gateway.allows(name) && !view.error);
+      if (tab.status.state === 'online') this.checkAtOnce('while online', readable);
+    }
+  }
+
+  open(tab, kind, name, keyPrefix = '') {
+    const reducer = { reducer: REDUCER, kept: KEPT }[kind];
+    this.views.push({ tab, kind, name, keyPrefix, view: reducer ? tab.source(name, reducer) : tab[kind](name, { keyPrefix }) });
+    return this.views.at(-1).view;
   }
 
   async checkStore() {
@@ -60,7 +96,13 @@ class Device {
     const events = (entries) => entries.map(({ body }) => JSON.parse(body));
     const expected = model.units.flat().map(({ data, superseded }) => [data, Boolean(superseded)]);
     await becomes('the outbox', async () => (await store.load()).entries.map(({ body, superseded }) => [JSON.parse(body).data, Boolean(superseded)]), expected);
-    await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)])), linesOf(model.known));
+    await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)].filter((event) => !isPhoto(event)))), linesOf(model.known.filter((event) => !isPhoto(event))));
+    for (const name of this.keepsReducers ? PREFIXES.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
+      const committed = model.view({ kind: 'kept', name, keyPrefix: '' }).filter((line) => !/[!?]$/.test(line));
+      await becomes(`the kept state of ${name}`, async () => (await new KeptStates(store, KEPT).read(new Scope(name))).state.sort(), committed);
+    }
+    // Its photos would evict the events that wait for this reducer.
+    if (this.keepsReducers) return;
     await becomes('the reducer', () => store.reducers.read(new Scope('own/0'), 'lines').then(({ state = [], sent }) => [...state, ...events(sent).map(lineOf)]), model.reduced.map(lineOf));
   }
 }
@@ -80,12 +122,34 @@ function stepsOf(pick, gateway, devices) {
       await stored;
     },
     async openView(device, tab) {
-      const kind = pick(['source', 'list', 'list', 'reducer']);
-      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' ? pick(device.keep ? [...PREFIXES, 'p/'] : PREFIXES) : pick(PREFIXES) + pick([0, 1]), pick(['', '', 'x'])];
-      const view = kind === 'reducer' ? tab.source(name, REDUCER) : tab[kind](name, { keyPrefix });
-      device.views.push({ tab, kind, name, keyPrefix, view });
+      const kind = pick(['source', 'list', 'list', ...(device.keepsReducers ? ['kept', 'kept'] : ['reducer'])]);
+      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' ? pick(device.keep ? [...PREFIXES, 'p/'] : PREFIXES) : pick(PREFIXES) + pick([0, 1]), pick(kind === 'kept' ? [''] : ['', '', 'x'])];
+      const view = device.open(tab, kind, name, keyPrefix);
+      await setImmediate();
+      // The last step has left nothing in flight.
+      if (tab.status.state === 'online' && gateway.allows(name)) device.checkAtOnce('opened while online', device.views.slice(-1));
       await view.ready;
       if (!device.isOnline) device.checkAtOnce('opened offline', device.views.slice(-1));
+    },
+    /** Under `keep` even different scopes need no request. */
+    async openManyViews(device, tab) {
+      if (!device.isOnline) return;
+      const kind = pick(['source', device.keepsReducers ? 'kept' : 'reducer']);
+      const first = device.open(tab, kind, 'own/0');
+      await eventually('the first catches up', () => first.caughtUp);
+      device.reads = [];
+      const views = Array.from({ length: MANY_VIEWS }, (_, n) => device.open(tab, kind, 'own/0', device.keep && kind === 'source' && n > 0 ? `${n}` : ''));
+      await setImmediate();
+      await eventually('all catch up', () => views.every(({ caughtUp }) => caughtUp));
+      // A stream that fails meanwhile makes the first read again.
+      assert.ok(device.reads.filter((source) => source === 'own/0').length < MANY_VIEWS / 4, 'many views make many requests');
+      for (const { view } of device.views.splice(1 - MANY_VIEWS)) view.close();
+    },
+    async upload(device, tab) {
+      if (!device.keepsReducers) return;
+      const unit = [{ source: `photos/${++count}`, key: 'image', type: 'T', data: `${count}`.padEnd(MAX_SENT_BYTES / 3) }];
+      device.model.append(unit);
+      await tab.append(unit);
     },
     closeView: ({ views }) => views.splice(views.indexOf(pick(views)), 1)[0]?.view.close(),
     async reloadTabs(device, tab) {
@@ -111,6 +175,12 @@ function stepsOf(pick, gateway, devices) {
       model.discard(unit);
       await tab.discard(tab.rejected().find(({ event }) => event.data === unit.at(-1).data).clientSeq);
     },
+    /** Only then can the status be `online`. */
+    async reconnectAndDiscardAll(device, tab) {
+      device.model.rejected.forEach((unit) => device.model.discard(unit));
+      await tab.discard(tab.rejected().map(({ clientSeq }) => clientSeq));
+      if (!device.isOnline) await this.toggleNetwork(device);
+    },
     async retry(device, tab) {
       if (device.isOnline && device.model.rejected.length > 0) await device.checkStore();
       device.model.retry();
@@ -119,21 +189,22 @@ function stepsOf(pick, gateway, devices) {
   };
 }
 
-async function run(tested, seed) {
+/** The steps in `often` are taken more often than the others. */
+async function run(tested, seed, often = ['append', 'append', 'append', 'append', 'openView', 'openView', 'closeView']) {
   const [random, network] = [seeded(seed), seeded(-seed)];
   const pick = (items) => items[Math.floor(random() * items.length)];
-  const gateway = Object.assign(await new FakeGateway().start(), { granted: ['own/'], pageEvents: 3 });
+  const gateway = Object.assign(await new FakeGateway().start(), { granted: ['own/', 'photos/'], pageEvents: 3 });
   gateway.setShares('p/a/', 'p/b/');
   gateway.refuse = ({ type }) => type === 'Invalid' && { status: 400, code: 'INVALID_ARGUMENT' };
   gateway.fault = () => ['cut-before', 'cut-after', { status: 503 }, { delayMs: 20 }][Math.floor(network() * 30)];
   const [log, history, errors] = [[], [], new Set()];
-  const devices = ['all', undefined].map((keep) => new Device(tested, { gateway: gateway.url, timing: FAST, keep, onError: ({ code }) => errors.add(code) }));
+  const devices = [seed % 3 === 0 ? 'all' : KEEP_REDUCERS, undefined].map((keep) => new Device(tested, { gateway: gateway.url, timing: FAST, keep, onError: ({ code }) => errors.add(code) }));
   const steps = stepsOf(pick, gateway, devices);
   try {
     for (const { store } of devices) await store.open().then(() => store.reducers.read(new Scope('own/0'), 'lines'));
     for (const device of [...devices, ...devices]) await device.openTab();
     while (history.length < STEPS) {
-      const [step, actor] = [pick([...Object.keys(steps), 'append', 'append', 'append', 'append', 'openView', 'openView', 'closeView']), pick(devices)];
+      const [step, actor] = [pick([...Object.keys(steps), ...often]), pick(devices)];
       history.push(`${step} ${devices.indexOf(actor)}`);
       await steps[step](actor, pick(actor.tabs));
       if (actor.isOnline) actor.model.push(log, ({ source, type }) => gateway.allows(source) && type !== 'Invalid');
@@ -156,13 +227,20 @@ async function run(tested, seed) {
 describe('each view equals the model', { concurrency: 8 }, () => {
   for (const seed of (process.env.VARVE_SEEDS ?? '1,2,3,4,5,6').split(',')) test(`VARVE_SEEDS=${seed}`, () => run(library, Number(seed)));
 
-  for (const [bug, right, wrong, message] of [
-    ['a view omits sent events', 'addAll(stored.sent)', 'addAll([])', /^opened offline/],
-    ['an append shows late', 'drafts: ready?.', 'drafts: ready?.slice(1).', /^inside append/],
+  for (const [bug, right, wrong, message, ...steps] of [
+    ['a view omits sent events', 'if (sent) this.overlay.addAll(sent);', '', /^(opened|while online|the (source|list|reducer))/, 'append', 'openView', 'reloadTabs', 'toggleNetwork'],
+    ['a kept reducer starts again', 'data ? data.state : this.#reducer.initial', 'this.#reducer.initial', /^(opened|while online|the kept)/, 'append', 'reloadTabs'],
+    ['the status ignores the views', 'else if (this.#isSyncing)', 'else if (pending > 0)', /while online/, 'append', 'openView', 'reconnectAndDiscardAll'],
+    ['kept views sync for themselves', /this.#kept\(open\) \?\?[^;]*/, 'subscribe(open)', /^many views/, 'openManyViews'],
+    ['sent events are not evicted', 'total > maxBytes ?', 'false ?', /^the sent events/, 'upload', 'reloadTabs'],
+    ['an append shows late', 'drafts: ready?.', 'drafts: ready?.slice(0, 0).', /^inside append/, 'append', 'openView'],
   ]) {
     test(`but not if ${bug}`, async () => {
       const source = Buffer.from(String(file('../target/varve-local.js')).replace(right, wrong));
-      await assert.rejects(run(await import(`data:text/javascript;base64,${source.toString('base64')}`), 1), { message });
+      const faulty = await import(`data:text/javascript;base64,${source.toString('base64')}`);
+      await assert.rejects(async () => {
+        for (let seed = 1; seed <= 6; seed++) await run(faulty, seed, Array(10).fill(steps).flat());
+      }, { message });
     });
   }
 });

@@ -14,6 +14,8 @@ export class DeviceModel {
   #known = new Map();
   /** The events in the state of the reducer of own/0. */
   reduced = [];
+  /** All events that the kept reducer has synced. */
+  #history = [];
 
   get known() {
     return [...this.#known.values()];
@@ -59,6 +61,7 @@ export class DeviceModel {
   /** Syncs these scopes, and forgets what it may not read. */
   pull(log, scopes, mayRead) {
     for (const [key, { source }] of this.#known) if (!mayRead(source)) this.#known.delete(key);
+    this.#history = log.filter(({ source }) => mayRead(source));
     for (const scope of scopes.filter(({ name }) => mayRead(name))) {
       const events = log.filter((event) => selects(scope, event));
       if (scope.kind === 'reducer') this.reduced = events;
@@ -72,8 +75,9 @@ export class DeviceModel {
   }
 
   view(scope) {
-    const own = this.units.flat().filter((event) => selects(scope, event));
+    const own = this.units.flat().filter((event) => selects(scope, event) && !event.superseded);
+    if (scope.kind === 'kept') return [...this.#history.filter((event) => selects(scope, event)), ...own].map(lineOf).sort();
     if (scope.kind === 'reducer') return [...this.reduced, ...own].map(lineOf).sort();
-    return linesOf([...this.known.filter((event) => selects(scope, event)), ...own.filter(({ superseded }) => !superseded)]);
+    return linesOf([...this.known.filter((event) => selects(scope, event)), ...own]);
   }
 }

@@ -50,7 +50,7 @@ async function run(part, scope) {
 
 test('every piece of JavaScript on the page is run', () => {
   const all = [...PAGE.matchAll(/^```js$/gm)].length;
-  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|keep|grants|rejected) -->\n```js$/gm)].length;
+  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|keep|counter|grants|rejected) -->\n```js$/gm)].length;
   assert.equal(named, all);
 });
 
@@ -84,7 +84,21 @@ test('a list, and part of a source', async () => {
 });
 
 test('keep, a move and a deletion', async () => {
-  assert.deepEqual(await run('keep', {}), ['projects/pier/gate']);
+  // A record that has been moved away has left its key `deleted`, and this one moves back.
+  gateway.append({ source: 'projects/pier/gate', type: 'Deleted', key: 'deleted', data: true });
+  assert.deepEqual(await run('keep', { crypto: { randomUUID: () => 'new-id' } }), ['projects/pier/new-id']);
+  await opened.at(-1).close();
+});
+
+test('a kept reducer', async () => {
+  for (const data of [10, 5]) gateway.append({ source: 'shop/tea', type: 'Booked', data });
+  const syncedOffline = async (options) => {
+    const varve = await openVarve(options);
+    await eventually('online', () => varve.status.state === 'online');
+    varve.simulateOffline(true);
+    return varve;
+  };
+  assert.deepEqual(await run('counter', { openVarve: syncedOffline }), ['15']);
   await opened.at(-1).close();
 });
 

@@ -297,7 +297,8 @@ export class FakeGateway {
       if (events[i].void || events[i].clientSeq <= numbers.length) continue;
       const refused = digests[i].length > LIMIT_EVENT_BYTES ? { status: 413, code: 'PAYLOAD_TOO_LARGE' } : this.refuse(events[i]);
       if (refused) {
-        return this.#problem(response, refused.status, refused.code, 'refused for good', { clientSeq: refused.silent ? undefined : events[i].clientSeq, ...refused.more });
+        const others = refused.listsOthers && events.slice(i + 1).filter((event) => !event.void && this.refuse(event)).map(({ clientSeq }) => ({ ...refused, clientSeq, detail: `event ${clientSeq}` }));
+        return this.#problem(response, refused.status, refused.code, 'refused for good', { clientSeq: refused.silent ? undefined : events[i].clientSeq, others, ...refused.more });
       }
     }
     const positions = [];

@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { KeyedFold } from '../src/views/keyed-fold.js';
+import { Scope } from '../src/events/scope.js';
+import { OpenRows } from '../src/replica/open-rows.js';
 
 test('what follows a snapshot does not replace the newer events of its later pages', () => {
-  const fold = new KeyedFold(false);
-  fold.apply({ key: 'k', position: 4 });
+  const scope = new Scope('s');
+  const rows = new OpenRows({}, scope);
+  const follow = (event) => rows.advance({ scope, to: event.position, events: [{ source: 's', key: 'k', ...event }] });
+  rows.merge(scope, [{ source: 's', key: 'k', position: 4 }]);
 
-  for (const older of [{ key: 'k', position: 2 }, { key: 'k', position: 3, tombstone: true }]) {
-    fold.apply(older);
-    assert.equal(fold.state.get('k')?.position, 4);
+  for (const older of [{ position: 2 }, { position: 3, tombstone: true }]) {
+    follow(older);
+    assert.equal(rows.get('s', 'k')?.position, 4);
   }
-  fold.apply({ key: 'k', position: 5 });
-  assert.equal(fold.state.get('k').position, 5);
+  follow({ position: 5 });
+  assert.equal(rows.get('s', 'k').position, 5);
 });

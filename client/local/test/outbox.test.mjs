@@ -105,6 +105,28 @@ scenario("a withdrawn project's sources are rejected together", async (gateway, 
   assert.deepEqual([committed(gateway), gateway.requests.filter(({ path }) => path === '/v1/push').length], [[200], 2]);
 });
 
+for (const [why, problem] of Object.entries({
+  source: { status: 403, code: 'PERMISSION_DENIED' },
+  type: { status: 403, code: 'PERMISSION_DENIED', more: { field: 'events[0].type' } },
+  data: { status: 400, code: 'INVALID_ARGUMENT', listsOthers: true },
+})) {
+  scenario(`a backlog that is rejected for its ${why} takes few requests, and one discard`, async (gateway, open) => {
+    const varve = await open('a');
+    gateway.refuse = ({ source }) => source === 'note' && problem;
+    // Failed pushes shrink the next ones.
+    let failures = 5;
+    gateway.fault = ({ path }) => path === '/v1/push' && failures-- > 0 && 'cut-before';
+    await Promise.all(Array.from({ length: 1501 }, (_, n) => varve.append([n < 1500 ? set('note', 'x'.repeat(n)) : set('other', 1)])));
+    await assert.rejects(varve.drained(), { code: 'REJECTED' });
+    assert.deepEqual([committed(gateway), varve.rejected().length], [[1], 1500]);
+    assert.ok(gateway.requests.length < 70, `${gateway.requests.length} requests`);
+
+    await assert.rejects(varve.discard(varve.rejected()), { field: 'clientSeq' });
+    await varve.discard(varve.rejected().map(({ clientSeq }) => clientSeq));
+    await varve.drained();
+  });
+}
+
 scenario('an undecided whenRejected does not hold up signOut', async (gateway, open) => {
   gateway.granted = [];
   const varve = await open('a', { whenRejected: () => new Promise(() => {}) });

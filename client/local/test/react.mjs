@@ -131,6 +131,23 @@ rendering('hooks follow shares and rejections', async ({ gateway, varve, render,
   await shows('p/2/ 1');
 });
 
+rendering('every render has what is already known, the first too', async ({ gateway, varve, render, shows }) => {
+  gateway.setShares('job/');
+  gateway.append({ source: 'job/a', type: 'T', key: 'k' });
+  render(() => `${usePrefixes(varve, 'job/').length} ${useList(varve, 'job/').state.size}`);
+  await shows('1 1');
+  const renders = new Set();
+  render(() => {
+    const { ready, state, position } = useSource(varve, 'job/a');
+    renders.add(`${usePrefixes(varve, 'job/').length} ${ready} ${state.size}`);
+    return `at ${position}`;
+  });
+  await shows('at 1');
+  gateway.append({ source: 'job/a', type: 'T', key: 'k' });
+  await shows('at 2');
+  assert.deepEqual([...renders], ['1 true 1']);
+});
+
 function AllHooks({ varve, id }) {
   const count = useSource(varve, 'job/a', { reduce: (n) => n + 1, initial: 0 });
   const values = [useSource(varve, 'job/a').ready, count.state, useList(varve, 'job/').state.size];

@@ -85,7 +85,7 @@ scenario('an erasure that only a reducer sees removes the sent event too', async
   await stored(root, /^(?!.*secret).*stays/s);
 });
 
-scenario('a view under a kept prefix needs no stream of its own', async (gateway, open, root) => {
+scenario('a reducer under a kept prefix needs no stream of its own', async (gateway, open, root) => {
   const overtaken = async (url, init) => {
     const response = await fetch(url, init);
     if (url.includes('/events?source=job')) await stored(root, new RegExp(`"position":${gateway.append(set('job/1', 1))},"source"`));
@@ -94,7 +94,7 @@ scenario('a view under a kept prefix needs no stream of its own', async (gateway
   const varve = await open('a', { keep: ['job/'], fetch: overtaken });
   await eventually('both are streamed', () => [...gateway.streams].some(({ query }) => query.has('under') && query.has('source')));
   gateway.requests.length = 0;
-  const record = varve.source('job/1');
+  const record = varve.source('job/1', SUM);
   await eventually('it has what the stream brought meanwhile', () => record.position === 1);
   assert.deepEqual(gateway.requests.filter(({ path }) => path === '/v1/stream'), []);
 });

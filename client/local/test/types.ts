@@ -41,6 +41,12 @@ console.log(counted, useSource(varve, 's').state.get('k')?.data);
 console.log(useIntents(varve)[0]?.state, useStatus(null).state, useSource(undefined, 's').ready);
 varve.grants().onChange(({ state: grants, error }) => console.log(grants?.shares[0]?.access === 'read', error?.code));
 
+const stock = { reduce: (sum: number) => sum + 1, initial: 0, cacheAs: 'stock' };
+await openVarve({ keep: ['job/', { prefix: 'shop/', ...stock }], maxSentBytes: 1e8 });
+await varve.discard(varve.rejected().map(({ clientSeq }) => clientSeq));
+
+// @ts-expect-error a kept reducer needs a name
+await openVarve({ keep: [{ prefix: 'shop/', reduce: stock.reduce, initial: 0 }] });
 // @ts-expect-error a list's append names the source
 await varve.list('job/').append(event);
 // @ts-expect-error an event needs a type

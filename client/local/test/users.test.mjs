@@ -8,7 +8,7 @@ import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 
 /** An event lands as the user who wrote it, and no user sees another's, whoever logs in when. */
 
-const jwt = (sub) => `e30.${Buffer.from(JSON.stringify({ iss: 'i', sub })).toString('base64url')}.x`;
+const jwt = (sub, iss = 'i') => `e30.${Buffer.from(JSON.stringify({ iss, sub })).toString('base64url')}.x`;
 const nobody = () => Promise.reject(new Error('not logged in'));
 
 function onDevices(name, play) {
@@ -103,6 +103,29 @@ onDevices("'user' opens a buffer without a token, and not for another's token", 
   await as('ben', { user: 'ann@example.com', onError: ({ code }) => errors.push(code) });
   await eventually('the other user to be noticed', () => errors.includes('OTHER_USER'));
   assert.equal(gateway.events.length, 1);
+});
+
+onDevices('a named user with a new issuer gets a new buffer, and keeps the old one', async ({ gateway, open }) => {
+  const at = (issuer, more) => open({ user: 'ann', token: issuer ? () => jwt('ann', issuer) : nobody, ...more });
+  const reopenAt = async (issuer) => {
+    const closed = await at(issuer);
+    await eventually('it closes', () => closed.status.error?.code === 'OTHER_USER');
+    await closed.close();
+    return at(issuer);
+  };
+  await leaveEvents(await at('old'));
+  const moved = await reopenAt('new');
+  await moved.append([{ source: 's', type: 'T', key: 'new' }]);
+  await moved.drained();
+  await assert.rejects(moved.signOut(), { code: 'UNSENT' });
+  assert.deepEqual(await keysOf(await at(undefined, offline)), ['new']);
+  assert.deepEqual(gateway.events.map(({ key }) => key), ['landed', 'new']);
+
+  const back = await reopenAt('old');
+  await back.drained();
+  assert.equal(gateway.events[2].clientId, gateway.events[0].clientId);
+  await back.signOut();
+  assert.deepEqual(await keysOf(await at('new', offline)), []);
 });
 
 onDevices('signing out leaves the others alone', async ({ as }) => {

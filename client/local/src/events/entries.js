@@ -1,5 +1,5 @@
 // @ts-check
-import { getOrCreate } from '../collections.js';
+import { groupBy } from '../collections.js';
 import { utf8Length } from '../encoding.js';
 import { uuid } from '../runtime.js';
 
@@ -46,30 +46,30 @@ const asUnsent = (entry) => {
  * The entries that go into a new buffer: those that the log lacks.
  * @type {(entries: Iterable<Entry>, landedThrough: number) => Entry[]}
  */
-const movable = (entries, landedThrough) => [...entries].filter(({ state, seq }) => state === 'rejected' || (state !== 'void' && seq > landedThrough)).map(asUnsent);
+const movable = (entries, landedThrough) =>
+  [...entries]
+    .filter(({ state, seq }) => state === 'rejected' || (state !== 'void' && seq > landedThrough))
+    .map(asUnsent);
 
 /**
  * The position from which a state includes the entry; Infinity unless it is known to have committed.
  * @param {Entry} entry
  */
-const committedAt = ({ state, position = Infinity, seenAt = Infinity }) => (state === 'rejected' ? Infinity : Math.min(position, seenAt));
+const committedAt = ({ state, position = Infinity, seenAt = Infinity }) =>
+  state === 'rejected' ? Infinity : Math.min(position, seenAt);
 
 /**
  * Whether a committed event is newer than a rejected entry of the same source and key.
  * @type {(event: any, entry: Entry) => boolean}
  */
-const supersedes = (event, { voidedAt = Infinity, bufferId, seq }) => event?.position > voidedAt || (event?.bufferId === bufferId && event.clientSeq > seq);
+const supersedes = (event, { voidedAt = Infinity, bufferId, seq }) =>
+  event?.position > voidedAt || (event?.bufferId === bufferId && event.clientSeq > seq);
 
 /**
  * Groups entries by unit. One without a unit is a group of its own.
  * @param {Entry[]} entries
  */
-function unitsOf(entries) {
-  /** @type {Map<string | number, Entry[]>} */
-  const units = new Map();
-  for (const entry of entries) getOrCreate(units, entry.unit?.id ?? entry.seq, () => []).push(entry);
-  return [...units.values()];
-}
+const unitsOf = (entries) => [...groupBy(entries, ({ unit, seq }) => unit?.id ?? seq).values()];
 
 /** @param {Entry[]} run */
 const pendingUnits = (run) => unitsOf(run.filter(({ state }) => state === 'pending'));
@@ -78,7 +78,10 @@ const pendingUnits = (run) => unitsOf(run.filter(({ state }) => state === 'pendi
  * False if a released tab has rejected, discarded or retried only part of the unit.
  * @param {Entry[]} members
  */
-const isWholeUnit = (members) => members.every(({ unit, seq }, i) => !unit || (unit.size === members.length && unit.index === i && seq === members[0].seq + i));
+const isWholeUnit = (members) =>
+  members.every(
+    ({ unit, seq }, i) => !unit || (unit.size === members.length && unit.index === i && seq === members[0].seq + i),
+  );
 
 /** @type {(entries: NewEntry[]) => NewEntry[]} */
 const asUnit = (entries) => {
@@ -93,4 +96,15 @@ const asUnit = (entries) => {
  */
 const pushedBytes = (body) => utf8Length(body) + 40;
 
-export { afterPush, asUnsent, movable, committedAt, supersedes, unitsOf, pendingUnits, isWholeUnit, asUnit, pushedBytes };
+export {
+  afterPush,
+  asUnsent,
+  movable,
+  committedAt,
+  supersedes,
+  unitsOf,
+  pendingUnits,
+  isWholeUnit,
+  asUnit,
+  pushedBytes,
+};

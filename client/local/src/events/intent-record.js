@@ -38,6 +38,9 @@ import { parseEvents, seenEvent } from './numbers.js';
 /** Each decided event has this tag, followed by the id of its intent. */
 const INTENT_TAG = '_varve/intent:';
 
+/** @param {string} clientId */
+const verdictSource = (clientId) => `_varve/verdicts/${clientId}`;
+
 /**
  * The id of the intent that an event was decided for, if any.
  * @param {{tags?: string[]}} event
@@ -48,7 +51,14 @@ const decidedFor = (event) => event.tags?.find((tag) => tag.startsWith(INTENT_TA
  * @param {IntentEntry} entry
  * @returns {IntentRecord}
  */
-const intentRecord = ({ intent, body, bufferId, seq }) => ({ ...intent, type: JSON.parse(body).type, body, bufferId, seq, state: 'pending' });
+const intentRecord = ({ intent, body, bufferId, seq }) => ({
+  ...intent,
+  type: JSON.parse(body).type,
+  body,
+  bufferId,
+  seq,
+  state: 'pending',
+});
 
 /**
  * A copy of the record with these fields.
@@ -56,7 +66,9 @@ const intentRecord = ({ intent, body, bufferId, seq }) => ({ ...intent, type: JS
  * @param {Record<string, unknown>} fields
  */
 const changedIntent = (record, fields) =>
-  /** @type {IntentRecord} */ (Object.fromEntries(Object.entries({ ...record, ...fields }).filter(([, value]) => value !== null)));
+  /** @type {IntentRecord} */ (
+    Object.fromEntries(Object.entries({ ...record, ...fields }).filter(([, value]) => value !== null))
+  );
 
 /**
  * Applies changes to records by id. A change of an unknown intent is ignored.
@@ -89,8 +101,23 @@ function publicIntent(record) {
   const { id, type, source, key, buildsOn, created, reason, details, problem, verdictAt = 0, events = 0 } = record;
   const state = publicState(record);
   const positions = state === 'accepted' ? Array.from({ length: events }, (_, i) => verdictAt - events + i) : undefined;
-  const intent = { id, type, data: seenEvent(pushedEvent(record)).data, source, key, buildsOn, created, state, reason, details, problem, positions };
-  Object.defineProperty(intent, 'pendingMs', { get: () => (state === 'pending' ? Math.max(0, Date.now() - created) : undefined) });
+  const intent = {
+    id,
+    type,
+    data: seenEvent(pushedEvent(record)).data,
+    source,
+    key,
+    buildsOn,
+    created,
+    state,
+    reason,
+    details,
+    problem,
+    positions,
+  };
+  Object.defineProperty(intent, 'pendingMs', {
+    get: () => (state === 'pending' ? Math.max(0, Date.now() - created) : undefined),
+  });
   return Object.freeze(intent);
 }
 
@@ -101,8 +128,16 @@ function publicIntent(record) {
  */
 function wishEvent(record, clientId) {
   const { id, source, key, bufferId, seq } = record;
-  const event = { ...pushedEvent(record), source, ...(key !== undefined && { key }), clientId, bufferId, clientSeq: seq, pending: true, intent: id };
-  return Object.freeze(seenEvent(event));
+  return {
+    ...pushedEvent(record),
+    source,
+    ...(key !== undefined && { key }),
+    clientId,
+    bufferId,
+    clientSeq: seq,
+    pending: true,
+    intent: id,
+  };
 }
 
 /**
@@ -117,4 +152,14 @@ function isWished({ state, doomed, body, replaced, log: of, seenAt = Infinity, c
   return position < 0 ? !replaced && coveredAt > 0 : position < Math.min(seenAt, coveredAt);
 }
 
-export { decidedFor, intentRecord, changedIntent, applyIntentChanges, publicState, publicIntent, wishEvent, isWished };
+export {
+  verdictSource,
+  decidedFor,
+  intentRecord,
+  changedIntent,
+  applyIntentChanges,
+  publicState,
+  publicIntent,
+  wishEvent,
+  isWished,
+};

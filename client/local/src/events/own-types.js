@@ -3,6 +3,8 @@
 /** The type of the event that follows an erasure in its source; its data has the erased `positions`, and may have `upToVersion`. */
 const NOTICE = '_varve/ErasureNotice';
 
+/** @typedef {{source: string, upToVersion: number}} Expired */
+
 const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);
 
 /**
@@ -17,7 +19,8 @@ const isOwnType = (event) => OWN_TYPES.has(event.type);
  */
 function isRemovedBy({ positions, upToVersion = 0 }) {
   const listed = new Set(positions);
-  return (/** @type {{position: number, version: number}} */ event) => listed.has(event.position) || event.version <= upToVersion;
+  return (/** @type {{position: number, version: number}} */ event) =>
+    listed.has(event.position) || event.version <= upToVersion;
 }
 
 export { isOwnType, isRemovedBy, NOTICE };

@@ -36,10 +36,17 @@ class Scope {
   /**
    * The keys that both have, if any.
    * @param {Scope} other
+   * @returns {Scope | undefined}
    */
   intersect(other) {
+    if (other.contains(this)) return this;
+    if (this.contains(other)) return other;
     const { name, isList } = this.isList && this.covers(other.name) ? other : this;
-    const common = new Scope(name, isList, other.keyPrefix.length > this.keyPrefix.length ? other.keyPrefix : this.keyPrefix);
+    const common = new Scope(
+      name,
+      isList,
+      other.keyPrefix.length > this.keyPrefix.length ? other.keyPrefix : this.keyPrefix,
+    );
     return this.contains(common) && other.contains(common) ? common : undefined;
   }
 
@@ -92,25 +99,36 @@ function streamParameters(ids) {
   const parts = scopes.filter(({ name }) => !whole.includes(name));
   return {
     selection: { source: names(({ isList }) => !isList), under: names(({ isList }) => isList) },
-    parts: parts.length === 0 ? {} : { partOf: parts.map(({ name }) => name), keyPrefix: parts.map(({ keyPrefix }) => keyPrefix) },
+    parts:
+      parts.length === 0
+        ? {}
+        : { partOf: parts.map(({ name }) => name), keyPrefix: parts.map(({ keyPrefix }) => keyPrefix) },
   };
 }
 
 /**
- * The ids of the scopes that no other whole list contains, sorted by name.
- * @param {string[]} ids
+ * Groups ids by the outermost whole list that contains them, or else by themselves. Sorted by name.
+ * @param {Iterable<string>} ids
  */
-function outermost(ids) {
+function groupByOutermost(ids) {
   /** @param {Scope} scope */
   const sortKey = ({ name, id }) => `${name}\0${id}`;
+  /** @type {Map<string, string[]>} */
+  const groups = new Map();
   /** @type {Scope | undefined} */
   let list;
-  return ids.map(Scope.of).sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1)).flatMap((scope) => {
-    if (list?.contains(scope)) return [];
-    if (scope.isList && scope.keyPrefix === '') list = scope;
-    return scope.id;
-  });
+  for (const scope of Array.from(ids, Scope.of).sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))) {
+    if (list?.contains(scope)) groups.get(list.id)?.push(scope.id);
+    else {
+      groups.set(scope.id, [scope.id]);
+      if (scope.isList && scope.keyPrefix === '') list = scope;
+    }
+  }
+  return groups;
 }
+
+/** @param {Iterable<string>} ids */
+const outermost = (ids) => [...groupByOutermost(ids).keys()];
 
 /** @param {{source: string, key?: string}} event */
 const rowKey = ({ source, key = '' }) => `${source}\0${key}`;
@@ -118,4 +136,4 @@ const rowKey = ({ source, key = '' }) => `${source}\0${key}`;
 /** @type {(prefixes: string[], name: string) => boolean} */
 const isUnder = (prefixes, name) => prefixes.some((prefix) => name.startsWith(prefix));
 
-export { Scope, streamParameters, outermost, rowKey, isUnder };
+export { Scope, streamParameters, groupByOutermost, outermost, rowKey, isUnder };

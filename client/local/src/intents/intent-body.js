@@ -18,7 +18,8 @@ function parentId(buildsOn) {
 
 /** @param {any} metadata */
 function checkIntentMetadata(metadata) {
-  if (Object.prototype.toString.call(metadata) !== '[object Object]') throw invalid('metadata', "an intent's metadata must be a JSON object");
+  if (Object.prototype.toString.call(metadata) !== '[object Object]')
+    throw invalid('metadata', "an intent's metadata must be a JSON object");
   for (const reserved of ['_varve', 'buildsOn']) {
     if (reserved in metadata) throw invalid(`metadata.${reserved}`, `metadata.${reserved} is set by Varve`);
   }
@@ -33,16 +34,23 @@ function checkIntentMetadata(metadata) {
 function intentBody(source, wish, limits) {
   if (wish === null || typeof wish !== 'object') throw invalid('intent', 'an intent is an object with at least a type');
   for (const field of Object.keys(wish)) {
-    if (!INTENT_FIELDS.includes(field)) throw invalid(field, `an intent has no field '${field}'; it has ${INTENT_FIELDS.join(', ')}`);
+    if (!INTENT_FIELDS.includes(field))
+      throw invalid(field, `an intent has no field '${field}'; it has ${INTENT_FIELDS.join(', ')}`);
   }
-  if (wish.key !== undefined && wish.source === undefined) throw invalid('key', 'key says where in a source the intent shows, so it needs source');
+  if (wish.key !== undefined && wish.source === undefined)
+    throw invalid('key', 'key says where in a source the intent shows, so it needs source');
   if (wish.metadata !== undefined) checkIntentMetadata(wish.metadata);
   /** @type {import('../events/intent-record.js').IntentSeed} */
   const seed = { id: uuid(), created: Date.now() };
   if (wish.source !== undefined) seed.source = name(wish.source, 'source', limits);
   if (wish.key !== undefined) seed.key = name(wish.key, 'key', limits);
   if (wish.buildsOn !== undefined) seed.buildsOn = parentId(wish.buildsOn);
-  const event = { id: seed.id, type: wish.type, data: wish.data, metadata: { ...wish.metadata, buildsOn: seed.buildsOn } };
+  const event = {
+    id: seed.id,
+    type: wish.type,
+    data: wish.data,
+    metadata: { ...wish.metadata, buildsOn: seed.buildsOn },
+  };
   return { seed, body: eventBody(source, event, limits) };
 }
 

@@ -1,10 +1,20 @@
 // @ts-check
 import { asVarveError, closedError, VarveError } from '../errors.js';
+import {
+  applyIntentChanges,
+  decidedFor,
+  intentRecord,
+  isWished,
+  publicIntent,
+  publicState,
+  wishEvent,
+} from '../events/intent-record.js';
 import { LIMITS } from '../limits.js';
 import { coalesced, Listeners } from '../listeners.js';
 import { NOT_LOADED } from '../store/coverage.js';
-import { applyIntentChanges, decidedFor, intentRecord, isWished, publicIntent, publicState, wishEvent } from '../events/intent-record.js';
-/** @import { Client } from '../client.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
 
 /**
  * @typedef {import('../events/intent-record.js').IntentRecord} IntentRecord
@@ -17,7 +27,7 @@ import { applyIntentChanges, decidedFor, intentRecord, isWished, publicIntent, p
  * Changes only set fields, so applying one twice does no harm.
  */
 class Intents {
-  #host;
+  #deps;
   /** @type {Map<string, IntentRecord>} */
   #records = new Map();
   /** @type {IntentChange[]} */
@@ -39,10 +49,18 @@ class Intents {
   #waiting = new Set();
   #closed = false;
 
-  /** @param {Client} host */
-  constructor(host) {
-    this.#host = host;
-    host.tab.on('intents', ({ changes }) => this.stored(changes));
+  /**
+   * @param {object} deps
+   * @param {Store} deps.store
+   * @param {Tab} deps.tab
+   * @param {Reporter} deps.reporter
+   * @param {{logIdentity: string | null}} deps.log
+   * @param {string} deps.clientId
+   * @param {(intent: IntentRecord) => boolean} deps.isViewed
+   * @param {() => void} deps.onChange
+   */
+  constructor(deps) {
+    this.#deps = deps;
   }
 
   /** @returns {ReadonlyMap<string, IntentRecord>} */
@@ -59,7 +77,8 @@ class Intents {
   list() {
     if (this.#isStale) {
       const list = this.#inOrder((record) => !record.forgotten).map((record) => this.#intent(record));
-      if (list.length !== this.#list.length || list.some((intent, i) => intent !== this.#list[i])) this.#list = Object.freeze(list);
+      if (list.length !== this.#list.length || list.some((intent, i) => intent !== this.#list[i]))
+        this.#list = Object.freeze(list);
       this.#isStale = false;
     }
     return this.#list;
@@ -68,7 +87,8 @@ class Intents {
   /** @param {string} id */
   get(id) {
     const record = this.#records.get(id);
-    if (record === undefined || record.forgotten) throw new VarveError('NOT_FOUND', `this buffer has no intent with the id '${id}'`, { field: 'id' });
+    if (record === undefined || record.forgotten)
+      throw new VarveError('NOT_FOUND', `this buffer has no intent with the id '${id}'`, { field: 'id' });
     return this.#intent(record);
   }
 
@@ -87,11 +107,13 @@ class Intents {
   /** @param {string} id */
   async forget(id) {
     if (this.get(id).state === 'pending') {
-      throw new VarveError('INVALID_ARGUMENT', `the intent '${id}' is pending: only a decided one can be forgotten`, { field: 'id' });
+      throw new VarveError('INVALID_ARGUMENT', `the intent '${id}' is pending: only a decided one can be forgotten`, {
+        field: 'id',
+      });
     }
     // An open source shows an accepted intent until it has cached the decided events.
     const record = /** @type {IntentRecord} */ (this.#records.get(id));
-    this.change([[id, this.#mayShow(record) && this.#host.views.all.some(({ scope }) => scope.selects(record)) ? { forgotten: true } : null]]);
+    this.change([[id, this.#mayShow(record) && this.#deps.isViewed(record) ? { forgotten: true } : null]]);
     await this.saved();
   }
 
@@ -110,8 +132,13 @@ class Intents {
    * @param {(record: IntentRecord) => number} positionOf the view's state of an intent's key
    */
   wishes(selects, positionOf) {
-    return this.#inOrder((record) => record.source !== undefined && selects(record) && isWished(record, positionOf(record), this.#host.connection.logIdentity)).map((record) => {
-      if (!this.#wishes.has(record.id)) this.#wishes.set(record.id, wishEvent(record, this.#host.clientId));
+    return this.#inOrder(
+      (record) =>
+        record.source !== undefined &&
+        selects(record) &&
+        isWished(record, positionOf(record), this.#deps.log.logIdentity),
+    ).map((record) => {
+      if (!this.#wishes.has(record.id)) this.#wishes.set(record.id, wishEvent(record, this.#deps.clientId));
       return this.#wishes.get(record.id);
     });
   }
@@ -122,13 +149,14 @@ class Intents {
    */
   pulled(events) {
     if (this.#records.size === 0) return;
-    const log = this.#host.connection.logIdentity;
+    const log = this.#deps.log.logIdentity;
     /** @type {Map<string, Record<string, unknown>>} */
     const seen = new Map();
     for (const event of events) {
       const record = this.#records.get(decidedFor(event) ?? '');
       if (record === undefined || record.source !== event.source || seen.has(record.id)) continue;
-      if (record.log !== log || !(Number(record.seenAt) <= event.position)) seen.set(record.id, { seenAt: event.position, ...(record.log !== log && { log, position: null }) });
+      if (record.log !== log || !(Number(record.seenAt) <= event.position))
+        seen.set(record.id, { seenAt: event.position, ...(record.log !== log && { log, position: null }) });
     }
     this.change([...seen]);
   }
@@ -139,8 +167,14 @@ class Intents {
    * @param {number} position
    */
   cached(selects, position) {
-    const done = this.#inOrder((record) => record.source !== undefined && record.state !== 'pending' && !record.replaced && selects(record));
-    this.change(done.filter((record) => !isWished(record, position, this.#host.connection.logIdentity)).map(({ id }) => [id, { replaced: true }]));
+    const done = this.#inOrder(
+      (record) => record.source !== undefined && record.state !== 'pending' && !record.replaced && selects(record),
+    );
+    this.change(
+      done
+        .filter((record) => !isWished(record, position, this.#deps.log.logIdentity))
+        .map(({ id }) => [id, { replaced: true }]),
+    );
   }
 
   // --- changes
@@ -188,18 +222,20 @@ class Intents {
     const save = async () => {
       const changes = this.#unsaved;
       if (changes.length === 0) return;
-      await this.#host.store.changeIntents(changes);
+      await this.#deps.store.changeIntents(changes);
       this.#unsaved = this.#unsaved.slice(changes.length);
       this.#sinceAsked?.push(() => applyIntentChanges(this.#records, changes));
-      this.#host.tab.post({ t: 'intents', changes });
-      if (changes.some(([, fields]) => fields?.body === null)) this.#host.store.scrubSoon();
+      this.#deps.tab.post({ t: 'intents', changes });
+      if (changes.some(([, fields]) => fields?.body === null)) this.#deps.store.scrubSoon();
     };
     this.#saving = this.#saving.then(save, save);
     return this.#saving;
   }
 
   #saveSoon() {
-    this.saved().catch((error) => this.#host.status.notify(asVarveError(error, 'STORE_FAILED', 'a change of an intent could not be stored')));
+    this.saved().catch((error) =>
+      this.#deps.reporter.notify(asVarveError(error, 'STORE_FAILED', 'a change of an intent could not be stored')),
+    );
   }
 
   /** @param {() => void} change */
@@ -211,18 +247,20 @@ class Intents {
 
   #changed() {
     this.#isStale = true;
-    for (const made of [this.#wishes, this.#intents]) for (const id of made.keys()) if (!this.#records.has(id)) made.delete(id);
+    for (const made of [this.#wishes, this.#intents])
+      for (const id of made.keys()) if (!this.#records.has(id)) made.delete(id);
     for (const waiter of this.#waiting) {
       const record = this.#records.get(waiter.id);
       if (record !== undefined && publicState(record) === 'pending') continue;
       this.#waiting.delete(waiter);
-      if (record === undefined) waiter.reject(new VarveError('NOT_FOUND', `another tab has forgotten the intent '${waiter.id}'`, { field: 'id' }));
+      if (record === undefined)
+        waiter.reject(
+          new VarveError('NOT_FOUND', `another tab has forgotten the intent '${waiter.id}'`, { field: 'id' }),
+        );
       else waiter.resolve(this.#intent(record));
     }
     this.change(this.#consequences());
-    for (const view of this.#host.views.all) view.intentsChanged();
-    this.#host.verdicts.wake();
-    if (this.awaitingGrants.length > 0) this.#host.grants.invalidate();
+    this.#deps.onChange();
     this.#tellSoon();
   }
 
@@ -245,7 +283,7 @@ class Intents {
 
   /** @param {IntentRecord} record */
   #mayShow(record) {
-    return record.source !== undefined && isWished(record, NOT_LOADED, this.#host.connection.logIdentity);
+    return record.source !== undefined && isWished(record, NOT_LOADED, this.#deps.log.logIdentity);
   }
 
   #tellSoon = coalesced(() => {
@@ -269,7 +307,9 @@ class Intents {
    * @param {(record: IntentRecord) => boolean} wanted
    */
   #inOrder(wanted = () => true) {
-    return [...this.#records.values()].filter(wanted).sort((a, b) => (a.bufferId === b.bufferId ? a.seq - b.seq : a.created - b.created));
+    return [...this.#records.values()]
+      .filter(wanted)
+      .sort((a, b) => (a.bufferId === b.bufferId ? a.seq - b.seq : a.created - b.created));
   }
 }
 

@@ -1,9 +1,8 @@
 // @ts-check
-import { VarveError } from '../errors.js';
-import { unsentError } from '../store/places.js';
 import { Wakeup } from '../waiting.js';
 import { claimsOf } from './users.js';
-/** @import { Client } from '../client.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Users } from './users.js' */
 
 const LOGIN_ERRORS = new Set(['LOGIN_FAILED', 'UNAUTHENTICATED']);
 
@@ -16,57 +15,32 @@ const HANDOVER_INTERVAL_MS = 5_000;
  * denied announces when its token expires, and a tab with a later one takes over.
  */
 class Login {
-  #client;
+  #deps;
   /** @type {unknown} the last token that the gateway did not accept */
   #invalid;
   #offeredAt = 0;
-  /** @type {VarveError | undefined} why this tab was closed */
-  error;
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    const { tab } = client;
-    tab.on('signed-out', () => this.#closeWith(new VarveError('SIGNED_OUT', 'another tab signed out')));
-    tab.on('claimed', () => client.options.users?.claimedElsewhere().catch(() => {})); // onOtherUser reports it
-    tab.on('denied', ({ expires }) => expires !== undefined && this.#takeOverIfNewer(expires));
-    tab.on('hi', ({ runs }) => !runs && client.sync.leads && this.failed(client.sync.state.error));
-  }
-
-  start() {
-    const { tab, options: { users } } = this.#client;
-    if (users === undefined) return;
-    users.onClaimed = () => tab.post({ t: 'claimed' });
-    users.onOtherUser = (error) => this.#closeWith(error);
-    if (users.isClaimed) users.onClaimed();
-  }
-
-  /** @param {VarveError} error */
-  #closeWith(error) {
-    if (this.#client.isClosing) return;
-    this.error = error;
-    this.#client.status.changed();
-    this.#close();
-    this.#client.status.notify(error);
-  }
-
-  #close() {
-    const closing = this.#client.close();
-    for (const view of this.#client.views.all) view.clear();
-    return closing;
+  /**
+   * @param {object} deps
+   * @param {Tab} deps.tab
+   * @param {Users | undefined} deps.users
+   * @param {{lastLogin: unknown}} deps.gateway
+   */
+  constructor(deps) {
+    this.#deps = deps;
   }
 
   /** @param {{code: string} | null | undefined} error of the leader's push or stream */
   failed(error) {
     if (!LOGIN_ERRORS.has(error?.code ?? '')) return;
-    this.#invalid = this.#client.gateway.lastLogin;
-    this.#client.tab.post({ t: 'denied', expires: 0 });
+    this.#invalid = this.#deps.gateway.lastLogin;
+    this.#deps.tab.post({ t: 'denied', expires: 0 });
   }
 
   /** Reports a permission error to all tabs. */
   denied() {
-    const { tab, sync, gateway } = this.#client;
-    tab.publish({ t: 'denied', expires: sync.leads ? claimsOf(gateway.lastLogin).exp : undefined });
+    const { tab, gateway } = this.#deps;
+    tab.publish({ t: 'denied', expires: tab.leads ? claimsOf(gateway.lastLogin).exp : undefined });
   }
 
   /**
@@ -74,31 +48,19 @@ class Login {
    * @param {AbortSignal} signal
    */
   async offerLead(signal) {
-    const { store, gateway } = this.#client;
+    const { tab, gateway } = this.#deps;
     if (Math.abs(Date.now() - this.#offeredAt) < HANDOVER_INTERVAL_MS) return;
     this.#offeredAt = Date.now();
     this.denied();
-    if (store.shared && gateway.lastLogin) await new Wakeup().wait(signal, HANDOVER_MS);
+    if (!tab.isAlone && gateway.lastLogin) await new Wakeup().wait(signal, HANDOVER_MS);
   }
 
   /** @param {number} expires */
-  async #takeOverIfNewer(expires) {
-    const { sync, tab, options: { users } } = this.#client;
-    if (sync.leads) return;
+  async takeOverIfNewer(expires) {
+    const { tab, users } = this.#deps;
+    if (tab.leads) return;
     const token = await users?.token().catch(() => undefined);
-    if (!sync.leads && token !== this.#invalid && claimsOf(token).exp > expires) tab.takeOver();
-  }
-
-  async signOut({ discardUnsent = false } = {}) {
-    const client = this.#client;
-    await client.appends.storing;
-    const { pending, rejected } = client.outbox.counts;
-    if (pending + rejected > 0 && !discardUnsent) throw unsentError(pending + rejected);
-    client.tab.post({ t: 'signed-out' });
-    // Close first, or a request in flight would sign in again.
-    await this.#close();
-    await client.gateway.signOut();
-    await client.options.onSignOut?.(discardUnsent);
+    if (!tab.leads && token !== this.#invalid && claimsOf(token).exp > expires) tab.takeOver();
   }
 }
 

@@ -1,17 +1,10 @@
 // @ts-check
 import { bytesOf, utf8Decoder } from '../encoding.js';
-import { VarveError } from '../errors.js';
+import { ifFull, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { withTimeout } from '../waiting.js';
 import { uuid } from '../runtime.js';
-/** @import { Store } from '../store/store.js' */
-
-/**
- * @typedef {object} User somebody who has a store of their own on this device
- * @property {string} slot names that store; '' is the one that the application gave
- * @property {string | undefined} [login] issuer and subject of their tokens
- * @property {string | undefined} [label] what the application calls them
- */
+import { withTimeout } from '../waiting.js';
+/** @import { Store, User } from '../store/store.js' */
 
 /**
  * A token's claims; none if it is not a JWT. Only the gateway verifies them.
@@ -92,7 +85,10 @@ class Users {
     await this.#root.open();
     try {
       const known = await this.#root.users();
-      this.#user = known.find(({ label }) => label !== undefined && label === this.#label) ?? (await this.#find(known, patienceMs, isAnothers));
+      const named = known.findLast(({ label }) => label !== undefined && label === this.#label);
+      this.#user = named?.isAmbiguous
+        ? await this.#findByLogin(named, patienceMs)
+        : (named ?? (await this.#find(known, patienceMs, isAnothers)));
       this.#slot = this.#user?.slot ?? (known.some(({ slot }) => slot === '') ? 'anonymous' : '');
     } catch (error) {
       await this.#root.close();
@@ -106,6 +102,24 @@ class Users {
   }
 
   /**
+   * A label has a store for each of its logins, as after a change of issuer, so that no event is sent under another login.
+   * Without a token, it is the one used last.
+   *
+   * @param {User} last
+   * @param {number} timeoutMs for the token
+   */
+  async #findByLogin(last, timeoutMs) {
+    const { label } = last;
+    const login = await this.#ask(timeoutMs);
+    if (login === undefined) return last;
+    const all = await this.#root.setUsers((users) => {
+      const found = users.find((user) => user.login === login && (user.label ?? label) === label);
+      return [...users.filter((user) => user !== found), { slot: found?.slot ?? `user-${uuid()}`, login, label }];
+    });
+    return all.at(-1);
+  }
+
+  /**
    * @param {User[]} known
    * @param {number} patienceMs
    * @param {() => Promise<boolean>} isAnothers
@@ -116,20 +130,29 @@ class Users {
     const login = await this.#ask(needed ? patienceMs : LIMITS.askUserMs);
     if (login === undefined && label === undefined) {
       if (!needed) return undefined;
-      throw new VarveError('LOGIN_FAILED', "the function 'token' gave no token, so it is not known whose buffer to open: to open it without a login, as offline, give the option 'user'");
+      throw new VarveError(
+        'LOGIN_FAILED',
+        "the function 'token' gave no token, so it is not known whose buffer to open: to open it without a login, as offline, give the option 'user'",
+      );
     }
     /** @param {User} user */
-    const isOurs = (user) => (login !== undefined && user.login === login) || (label !== undefined && user.label === label);
+    const isOurs = (user) =>
+      (login !== undefined && user.login === login) || (label !== undefined && user.label === label);
     // An earlier release did not note whose the store is.
     const unlisted = login !== undefined && !known.some((user) => isOurs(user) || user.slot === '');
     const taken = unlisted && (await this.#root.buffer()).logIdentity !== null && (await isAnothers());
-    const listed = known.find((user) => isOurs(user) && user.login !== undefined && (label === undefined || user.label === label));
+    const listed = known.find(
+      (user) => isOurs(user) && user.login !== undefined && (label === undefined || user.label === label),
+    );
     if (listed !== undefined) return listed;
     const own = `user-${uuid()}`;
     const all = await this.#root.setUsers((users) => {
       const found = users.find(isOurs);
       const slot = found?.slot ?? (taken || users.some((user) => user.slot === '') ? own : '');
-      return [...users.filter((user) => user !== found), { slot, login: found?.login ?? login, label: label ?? found?.label }];
+      return [
+        ...users.filter((user) => user !== found),
+        { slot, login: found?.login ?? login, label: label ?? found?.label },
+      ];
     });
     return all.at(-1);
   }
@@ -141,11 +164,17 @@ class Users {
    */
   async #ask(ms) {
     if (this.#token === undefined || this.#hangs) return undefined;
-    this.#asking ??= Promise.resolve().then(this.#token).then(loginOf, () => undefined).finally(() => {
-      this.#asking = undefined;
-      this.#hangs = false;
-    });
-    const answer = await withTimeout(this.#asking.then((login) => ({ login })), ms);
+    this.#asking ??= Promise.resolve()
+      .then(this.#token)
+      .then(loginOf, () => undefined)
+      .finally(() => {
+        this.#asking = undefined;
+        this.#hangs = false;
+      });
+    const answer = await withTimeout(
+      this.#asking.then((login) => ({ login })),
+      ms,
+    );
     if (answer === undefined) this.#hangs = true;
     return answer?.login;
   }
@@ -173,34 +202,54 @@ class Users {
     if (login === undefined) return;
     if (this.#user?.login === undefined) {
       const slot = this.#slot;
-      const all = await this.#inRoot((root) => root.setUsers((users) => {
-        const found = users.find((user) => user.slot === slot);
-        return [...users.filter((user) => user !== found), { ...found, slot, login: found?.login ?? login }];
-      }));
+      const all = await this.#inRoot((root) =>
+        root.setUsers((users) => {
+          const found = users.find((user) => user.slot === slot);
+          return [...users.filter((user) => user !== found), { ...found, slot, login: found?.login ?? login }];
+        }),
+      );
       this.#user = all.at(-1);
       if (this.#user?.login === login) this.onClaimed();
     }
-    if (this.#user?.login !== login) throw this.#otherUser();
+    if (this.#user?.login === login) return;
+    const label = this.#label;
+    if (label !== undefined) {
+      await this.#inRoot((root) =>
+        root.setUsers((users) => users.map((user) => (user.label === label ? { ...user, isAmbiguous: true } : user))),
+      ).catch(ifFull(() => {}));
+    }
+    throw this.#otherUser();
   }
 
   #otherUser() {
-    const error = new VarveError('OTHER_USER', 'another user has logged in, and this varve is closed: open it again to get the buffer of that user');
+    const error = new VarveError(
+      'OTHER_USER',
+      'another user has logged in, and this varve is closed: open it again to get the buffer of that user. Unsent events stay until their own user (issuer and subject) logs in again',
+    );
     this.onOtherUser(error);
     return error;
   }
 
   /**
-   * Has the user's store deleted, once it is closed, and keeps the list of the others.
+   * Has the user's closed stores deleted, also those of former logins, and keeps the list of the others.
    *
-   * @param {() => Promise<void>} erase
+   * @param {(store: Store) => Promise<void>} erase
    */
   async signOut(erase) {
-    await erase();
-    if (this.#slot === '') return;
-    await this.#opened((root) => root.setUsers((users) => {
-      const others = users.filter(({ slot }) => slot !== this.#slot);
-      return others.some(({ login, label }) => login ?? label) ? others : [];
-    }));
+    const known = await this.#opened((root) => root.users());
+    const former = known.filter(
+      ({ slot, label }) => slot !== this.#slot && label !== undefined && label === this.#label,
+    );
+    for (const slot of [...former.map((user) => user.slot), this.#slot]) {
+      await erase(slot === '' ? this.#root : this.#root.other(slot));
+      if (slot === '') continue;
+      await this.#opened((root) =>
+        root.setUsers((users) => {
+          const others = users.filter((user) => user.slot !== slot);
+          return others.some(({ login, label }) => login ?? label) ? others : [];
+        }),
+      );
+    }
   }
 
   /**

@@ -1,14 +1,20 @@
 // @ts-check
 import { asVarveError, ifFull, invalid, VarveError } from '../errors.js';
+import { asUnit, pushedBytes } from '../events/entries.js';
 import { eventBody, name } from '../events/event-body.js';
-import { parseEvents, seenEvent } from '../events/numbers.js';
+import { parseEvents } from '../events/numbers.js';
+import { FIRST_DRAFT_ORDER } from '../events/own-event.js';
 import { intentBody } from '../intents/intent-body.js';
 import { LIMITS } from '../limits.js';
-import { asUnit, pushedBytes } from '../events/entries.js';
-import { FIRST_DRAFT_ORDER } from '../events/own-event.js';
-/** @import { Client } from '../client.js' */
 /** @import { Entry, NewEntry } from '../events/entries.js' */
 /** @import { Own } from '../events/own-event.js' */
+/** @import { Intents } from '../intents/intents.js' */
+/** @import { LOG_LIMITS } from '../limits.js' */
+/** @import { Users } from '../login/users.js' */
+/** @import { Places } from '../store/places.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Outbox } from './outbox.js' */
 
 /**
  * @typedef {{source: string, body: string | Promise<string>, intent?: object}} Item a Blob's body has to be read first
@@ -19,13 +25,16 @@ import { FIRST_DRAFT_ORDER } from '../events/own-event.js';
 /** @param {NewEntry[]} entries */
 function checkedUnit(entries) {
   const bytes = entries.length === 1 ? 0 : entries.reduce((sum, { body }) => sum + pushedBytes(body), 0);
-  if (bytes > LIMITS.batchBytes) throw new VarveError('PAYLOAD_TOO_LARGE', `the unit has ${bytes} bytes of JSON; at most ${LIMITS.batchBytes}`, { field: 'events' });
+  if (bytes > LIMITS.batchBytes)
+    throw new VarveError('PAYLOAD_TOO_LARGE', `the unit has ${bytes} bytes of JSON; at most ${LIMITS.batchBytes}`, {
+      field: 'events',
+    });
   return asUnit(entries);
 }
 
 /** Shows appended events at once, as drafts, and stores them in order, several in one transaction. */
 class Appends {
-  #client;
+  #deps;
   /** @type {QueuedUnit[]} */
   #queue = [];
   #unstored = 0;
@@ -37,10 +46,23 @@ class Appends {
   /** @type {VarveError | undefined} why the last ones could not be stored */
   error;
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    client.tab.on('retry', () => (this.error = undefined));
+  /**
+   * @param {object} deps
+   * @param {Store} deps.store
+   * @param {Reporter} deps.reporter
+   * @param {Outbox} deps.outbox
+   * @param {Intents} deps.intents
+   * @param {Places} deps.places
+   * @param {Users | undefined} deps.users
+   * @param {{isOffline: boolean}} deps.network
+   * @param {typeof LOG_LIMITS} deps.limits
+   * @param {string} deps.clientId
+   * @param {() => void} deps.requireWritable
+   * @param {(before: Own | undefined, after: Own | undefined) => void} deps.onReplaced
+   * @param {() => void} deps.onShown called inside `append`, once its drafts show
+   */
+  constructor(deps) {
+    this.#deps = deps;
   }
 
   /** @type {(source: unknown, event: unknown) => Promise<Appended>} */
@@ -50,55 +72,78 @@ class Appends {
 
   /** @param {any[]} events each with its `source` */
   async appendUnit(events) {
-    if (!Array.isArray(events) || events.length === 0 || events.length > LIMITS.batchEvents) throw invalid('events', `a unit is an array of 1 to ${LIMITS.batchEvents} events, each with its source`);
-    return this.#enqueue(Array.from(events, (given, i) => {
-      const { source, ...event } = given ?? {};
-      try {
-        return this.#item(source, event);
-      } catch (/** @type {any} */ error) {
-        throw error instanceof VarveError ? new VarveError(error.code, `events[${i}]: ${error.detail}`, { field: `events[${i}].${/** @type {any} */ (error).field}` }) : error;
-      }
-    }));
+    if (!Array.isArray(events) || events.length === 0 || events.length > LIMITS.batchEvents)
+      throw invalid('events', `a unit is an array of 1 to ${LIMITS.batchEvents} events, each with its source`);
+    return this.#enqueue(
+      Array.from(events, (given, i) => {
+        const { source, ...event } = given ?? {};
+        try {
+          return this.#item(source, event);
+        } catch (/** @type {any} */ error) {
+          throw error instanceof VarveError
+            ? new VarveError(error.code, `events[${i}]: ${error.detail}`, {
+                field: `events[${i}].${/** @type {any} */ (error).field}`,
+              })
+            : error;
+        }
+      }),
+    );
   }
 
   /** @param {unknown} intent */
   async intend(intent) {
-    const { clientId, options, intents } = this.#client;
+    const { clientId, limits, intents } = this.#deps;
     const source = `_varve/intents/${clientId}`;
-    const { seed, body } = intentBody(source, intent, options.limits);
+    const { seed, body } = intentBody(source, intent, limits);
     await this.#enqueue([{ source, body, intent: seed }]);
     return intents.get(seed.id);
   }
 
   /** @type {(source: any, event: unknown) => Item} */
   #item(source, event) {
-    const { limits } = this.#client.options;
+    const { limits } = this.#deps;
     return { source, body: eventBody(name(source, 'source', limits), event, limits) };
   }
 
   /** @type {(items: Item[]) => Promise<Appended[]>} */
   #enqueue(items) {
-    const { outbox, views } = this.#client;
-    this.#client.requireWritable();
-    if (outbox.counts.pending + this.#unstored + items.length > LIMITS.unsentEvents) throw new VarveError('BUFFER_FULL', `${LIMITS.unsentEvents} events wait to be sent already: sync first`);
-    const ready = items.every(({ body }) => typeof body === 'string') ? checkedUnit(/** @type {NewEntry[]} */ (items)) : undefined;
-    const entries = ready ? Promise.resolve(ready) : Promise.all(items.map(async (item) => ({ ...item, body: await item.body }))).then(checkedUnit);
+    const { outbox, onShown } = this.#deps;
+    this.#deps.requireWritable();
+    if (outbox.counts.pending + this.#unstored + items.length > LIMITS.unsentEvents)
+      throw new VarveError('BUFFER_FULL', `${LIMITS.unsentEvents} events wait to be sent already: sync first`);
+    const ready = items.every(({ body }) => typeof body === 'string')
+      ? checkedUnit(/** @type {NewEntry[]} */ (items))
+      : undefined;
+    const entries = ready
+      ? Promise.resolve(ready)
+      : Promise.all(items.map(async (item) => ({ ...item, body: await item.body }))).then(checkedUnit);
     return new Promise((resolve, reject) => {
       entries.catch(reject);
       this.#unstored += items.length;
-      this.#queue.push({ entries, size: items.length, drafts: ready?.filter(({ intent }) => !intent).map(({ body }) => this.#showDraft(body)) ?? [], resolve, reject });
+      this.#queue.push({
+        entries,
+        size: items.length,
+        drafts: ready?.filter(({ intent }) => !intent).map(({ body }) => this.#showDraft(body)) ?? [],
+        resolve,
+        reject,
+      });
       this.storing ??= this.#storeAll();
-      views.notifyImmediately();
+      onShown();
     });
   }
 
   /** @param {string} body */
   #showDraft(body) {
-    const { clientId, outbox, views } = this.#client;
+    const { clientId, outbox, onReplaced } = this.#deps;
     const order = this.#nextOrder++;
-    const draft = { id: order, order, at: Infinity, event: Object.freeze(seenEvent({ ...parseEvents(body), clientId, bufferId: outbox.bufferId, pending: true })) };
+    const draft = {
+      id: order - FIRST_DRAFT_ORDER,
+      order,
+      at: Infinity,
+      event: Object.assign(parseEvents(body), { clientId, bufferId: outbox.bufferId, pending: true }),
+    };
     this.drafts.add(draft);
-    views.replaceOwn(undefined, draft);
+    onReplaced(undefined, draft);
     return draft;
   }
 
@@ -108,49 +153,53 @@ class Appends {
       this.#unstored -= size;
       for (const draft of drafts) {
         this.drafts.delete(draft);
-        this.#client.views.replaceOwn(draft, undefined);
+        this.#deps.onReplaced(draft, undefined);
       }
     }
   }
 
   /** Own work cannot be downloaded again. Offline, neither can the replica. */
   async #makeSpace() {
-    const { store, status } = this.#client;
-    if (status.isOffline) return;
+    const { store, reporter, network } = this.#deps;
+    if (network.isOffline) return;
     await store.replica.clear();
-    status.reportFull('the replica');
+    reporter.reportFull('the replica');
   }
 
   async #storeAll() {
     await null; // so that the appends of one turn share a transaction
     while (this.#queue.length > 0) await this.#store(this.#queue.splice(0, LIMITS.appendTogether));
     this.storing = undefined;
-    this.#client.status.changed();
+    this.#deps.reporter.changed();
   }
 
   /** @param {QueuedUnit[]} units */
   async #store(units) {
-    const { store, tab, status, options: { places, users } } = this.#client;
+    const { store, outbox, reporter, places, users } = this.#deps;
     const read = await Promise.all(units.map(({ entries }) => entries.catch(() => [])));
     const gateways = places.mark;
     /** @type {Entry[]} */
     let entries;
     try {
       if (users?.followsToken) await users.confirm();
-      const append = () => store.append(read.flat().map((entry) => ({ ...entry, ...(gateways && { gateways }) })));
+      const append = () => store.append(read.flat().map((entry) => (gateways ? { ...entry, gateways } : entry)));
       entries = await append().catch(ifFull(() => this.#makeSpace().then(append)));
     } catch (cause) {
       this.#removeDrafts(units);
       const error = (this.error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored'));
       for (const { reject } of units) reject(error);
-      if (error.code !== 'OTHER_USER') status.notify(error);
+      if (error.code !== 'OTHER_USER') reporter.notify(error);
       return;
     }
     this.error = undefined;
+    const [drafts, rest] = [new Map(), [...entries]];
+    units.forEach((unit, i) => {
+      const stored = rest.splice(0, read[i].length);
+      unit.drafts.forEach((draft, j) => drafts.set(stored[j], draft));
+      unit.resolve(stored.map(({ seq }) => ({ clientSeq: seq, saved: Promise.resolve() })));
+    });
+    if (entries.length > 0) outbox.stored(entries, drafts);
     this.#removeDrafts(units);
-    if (entries.length > 0) tab.publish({ t: 'appended', entries });
-    const appended = entries.map(({ seq }) => ({ clientSeq: seq, saved: Promise.resolve() }));
-    units.forEach(({ resolve }, i) => resolve(appended.splice(0, read[i].length)));
   }
 }
 

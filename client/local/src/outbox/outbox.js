@@ -1,18 +1,25 @@
 // @ts-check
-import { rowKey } from '../events/scope.js';
 import { afterPush, committedAt, supersedes } from '../events/entries.js';
 import { ownEntry, sameEvent } from '../events/own-event.js';
-/** @import { Client } from '../client.js' */
+import { rowKey } from '../events/scope.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
+/** @import { Own } from '../events/own-event.js' */
+/** @import { Intents } from '../intents/intents.js' */
+/** @import { Store } from '../store/store.js' */
 /** @import { StoredOutbox } from '../store/stored-outbox.js' */
+/** @import { Messages, Push } from '../tabs/messages.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+
+/** @typedef {{bufferId: string, firstUnsent: number, logIdentity: string | null, isSameBuffer: boolean, hasMissed: boolean}} Loaded */
 
 /**
  * One tab's copy of the stored outbox, kept current by the tabs' messages. It passes every change on to the views. A
  * committed entry stays until the replica has taken it over.
  */
 class Outbox {
-  #client;
+  #deps;
   /** @type {Map<number, OwnEntry>} by sequence number */
   #own = new Map();
   /** @type {Map<number, OwnEntry>} */
@@ -27,27 +34,27 @@ class Outbox {
   /** @type {Promise<void> | undefined} */
   reloading;
   #isStale = false;
+  /** @type {Map<Entry, Own> | undefined} */
+  #drafts;
   /** @type {string | null} */
   bufferId = null;
   /** A rejected entry also counts as a void until that is pushed. */
   counts = { pending: 0, rejected: 0, void: 0, landed: 0 };
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    const { tab } = client;
-    tab.on('appended', ({ entries }) => this.#appended(entries));
-    tab.on('landed', (push) => this.#landed(push));
-    tab.on('rejected', ({ entry: { bufferId, seq, problem }, seqs = [seq] }) => this.#update(bufferId, seqs, 'pending', { state: 'rejected', problem }));
-    tab.on('discarded', ({ clientSeq, seqs = [clientSeq] }) => this.#update(this.bufferId, seqs, 'rejected', { state: 'void' }));
-    tab.on('marked', ({ bufferId, marks }) => {
-      if (bufferId === this.bufferId) for (const [seq, fields] of marks) this.#applyMark(seq, fields);
-    });
-    tab.on('reset', () => this.reload());
-    tab.on('reload', ({ unlanded }) => {
-      if (unlanded) this.#lastPush = undefined;
-      this.reload();
-    });
+  /**
+   * @param {object} deps
+   * @param {Store} deps.store
+   * @param {Tab} deps.tab
+   * @param {Reporter} deps.reporter
+   * @param {Intents} deps.intents
+   * @param {string} deps.clientId
+   * @param {(before: Own | undefined, after: Own | undefined) => void} deps.onReplaced
+   * @param {() => void} deps.onCommitted
+   * @param {(loaded: Loaded) => void} deps.onLoaded
+   */
+  constructor(deps) {
+    this.#deps = deps;
+    this.clientId = deps.clientId;
   }
 
   /** In order. */
@@ -59,14 +66,18 @@ class Outbox {
     return [...this.#rejected.values()].sort((a, b) => a.order - b.order);
   }
 
-  /** Reads the store again. Never rejects. */
-  reload() {
+  /**
+   * Reads the store again. Never rejects.
+   * @param {boolean} unlanded whether committed entries have become unsent again
+   */
+  reload(unlanded = false) {
+    if (unlanded) this.#lastPush = undefined;
     this.#isStale = true;
     return (this.reloading ??= this.#reload());
   }
 
   async #reload() {
-    const { store, intents, status, sync } = this.#client;
+    const { store, intents, reporter } = this.#deps;
     try {
       while (this.#isStale) {
         this.#isStale = false;
@@ -74,23 +85,25 @@ class Outbox {
         this.#replace(await store.load());
       }
     } catch (error) {
-      status.storeFailed(error);
+      reporter.storeFailed(error);
     }
     this.reloading = undefined;
-    sync.wakePush();
+    reporter.changed();
   }
 
   /** @param {Awaited<ReturnType<StoredOutbox['load']>>} stored */
   #replace({ bufferId, nextSeq, logIdentity, entries, intents }) {
-    const client = this.#client;
     const isSameBuffer = bufferId === this.bufferId;
     const stored = new Set(entries.map(({ seq }) => seq));
     // While this tab was suspended, another may have moved entries into the replica.
-    let hasMissed = isSameBuffer && entries.filter(({ seq }) => seq > this.#lastSeq).length < nextSeq - 1 - this.#lastSeq;
-    for (const { entry: { seq, state } } of this.all) {
+    let hasMissed =
+      isSameBuffer && entries.filter(({ seq }) => seq > this.#lastSeq).length < nextSeq - 1 - this.#lastSeq;
+    for (const {
+      entry: { seq, state },
+    } of this.all) {
       if (isSameBuffer && (seq >= nextSeq || stored.has(seq) || state === 'landed')) continue;
       hasMissed ||= isSameBuffer && state === 'pending';
-      client.views.replaceOwn(this.#remove(seq), undefined);
+      this.#deps.onReplaced(this.#remove(seq), undefined);
     }
     if (!isSameBuffer) {
       this.#lastSeq = 0;
@@ -100,19 +113,26 @@ class Outbox {
     this.#add(entries.map((entry) => ({ ...entry, ...this.#unsavedMarks.get(entry.seq) })));
     this.#loadedThrough = nextSeq - 1;
     this.#lastSeq = Math.max(this.#lastSeq, this.#loadedThrough);
-    client.sent.use(bufferId, entries.find(({ state }) => state === 'pending')?.seq ?? nextSeq);
-    // A tab in the back/forward cache misses the message about a restore.
-    if (!isSameBuffer && ![null, logIdentity].includes(client.connection.logIdentity)) client.tab.emit({ t: 'reset', logIdentity });
-    client.connection.logIdentity ??= logIdentity;
-    client.intents.replace(intents);
-    if (hasMissed) client.views.reread();
+    const firstUnsent = entries.find(({ state }) => state === 'pending')?.seq ?? nextSeq;
+    this.#deps.onLoaded({ bufferId, firstUnsent, logIdentity, isSameBuffer, hasMissed });
+    this.#deps.intents.replace(intents);
+  }
+
+  /**
+   * Announces the entries that this tab has stored. Each takes the place of its draft, which is cheaper than adding it.
+   * @type {(entries: Entry[], drafts: Map<Entry, Own>) => void}
+   */
+  stored(entries, drafts) {
+    this.#drafts = drafts;
+    this.#deps.tab.publish({ t: 'appended', entries });
+    this.#drafts = undefined;
   }
 
   /** @param {Entry[]} entries */
-  #appended(entries) {
+  appended(entries) {
     if (entries[0].bufferId !== this.bufferId) this.reload();
     else this.#add(entries.filter(({ seq }) => seq > this.#loadedThrough && !this.#own.has(seq)));
-    this.#client.intents.appended(entries);
+    this.#deps.intents.appended(entries);
   }
 
   /** @param {Entry[]} entries in order */
@@ -122,24 +142,32 @@ class Outbox {
     for (const entry of entries) {
       if (entry.bufferId !== push?.bufferId || entry.seq > push.through) this.#set(entry);
       else if (entry.state !== 'void') this.#set(afterPush(entry, push.positions, push.head));
-      else this.#client.views.replaceOwn(this.#remove(entry.seq), undefined);
+      else this.#deps.onReplaced(this.#remove(entry.seq), undefined);
     }
     if (isLate) this.#own = new Map([...this.#own].sort(([a], [b]) => a - b));
     this.#lastSeq = Math.max(this.#lastSeq, entries.at(-1)?.seq ?? 0);
-    this.#markSuperseded(entries.flatMap(({ seq }) => this.#own.get(seq) ?? []).filter(({ at }) => at < Infinity).map(({ event }) => event));
-    if (this.counts.landed > 0) this.#client.replica.flushSoon();
+    this.#markSuperseded(
+      entries
+        .flatMap(({ seq }) => this.#own.get(seq) ?? [])
+        .filter(({ at }) => at < Infinity)
+        .map(({ event }) => event),
+    );
+    if (this.counts.landed > 0) this.#deps.onCommitted();
   }
 
-  /** @param {{bufferId: string, through: number, head: number, positions: [number, number][]}} push */
-  #landed({ bufferId, through, head, positions }) {
+  /** @param {Push} push */
+  landed({ bufferId, through, head, positions }) {
     if (bufferId !== this.bufferId) return void this.reload();
     if (this.#lastPush?.bufferId === bufferId && through < this.#lastPush.through) return;
     this.#lastPush = { bufferId, through, head, positions: new Map(positions) };
     this.#add(this.#through(through).filter(({ exact, voidedAt }) => !exact && voidedAt === undefined));
   }
 
-  /** @type {(bufferId: string | null, seqs: number[], state: Entry['state'], fields: Partial<Entry>) => void} */
-  #update(bufferId, seqs, state, fields) {
+  /**
+   * Sets fields of the entries that are in a state.
+   * @type {(bufferId: string | null, seqs: number[], state: Entry['state'], fields: Partial<Entry>) => void}
+   */
+  update(bufferId, seqs, state, fields) {
     for (const seq of seqs) {
       const entry = bufferId === this.bufferId ? this.#own.get(seq)?.entry : undefined;
       if (entry === undefined || this.reloading) this.reload();
@@ -151,10 +179,11 @@ class Outbox {
 
   /**
    * Forgets entries that the replica has taken over. Open views show them until they have the log's copies.
+   * Returns those that have not changed meanwhile.
    * @param {OwnEntry[]} retired
    */
   retired(retired) {
-    for (const own of retired) if (this.#own.get(own.entry.seq) === own) this.#remove(own.entry.seq);
+    return retired.filter((own) => this.#own.get(own.entry.seq) === own && this.#remove(own.entry.seq));
   }
 
   /**
@@ -167,7 +196,8 @@ class Outbox {
     const echoes = new Map();
     let last = 0;
     for (const event of events) {
-      const own = event.bufferId === this.bufferId && event.clientId === this.#client.clientId && this.#own.get(event.clientSeq);
+      const own =
+        event.bufferId === this.bufferId && event.clientId === this.#deps.clientId && this.#own.get(event.clientSeq);
       if (!own || own.at < event.position || !sameEvent(own.event, event)) continue;
       echoes.set(event.clientSeq, event.position);
       last = Math.max(last, event.clientSeq);
@@ -186,7 +216,8 @@ class Outbox {
     if (this.#rejected.size === 0 || events.length === 0) return;
     const newest = new Map(events.filter(({ key }) => key !== undefined).map((event) => [rowKey(event), event]));
     for (const { event, entry } of this.rejected) {
-      if (!entry.superseded && supersedes(newest.get(rowKey(event)), entry)) this.#mark(entry.seq, { superseded: true });
+      if (!entry.superseded && supersedes(newest.get(rowKey(event)), entry))
+        this.#mark(entry.seq, { superseded: true });
     }
   }
 
@@ -204,14 +235,19 @@ class Outbox {
     this.#set(entry, { ...own, entry, at: committedAt(entry) });
   }
 
+  /** @param {Messages['marked']} message */
+  marked({ bufferId, marks }) {
+    if (bufferId === this.bufferId) for (const [seq, fields] of marks) this.#applyMark(seq, fields);
+  }
+
   /** Must precede storing a state that includes the pulled events. */
   async saveMarks() {
     const { bufferId } = this;
     const taken = [...this.#unsavedMarks];
     const marks = new Map(taken.filter(([seq]) => this.#own.has(seq) && !this.#own.get(seq)?.entry.exact));
     if (bufferId !== null && marks.size > 0) {
-      await this.#client.store.mark(bufferId, marks);
-      this.#client.tab.post({ t: 'marked', bufferId, marks });
+      await this.#deps.store.mark(bufferId, marks);
+      this.#deps.tab.post({ t: 'marked', bufferId, marks });
     }
     for (const [seq, fields] of taken) if (this.#unsavedMarks.get(seq) === fields) this.#unsavedMarks.delete(seq);
   }
@@ -227,12 +263,12 @@ class Outbox {
   }
 
   /** @param {Entry} entry */
-  #set(entry, own = ownEntry(this.#client, entry)) {
+  #set(entry, own = ownEntry(this, entry, this.#drafts?.get(entry))) {
     const before = this.#own.get(entry.seq);
     if (before) this.#count(before, -1);
     this.#own.set(entry.seq, own);
     this.#count(own, 1);
-    this.#client.views.replaceOwn(before, own);
+    this.#deps.onReplaced(before ?? this.#drafts?.get(entry), own);
   }
 
   /** @param {number} seq */
@@ -247,7 +283,7 @@ class Outbox {
   #count(own, by) {
     const { state, seq, voidedAt } = own.entry;
     this.counts[state] += by;
-    this.#client.status.changed();
+    this.#deps.reporter.changed();
     if (state !== 'rejected') return;
     if (voidedAt === undefined) this.counts.void += by;
     if (by > 0) this.#rejected.set(seq, own);

@@ -1,43 +1,68 @@
 // @ts-check
-import { asVarveError, VarveError } from '../errors.js';
-import { callListener } from '../listeners.js';
-import { onAbort } from '../waiting.js';
+import { asVarveError, invalid, VarveError } from '../errors.js';
+import { copyEvent } from '../events/copies.js';
 import { unitsOf } from '../events/entries.js';
 import { ownEntry } from '../events/own-event.js';
-/** @import { Client } from '../client.js' */
+import { callListener } from '../listeners.js';
+import { onAbort } from '../waiting.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Outbox } from './outbox.js' */
+
+/** The same copy of each rejected event, so that callers can compare lists. */
+const REJECTED_COPIES = new WeakMap();
 
 /** @param {OwnEntry} own */
-const rejectionOf = ({ entry, event }) => ({ clientSeq: entry.seq, event, problem: entry.problem, ...(entry.superseded && { superseded: true }) });
+function rejectionOf({ entry, event }) {
+  if (!REJECTED_COPIES.has(event)) REJECTED_COPIES.set(event, copyEvent(event));
+  return {
+    clientSeq: entry.seq,
+    event: REJECTED_COPIES.get(event),
+    problem: entry.problem,
+    ...(entry.superseded && { superseded: true }),
+  };
+}
 
 /**
  * Reports rejected events, and discards or retries them. Released tabs expect a message for each event; the first of a unit
  * also has the `seqs` of all, so that the unit changes at once.
  */
 class Rejections {
-  #client;
+  #deps;
   /** @type {Set<number>} discarded with their unit, so that a loop over `rejected()` may still name them */
   #discardedAlong = new Set();
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    client.tab.on('rejected', ({ entry }) => this.#notify(entry));
+  /**
+   * @param {object} deps
+   * @param {Store} deps.store
+   * @param {Tab} deps.tab
+   * @param {Reporter} deps.reporter
+   * @param {Outbox} deps.outbox
+   * @param {AbortSignal} deps.signal
+   * @param {string | ((rejected: object) => unknown)} deps.whenRejected
+   * @param {((rejected: object) => void) | undefined} deps.onRejected
+   */
+  constructor(deps) {
+    this.#deps = deps;
   }
 
   list() {
-    return this.#client.outbox.rejected.map(rejectionOf);
+    return this.#deps.outbox.rejected.map(rejectionOf);
   }
 
   /**
    * Called by the leading tab.
-   * @type {(units: Entry[][], problem: object) => Promise<void>}
+   * @param {{unit: Entry[], problem: object}[]} refusals
    */
-  async reject(units, problem) {
-    const { store, tab, outbox, signal } = this.#client;
-    await store.reject(units[0][0].bufferId, units.flat().map(({ seq }) => seq), problem);
-    for (const unit of units) {
+  async reject(refusals) {
+    const { store, tab, outbox, signal } = this.#deps;
+    const problems = new Map(refusals.flatMap(({ unit, problem }) => unit.map(({ seq }) => [seq, problem])));
+    await store.reject(refusals[0].unit[0].bufferId, [...problems.keys()], problems);
+    const discarded = [];
+    for (const { unit, problem } of refusals) {
       if (unit[0].intent) {
         tab.publish({ t: 'reload' });
         await outbox.reloading;
@@ -48,24 +73,28 @@ class Rejections {
       const entries = unit.map((entry) => ({ ...entry, state: 'rejected', problem }));
       entries.forEach((entry, i) => {
         // A closing tab ignores messages, but may be the only one.
-        if (signal.aborted) this.#notify(entry);
+        if (signal.aborted) this.notify(entry);
         tab.publish({ t: 'rejected', entry, seqs: i === 0 ? seqs : [] });
       });
       const decisions = await Promise.all(entries.map((entry) => this.#decide(entry)));
-      if (decisions.every((decision) => decision === 'discard')) await this.#discard(seqs);
+      if (decisions.every((decision) => decision === 'discard')) discarded.push(...seqs);
     }
+    if (discarded.length > 0) await this.#discard(discarded);
   }
 
   /** @param {Entry} entry */
   async #decide(entry) {
-    const { options: { whenRejected }, status, signal } = this.#client;
+    const { whenRejected, reporter, signal } = this.#deps;
     if (typeof whenRejected !== 'function') return whenRejected;
     let unsubscribe = () => {};
     try {
       // An open dialog must not hold up closing.
-      return await Promise.race([whenRejected(rejectionOf(ownEntry(this.#client, entry))), new Promise((resolve) => (unsubscribe = onAbort(signal, resolve)))]);
+      return await Promise.race([
+        whenRejected(rejectionOf(ownEntry(this.#deps.outbox, entry))),
+        new Promise((resolve) => (unsubscribe = onAbort(signal, resolve))),
+      ]);
     } catch (error) {
-      status.notify(asVarveError(error, 'INTERNAL', `whenRejected failed on event ${entry.seq}, which is kept`));
+      reporter.notify(asVarveError(error, 'INTERNAL', `whenRejected failed on event ${entry.seq}, which is kept`));
       return 'keep';
     } finally {
       unsubscribe();
@@ -73,30 +102,42 @@ class Rejections {
   }
 
   /** @param {Entry} entry */
-  #notify(entry) {
+  notify(entry) {
     const { source, seq, problem } = entry;
-    this.#client.status.notify(new VarveError('REJECTED', `event ${seq} of ${source} was refused for good: ${problem.code}: ${problem.detail}`, { ...problem, clientSeq: seq }));
-    callListener(this.#client.options.onRejected, rejectionOf(ownEntry(this.#client, entry)));
+    this.#deps.reporter.notify(
+      new VarveError('REJECTED', `event ${seq} of ${source} was refused for good: ${problem.code}: ${problem.detail}`, {
+        ...problem,
+        clientSeq: seq,
+      }),
+    );
+    callListener(this.#deps.onRejected, rejectionOf(ownEntry(this.#deps.outbox, entry)));
   }
 
-  /** @param {number} clientSeq */
-  async discard(clientSeq) {
-    const unit = unitsOf(this.#client.outbox.rejected.map(({ entry }) => entry)).find((members) => members.some(({ seq }) => seq === clientSeq));
-    const others = unit?.map(({ seq }) => seq).filter((seq) => seq !== clientSeq) ?? [];
-    const wasDiscarded = this.#discardedAlong.delete(clientSeq);
+  /** @param {number | number[]} given of several, those that are no longer rejected are skipped */
+  async discard(given) {
+    const named = new Set([given].flat());
+    if (Array.isArray(given) && !given.every(Number.isSafeInteger))
+      throw invalid('clientSeq', 'discard takes the clientSeq of a rejected event, or an array of them');
+    const units = unitsOf(this.#deps.outbox.rejected.map(({ entry }) => entry)).filter((unit) =>
+      unit.some(({ seq }) => named.has(seq)),
+    );
+    const others = units.flat().flatMap(({ seq }) => (named.has(seq) ? [] : seq));
+    const mayBeGone = Array.isArray(given) || this.#discardedAlong.delete(given);
     for (const seq of others) this.#discardedAlong.add(seq);
-    if (!(await this.#discard([clientSeq, ...others])) && !wasDiscarded) throw new VarveError('NOT_FOUND', `no event ${clientSeq} is held as rejected`, { clientSeq });
+    if (!(await this.#discard([...named, ...others])) && !mayBeGone)
+      throw new VarveError('NOT_FOUND', `no event ${given} is held as rejected`, { clientSeq: given });
   }
 
   /** @param {number[]} seqs */
   async #discard(seqs) {
-    const found = await this.#client.store.discard(...seqs);
-    if (found) seqs.forEach((clientSeq, i) => this.#client.tab.publish({ t: 'discarded', clientSeq, seqs: i === 0 ? seqs : [] }));
+    const found = await this.#deps.store.discard(seqs);
+    if (found)
+      seqs.forEach((clientSeq, i) => this.#deps.tab.publish({ t: 'discarded', clientSeq, seqs: i === 0 ? seqs : [] }));
     return found;
   }
 
   async retry() {
-    const { store, tab, outbox } = this.#client;
+    const { store, tab, outbox } = this.#deps;
     await outbox.saveMarks();
     await store.again();
     tab.publish({ t: 'reload' });

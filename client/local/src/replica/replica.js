@@ -1,187 +1,177 @@
 // @ts-check
-import { getOrCreate } from '../collections.js';
-import { ifFull } from '../errors.js';
-import { LIMITS } from '../limits.js';
-import { TaskQueue } from '../task-queue.js';
-import { isUnder } from '../events/scope.js';
-/** @import { Client } from '../client.js' */
-/** @import { Expired } from '../sync/subscription.js' */
-/** @import { Scope } from '../events/scope.js' */
+import { getOrCreate, groupBy } from '../collections.js';
+import { isUnder, Scope } from '../events/scope.js';
+import { OpenRows } from './open-rows.js';
+import { OpenState } from './open-state.js';
+/** @import { Expired } from '../events/own-types.js' */
+/** @import { KeptReducer, Reducer } from '../events/reducer.js' */
 /** @import { Change } from '../store/stored-replica.js' */
+/** @import { Messages } from '../tabs/messages.js' */
+/** @import { OpenScope, Reader, ScopeDeps } from './open-scope.js' */
 
-/**
- * @typedef {object} Writer a view, or a kept prefix
- * @property {Scope} scope
- * @property {boolean} [isBackground]
- * @property {() => void} writeFailed the replica lacks what was written, so it cannot take the changes that follow
- *
- * @typedef {() => (() => Promise<unknown>) | undefined} Capture takes a whole state, and returns the function that stores it
- * @typedef {{change?: Change, capture?: Capture, isUrgent: boolean}} PendingWrite
- */
-
-/** How long a position that advanced without events may stay unsaved. */
-const IDLE_FLUSH_MS = 30_000;
-
-/** Writes to the stored replica in the background and in batches, so that a slow or full disk holds up no view. */
+/** The open parts of the replica. Views read them, subscriptions write them, and neither knows the other. */
 class Replica {
-  #client;
-  /** @type {Map<Writer, PendingWrite>} */
-  #pending = new Map();
-  /** @type {Writer[]} */
-  #writing = [];
-  #queue = new TaskQueue();
-  /** @type {any} */
-  #timer;
-  /** @type {any} */
-  #idleTimer;
-  /** @type {Promise<void> | undefined} */
-  #migrated;
+  #deps;
+  /** @type {Map<string, OpenRows>} by the id of their scope */
+  rows = new Map();
+  /** @type {Set<OpenState>} */
+  states = new Set();
+  /** @type {Map<string, {rows: OpenRows[], states: OpenState[]}>} memoized, because every chunk asks for every prefix */
+  #overlapping = new Map();
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    for (const type of ['reset', 'rebase']) client.tab.on(type, () => this.#pending.clear());
-    client.tab.on('withdrawn', ({ readable }) => {
-      for (const writer of this.#pending.keys()) if (!isUnder(readable, writer.scope.name)) this.cancel(writer);
-      const committed = client.outbox.all.filter(({ entry }) => entry.state === 'landed' && !isUnder(readable, entry.source));
-      client.outbox.retired(committed);
-      this.run(() => client.store.replica.retire(committed, () => false));
-    });
+  /** @param {ScopeDeps & {keptReducers: KeptReducer[], onChange: () => void}} deps */
+  constructor(deps) {
+    this.#deps = deps;
   }
 
-  /** Runs at every start and before a withdrawal, because a released tab may have written caches since. */
-  migrate() {
-    const { store } = this.#client;
-    const migrated = this.run(async () => {
-      let count = 0;
-      while (await store.replica.migrateCache()) count++;
-      if (count > 0) store.scrubSoon();
+  get all() {
+    return [...this.rows.values(), ...this.states];
+  }
+
+  /** @type {(scope: Scope, reader: Reader) => OpenRows} */
+  openRows(scope, reader) {
+    const rows = getOrCreate(this.rows, scope.id, () => {
+      const created = new OpenRows(this.#deps, scope);
+      const wider = this.holderOf(scope);
+      if (wider && !wider.isBehind && wider.positionOf(scope) >= 0) created.copy(wider);
+      this.#changed();
+      return created;
     });
-    this.#migrated ??= migrated;
+    return this.#addReader(rows, reader);
+  }
+
+  /** @type {(scope: Scope, reducer: Reducer, reader: Reader) => OpenState} */
+  openState(scope, reducer, reader) {
+    const { cacheAs } = reducer;
+    const siblings = [...this.states].filter((open) => open.scope.id === scope.id && open.reducer.cacheAs === cacheAs);
+    const shared = siblings.find(
+      (open) => cacheAs !== undefined && (open.readers.size > 0 || open.reducer.reduce === reducer.reduce),
+    );
+    if (shared) return this.#addReader(shared, reader);
+    const kept = this.#deps.keptReducers.find(
+      (entry) => scope.isWholeSource && entry.cacheAs === cacheAs && scope.name.startsWith(entry.prefix),
+    );
+    const state = new OpenState(this.#deps, scope, reducer, kept);
+    state.hasRead = state.replay(siblings);
+    this.states.add(state);
+    this.#changed();
+    return this.#addReader(state, reader);
+  }
+
+  /** @type {<T extends OpenScope>(open: T, reader: Reader) => T} */
+  #addReader(open, reader) {
+    open.readers.add(reader);
+    if (!open.hasRead && !open.reading) open.reread();
+    return open;
+  }
+
+  /** @type {(open: OpenScope, reader: Reader) => void} */
+  close(open, reader) {
+    open.readers.delete(reader);
+    if (open.readers.size === 0) this.#deps.onChange();
+  }
+
+  /** Drops the scopes without readers. Closing does not, because a page often replaces a list by one of its records. */
+  sweep() {
+    const count = this.rows.size + this.states.size;
+    for (const [id, rows] of this.rows) if (rows.readers.size === 0) this.rows.delete(id);
+    for (const state of this.states) if (state.readers.size === 0) this.states.delete(state);
+    if (this.rows.size + this.states.size < count) this.#overlapping.clear();
+  }
+
+  #changed() {
+    this.#overlapping.clear();
+    this.#deps.onChange();
+  }
+
+  /** @param {Scope} scope */
+  overlapping(scope) {
+    /** @param {OpenScope} open */
+    const overlaps = (open) => open.scope.overlaps(scope);
+    return getOrCreate(this.#overlapping, scope.id, () => ({
+      rows: [...this.rows.values()].filter(overlaps),
+      states: [...this.states].filter(overlaps),
+    }));
   }
 
   /**
-   * Runs a task after the writes that have started. Reports its failure instead of rejecting.
-   * @param {() => Promise<unknown>} task
+   * The most current open rows that contain a scope.
+   * @param {Scope} scope
+   * @returns {OpenRows | undefined}
    */
-  async run(task) {
-    await this.#queue.run(task).catch((error) => this.#client.status.storeFailed(error));
-  }
-
-  /** @type {(writer: Writer, from: number, to: number, events: any[]) => void} */
-  append(writer, from, to, events) {
-    const write = getOrCreate(this.#pending, writer, () => ({ change: { scope: writer.scope, from, to, events: [] }, isUrgent: false }));
-    if (write.change) {
-      write.change.to = to;
-      for (const event of events) write.change.events.push(event);
-    }
-    this.#schedule(write, events.length > 0);
-  }
-
-  /** @type {(writer: Writer, capture: Capture, isUrgent: boolean) => void} */
-  replace(writer, capture, isUrgent) {
-    const write = { capture, isUrgent: this.#pending.get(writer)?.isUrgent ?? false };
-    this.#pending.set(writer, write);
-    this.#schedule(write, isUrgent);
-  }
-
-  /** @param {Writer} writer */
-  cancel(writer) {
-    this.#pending.delete(writer);
-  }
-
-  /** @type {(write: PendingWrite, isUrgent: boolean) => void} */
-  #schedule(write, isUrgent) {
-    write.isUrgent ||= isUrgent;
-    if (isUrgent) return this.flushSoon();
-    this.#idleTimer ??= setTimeout(() => {
-      this.#idleTimer = undefined;
-      this.flush();
-    }, IDLE_FLUSH_MS);
-    this.#idleTimer.unref?.();
-  }
-
-  flushSoon() {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
-      this.flush((_, { isUrgent }) => isUrgent);
-    }, LIMITS.persistMs);
-    this.#timer.unref?.();
+  holderOf(scope) {
+    const holders = this.overlapping(scope).rows.filter((open) => open.scope.contains(scope));
+    return holders.sort((a, b) => b.positionOf(scope) - a.positionOf(scope) || 0)[0];
   }
 
   /**
-   * Resolves once the store has what this tab has pulled of a scope.
+   * What a scope's changes apply to. A reducer that is not kept has a subscription to its history instead.
    * @param {Scope} scope
    */
-  async settled(scope) {
-    /** @param {Writer} writer */
-    const overlaps = (writer) => writer.scope.overlaps(scope);
-    await ([...this.#pending.keys(), ...this.#writing].some(overlaps) ? this.flush(overlaps) : this.#migrated);
+  #followers(scope) {
+    const { rows, states } = this.overlapping(scope);
+    return [...rows, ...states.filter((open) => open.kept && scope.contains(open.scope))];
   }
 
-  /** @param {(writer: Writer, write: PendingWrite) => boolean} isDue */
-  flush(isDue = () => true) {
-    return this.run(async () => {
-      const { outbox, subscriptions, store, grants, signal, status } = this.#client;
-      if (signal.aborted) return;
-      // An entry whose copy is about to arrive stays in the outbox, from where it can be resent after a restore.
-      const committed = outbox.counts.landed === 0 ? [] : outbox.all.filter((own) => own.entry.state === 'landed' && !subscriptions.awaits(own));
-      await this.#write([...this.#pending].filter(([writer, write]) => isDue(writer, write))).catch((error) => status.storeFailed(error));
-      if (committed.length === 0) return;
-      await store.replica.retire(committed, (source) => !grants.isWriteOnly(source)).catch(ifFull(() => {
-        status.reportFull('sent events');
-        return store.replica.retire(committed, () => false);
-      }));
-      outbox.retired(committed);
-    });
+  /** @param {Change} change */
+  apply(change) {
+    for (const open of this.#followers(change.scope)) open.apply(change);
   }
 
-  /** @param {[Writer, PendingWrite][]} writes */
-  async #write(writes) {
-    const { outbox, intents, store, status, connection: { logIdentity } } = this.#client;
-    this.#writing = writes.map(([writer]) => writer);
-    for (const writer of this.#writing) this.#pending.delete(writer);
-    const saves = writes.map(([, { capture }]) => capture?.());
-    const changes = writes.flatMap(([, { change }]) => change ?? []);
-    try {
-      // Otherwise the next start would show an own event or intent on top of its copy.
-      await Promise.all([intents.saved(), outbox.saveMarks()]);
-      const skipped = changes.length === 0 ? [] : await store.replica.apply(logIdentity, changes);
-      for (const [i, [writer, { change }]] of writes.entries()) {
-        if (change === undefined) await saves[i]?.().catch((error) => {
-          writer.writeFailed();
-          status.storeFailed(error);
-        });
-        else if (skipped.includes(change)) writer.writeFailed();
-        else this.stored(writer, logIdentity, change);
-      }
-    } catch (error) {
-      for (const writer of this.#writing) writer.writeFailed();
-      throw error;
-    } finally {
-      this.#writing = [];
+  /** @type {OpenRows['merge']} */
+  merge(scope, rows, coverage) {
+    const bySource =
+      scope.isList && this.overlapping(scope).rows.some((open) => !open.scope.isList)
+        ? groupBy(rows, ({ source }) => source)
+        : undefined;
+    for (const open of this.overlapping(scope).rows)
+      open.merge(scope, bySource && !open.scope.isList ? (bySource.get(open.scope.name) ?? []) : rows, coverage);
+  }
+
+  /** @type {(scope: Scope, expired: Expired[]) => void} */
+  dropExpired(scope, expired) {
+    for (const open of this.overlapping(scope).rows) open.dropExpired(expired);
+  }
+
+  /** @param {Scope} scope whose feed has made progress */
+  progressed(scope) {
+    for (const open of this.#followers(scope)) open.notify();
+  }
+
+  /** @param {Messages['stored']} message */
+  stored({ id, from, to, events }) {
+    const scope = Scope.of(id);
+    if (events && from !== undefined) this.apply({ scope, from, to, events });
+    for (const open of this.overlapping(scope).rows) {
+      const part = open.scope.intersect(scope);
+      if (part) open.reread(part, events ? to : Infinity);
     }
   }
 
-  /**
-   * Reports a write to the views that are not live themselves. Without `events`, they read the scope again.
-   * @type {(writer: Writer, logIdentity: string | null, change: {to: number, from?: number, events?: any[]}) => void}
-   */
-  stored({ scope, isBackground }, logIdentity, { from, to, events }) {
-    const { tab, intents } = this.#client;
-    intents.cached(scope.selects, to);
-    const message = { t: 'stored', logIdentity, id: scope.id, from, to, events };
-    // Only one tab syncs a kept prefix.
-    if (isBackground) tab.publish(message);
-    else tab.emit(message);
+  /** @param {Messages['reduced']} message */
+  reduced({ id, cacheAs, to }) {
+    for (const open of this.overlapping(Scope.of(id)).states)
+      if (open.kept?.cacheAs === cacheAs) open.reread(open.scope, to);
   }
 
-  /** @type {(writer: Writer, expired: Expired[]) => Promise<void>} */
-  async dropExpired(writer, expired) {
-    const { store, connection: { logIdentity } } = this.#client;
-    await this.settled(writer.scope);
-    await store.replica.dropExpired(logIdentity, expired);
-    this.stored(writer, logIdentity, { to: 0 });
+  /** This tab may have missed what others have stored. */
+  reread() {
+    for (const open of this.all) open.reread();
+  }
+
+  /** The log has been replaced. */
+  rebase() {
+    this.#deps.writes.cancel(() => true);
+    for (const open of this.all) open.rebase();
+  }
+
+  /** @type {(scopes: Scope[], readable: string[]) => void} */
+  withdraw(scopes, readable) {
+    this.#deps.writes.cancel(({ scope }) => !isUnder(readable, scope.name));
+    for (const open of this.all) {
+      if (scopes.some((scope) => scope.overlaps(open.scope)) && !isUnder(readable, open.scope.name))
+        open.withdraw(readable);
+    }
   }
 }
 

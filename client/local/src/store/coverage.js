@@ -1,8 +1,8 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
+import { Scope } from '../events/scope.js';
 import { uuid } from '../runtime.js';
 import { recordsOf } from './tables.js';
-import { Scope } from '../events/scope.js';
 /** @import { StoreTransaction } from '../varve-local.js' */
 
 /** The position of a state that has nothing of the log yet. */
@@ -12,6 +12,13 @@ const NOT_LOADED = -1;
 const LISTS_KEY = '\0';
 
 /** @typedef {Map<string, Map<string, number>>} Positions by a scope's name and key prefix */
+
+/** @type {(byKeyPrefix: Map<string, number> | undefined, key: string) => number} */
+const highestOf = (byKeyPrefix, key) => {
+  let highest = -Infinity;
+  byKeyPrefix?.forEach((position, prefix) => key.startsWith(prefix) && (highest = Math.max(highest, position)));
+  return highest;
+};
 
 /**
  * Up to which position the replica is complete, by scope. Scopes may overlap: the highest position counts. Every stored event
@@ -38,8 +45,12 @@ class Coverage {
    */
   static async read(tx, scopes) {
     const coverage = new Coverage();
-    const [lists, ...sources] = await Promise.all([tx.get('scopes', LISTS_KEY), ...scopes.map((scope) => recordsOf(tx, 'scopes', scope.sourcePrefix))]);
-    for (const record of [lists, ...sources.flat()]) for (const [id, position] of record?.positions ?? []) coverage.#set(Scope.of(id), position);
+    const [lists, ...sources] = await Promise.all([
+      tx.get('scopes', LISTS_KEY),
+      ...scopes.map((scope) => recordsOf(tx, 'scopes', scope.sourcePrefix)),
+    ]);
+    for (const record of [lists, ...sources.flat()])
+      for (const [id, position] of record?.positions ?? []) coverage.#set(Scope.of(id), position);
     coverage.generation = lists?.generation ?? uuid();
     coverage.#haveListsChanged = lists === undefined;
     return coverage;
@@ -55,11 +66,9 @@ class Coverage {
 
   /** @param {Pick<Scope, 'name' | 'keyPrefix' | 'isList'>} scope */
   of({ name, keyPrefix, isList }) {
-    let highest = -Infinity;
-    const candidates = [...this.#lengths].map((length) => this.#lists.get(name.slice(0, length)));
-    for (const parts of isList ? candidates : [...candidates, this.#sources.get(name)]) {
-      for (const [prefix, position] of parts ?? []) if (keyPrefix.startsWith(prefix)) highest = Math.max(highest, position);
-    }
+    let highest = isList ? -Infinity : highestOf(this.#sources.get(name), keyPrefix);
+    for (const length of this.#lengths)
+      highest = Math.max(highest, highestOf(this.#lists.get(name.slice(0, length)), keyPrefix));
     return highest;
   }
 
@@ -69,13 +78,38 @@ class Coverage {
   }
 
   get scopes() {
-    return [...Coverage.#entries(this.#lists, true), ...Coverage.#entries(this.#sources, false)].map(([id]) => Scope.of(id));
+    return this.#overlapping(new Scope('', true));
   }
 
-  clone() {
-    const copy = new Coverage();
-    for (const scope of this.scopes) copy.#set(scope, this.of(scope));
-    return copy;
+  /**
+   * Adds the positions that another coverage has within a scope.
+   * @type {(other: Coverage, within: Scope) => void}
+   */
+  merge(other, within) {
+    this.advance(within, other.of(within));
+    for (const scope of other.#overlapping(within)) {
+      const part = scope.intersect(within);
+      if (part) this.advance(part, other.of(part));
+    }
+  }
+
+  /** @param {Scope} scope */
+  #overlapping({ name, isList }) {
+    const lists = [...this.#lists].filter(([prefix]) => name.startsWith(prefix) || (isList && prefix.startsWith(name)));
+    const sources = [...this.#sources].filter(([source]) => source.startsWith(name));
+    return [...Coverage.#entries(new Map(lists), true), ...Coverage.#entries(new Map(sources), false)].map(([id]) =>
+      Scope.of(id),
+    );
+  }
+
+  /**
+   * Deletes the record of a source that has no stored events, unless it has been synced.
+   * @type {(tx: StoreTransaction, source: string) => Promise<void>}
+   */
+  static async forget(tx, source) {
+    /** @type {{positions: [string, number][]} | undefined} */
+    const record = await tx.get('scopes', `${source}\0`);
+    if (record?.positions.every(([, position]) => position < 0)) tx.delete('scopes', `${source}\0`);
   }
 
   /** @type {(scope: Scope, position: number) => void} */
@@ -95,11 +129,15 @@ class Coverage {
 
   /** @param {StoreTransaction} tx */
   save(tx) {
-    if (this.#haveListsChanged) tx.put('scopes', LISTS_KEY, { generation: this.generation, positions: Coverage.#entries(this.#lists, true) });
+    if (this.#haveListsChanged)
+      tx.put('scopes', LISTS_KEY, { generation: this.generation, positions: Coverage.#entries(this.#lists, true) });
     for (const [name, parts] of this.#sources) {
-      const aheadOfLists = new Map([...parts].filter(([keyPrefix, position]) => position > this.of({ name, keyPrefix, isList: true })));
+      const aheadOfLists = new Map(
+        [...parts].filter(([keyPrefix, position]) => position > this.of({ name, keyPrefix, isList: true })),
+      );
       if (aheadOfLists.size === 0) tx.delete('scopes', `${name}\0`);
-      else if (this.#changedSources.has(name)) tx.put('scopes', `${name}\0`, { positions: Coverage.#entries(new Map([[name, aheadOfLists]]), false) });
+      else if (this.#changedSources.has(name))
+        tx.put('scopes', `${name}\0`, { positions: Coverage.#entries(new Map([[name, aheadOfLists]]), false) });
     }
   }
 
@@ -118,7 +156,11 @@ class Coverage {
 
   /** @type {(positions: Positions, isList: boolean) => [string, number][]} */
   static #entries(positions, isList) {
-    return [...positions].flatMap(([name, parts]) => [...parts].map(([keyPrefix, position]) => /** @type {[string, number]} */ ([new Scope(name, isList, keyPrefix).id, position])));
+    return [...positions].flatMap(([name, parts]) =>
+      [...parts].map(
+        ([keyPrefix, position]) => /** @type {[string, number]} */ ([new Scope(name, isList, keyPrefix).id, position]),
+      ),
+    );
   }
 }
 

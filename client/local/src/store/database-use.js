@@ -26,7 +26,7 @@ const markInUse = (database, closed) => {
  * @param {string} database
  */
 const becomesUnused = async (database) => {
-  for (const deadline = performance.now() + USE_TIMEOUT_MS; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + USE_TIMEOUT_MS; performance.now() < deadline;) {
     const locks = await globalThis.navigator?.locks?.query();
     if (!locks?.held?.some(({ name }) => name === `${database}:in-use`)) return true;
     await new Promise((resolve) => setTimeout(resolve, USE_POLL_MS));

@@ -54,13 +54,19 @@ class IndexedDbBackend {
     markInUse(name, this.#unused.signal);
     globalThis.document?.addEventListener('freeze', () => this.#suspend(document, 'resume'), { signal });
     // WebKit has no `freeze` event: it suspends a page for the back/forward cache right after `pagehide`.
-    globalThis.addEventListener?.('pagehide', ({ persisted }) => persisted && !('onfreeze' in document) && this.#suspend(globalThis, 'pageshow'), { capture: true, signal });
+    globalThis.addEventListener?.(
+      'pagehide',
+      ({ persisted }) => persisted && !('onfreeze' in document) && this.#suspend(globalThis, 'pageshow'),
+      { capture: true, signal },
+    );
   }
 
   /** @type {(target: EventTarget, resumeEvent: string) => void} */
   #suspend(target, resumeEvent) {
     this.#suspensions++;
-    this.#resumed = new Promise((resolve) => target.addEventListener(resumeEvent, resolve, { once: true })).then(() => (this.#resumed = undefined));
+    this.#resumed = new Promise((resolve) => target.addEventListener(resumeEvent, resolve, { once: true })).then(
+      () => (this.#resumed = undefined),
+    );
     // Once the connection is closed, WebKit may not report how its transactions ended.
     const aborted = [...this.#transactions].filter(([tx]) => abortTransaction(tx));
     for (const [, onAborted] of aborted) onAborted();
@@ -82,11 +88,19 @@ class IndexedDbBackend {
     /** @type {IDBDatabase | undefined} */
     const db = await withTimeout(opening, OPEN_TIMEOUT_MS);
     if (db === undefined) {
-      opening.then((late) => late.close(), () => {});
+      opening.then(
+        (late) => late.close(),
+        () => {},
+      );
       throw this.#lockedError();
     }
     if (this.#lost || this.#resumed) return db.close();
-    db.onversionchange = ({ newVersion }) => this.#lose(newVersion === null ? 'it was deleted: reload the page' : 'another version of the page needs it: reload this one');
+    db.onversionchange = ({ newVersion }) =>
+      this.#lose(
+        newVersion === null
+          ? 'it was deleted: reload the page'
+          : 'another version of the page needs it: reload this one',
+      );
     db.onclose = () => this.#disconnect(db);
     this.#db = db;
   }
@@ -100,11 +114,17 @@ class IndexedDbBackend {
   #lose(why) {
     this.#unused.abort();
     this.#disconnect();
-    return (this.#lost ??= new VarveError('STORE_LOST', `the browser's database ${this.#name} cannot be used any more: ${why}`));
+    return (this.#lost ??= new VarveError(
+      'STORE_LOST',
+      `the browser's database ${this.#name} cannot be used any more: ${why}`,
+    ));
   }
 
   #lockedError() {
-    return new VarveError('STORE_LOCKED', `another tab blocks the browser's database ${this.#name}: close this site's other tabs`);
+    return new VarveError(
+      'STORE_LOCKED',
+      `another tab blocks the browser's database ${this.#name}: close this site's other tabs`,
+    );
   }
 
   async close() {
@@ -136,7 +156,7 @@ class IndexedDbBackend {
    * @type {StoreBackend['transaction']}
    */
   async transaction(mode, work) {
-    for (let hasReconnected = false; ; ) {
+    for (let hasReconnected = false; ;) {
       const [db, suspensions] = [this.#db, this.#suspensions];
       try {
         if (this.#lost) throw this.#lost;
@@ -145,7 +165,12 @@ class IndexedDbBackend {
       } catch (/** @type {any} */ error) {
         if (this.#lost) throw this.#lost;
         if (this.#suspensions !== suspensions) continue;
-        if (error?.name === 'QuotaExceededError') throw new VarveError('QUOTA_EXCEEDED', "this site's storage quota is used up: sync, or free some space, then try again", { cause: error });
+        if (error?.name === 'QuotaExceededError')
+          throw new VarveError(
+            'QUOTA_EXCEEDED',
+            "this site's storage quota is used up: sync, or free some space, then try again",
+            { cause: error },
+          );
         if (hasReconnected || !CONNECTION_ENDED.has(error?.name)) throw error;
         hasReconnected = true;
         this.#disconnect(db);
@@ -155,15 +180,20 @@ class IndexedDbBackend {
 
   /** @type {(db: IDBDatabase, mode: string, work: (tx: StoreTransaction) => Promise<unknown>) => Promise<any>} */
   #attempt(db, mode, work) {
-    const tx = db.transaction(OBJECT_STORES, mode === 'read' ? 'readonly' : 'readwrite', { durability: mode === 'write' ? 'strict' : 'relaxed' });
+    const tx = db.transaction(OBJECT_STORES, mode === 'read' ? 'readonly' : 'readwrite', {
+      durability: mode === 'write' ? 'strict' : 'relaxed',
+    });
     const tables = new IndexedDbTables(tx);
     return new Promise((resolve, reject) => {
       this.#transactions.set(tx, reject);
       const working = Promise.all([this.#checkInstance(tables), work(tables)]);
-      tx.oncomplete = () => resolve(working.then(([instance, result]) => {
-        this.#instance = instance;
-        return result;
-      }));
+      tx.oncomplete = () =>
+        resolve(
+          working.then(([instance, result]) => {
+            this.#instance = instance;
+            return result;
+          }),
+        );
       tx.onabort = () => reject(tx.error);
       working.catch((error) => abortTransaction(tx) && reject(error));
     }).finally(() => this.#transactions.delete(tx));
@@ -171,14 +201,21 @@ class IndexedDbBackend {
 
   /** @param {StoreTransaction} tables */
   async #checkInstance(tables) {
-    const read = await withTimeout(tables.get('meta', 'instance').then((instance) => ({ instance })), LOCK_TIMEOUT_MS);
+    const read = await withTimeout(
+      tables.get('meta', 'instance').then((instance) => ({ instance })),
+      LOCK_TIMEOUT_MS,
+    );
     if (read === undefined) throw this.#lockedError();
-    if (this.#instance !== undefined && read.instance !== this.#instance) throw this.#lose('it was deleted: reload the page');
+    if (this.#instance !== undefined && read.instance !== this.#instance)
+      throw this.#lose('it was deleted: reload the page');
     if (read.instance === undefined) tables.put('meta', 'instance', (read.instance = uuid()));
     return read.instance;
   }
 }
 
 export function indexedDbStore(name = 'default') {
-  return new Store((suffix) => new IndexedDbBackend(`varve:${name}${suffix}`), { shared: true, extractableKeys: false });
+  return new Store((suffix) => new IndexedDbBackend(`varve:${name}${suffix}`), {
+    shared: true,
+    extractableKeys: false,
+  });
 }

@@ -1,8 +1,8 @@
 // @ts-check
 import { seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
-/** @import { ReleasedCache } from './stored-replica.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
+/** @import { ReleasedCache } from './stored-replica.js' */
 
 // Maps the tables onto the object stores of the first release. A new object store would need a higher database version,
 // which released pages cannot open.
@@ -10,7 +10,7 @@ import { seqKey } from './tables.js';
 const OBJECT_STORES = ['meta', 'entries', 'sources', 'latest', 'folds'];
 
 /** @type {Record<string, number>} These tables share `latest` with released pages, whose keys begin with a string. */
-const TABLE_NUMBERS = { rows: 1, scopes: 2, sent: 3, reducers: 4, reducerData: 5 };
+const TABLE_NUMBERS = { rows: 1, scopes: 2, sent: 3, reducers: 4, reducerData: 5, sentSizes: 6 };
 
 /**
  * A released tab would push part of a unit. With this unknown field, every gateway rejects the event instead, and
@@ -19,10 +19,11 @@ const TABLE_NUMBERS = { rows: 1, scopes: 2, sent: 3, reducers: 4, reducerData: 5
 const UNIT_GUARD = ',"unitNeedsNewerClient":true}';
 
 /** @type {(request: IDBRequest) => Promise<any>} */
-const resultOf = (request) => new Promise((resolve, reject) => {
-  request.onsuccess = () => resolve(request.result);
-  request.onerror = () => reject(request.error);
-});
+const resultOf = (request) =>
+  new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
 
 /** @param {IDBDatabase} db */
 function createObjectStores(db) {
@@ -86,8 +87,13 @@ class IndexedDbTables {
     if (table === 'released') return this.#firstReleasedCache();
     /** @type {(range: IDBKeyRange) => Promise<any[]>} */
     const read = (range) => resultOf(this.#locate(table, '')[0].getAll(range, limit));
-    if (table === 'entries') return (await read(globalThis.IDBKeyRange.lowerBound(Number(after ?? 0), true))).map((record) => [seqKey(record.seq), decodeEntry(record)]);
-    if (table === 'intents') return (await read(keyRange('intent', prefix, after))).map((record) => [record.id, record]);
+    if (table === 'entries')
+      return (await read(globalThis.IDBKeyRange.lowerBound(Number(after ?? 0), true))).map((record) => [
+        seqKey(record.seq),
+        decodeEntry(record),
+      ]);
+    if (table === 'intents')
+      return (await read(keyRange('intent', prefix, after))).map((record) => [record.id, record]);
     return (await read(keyRange(TABLE_NUMBERS[table], prefix, after))).map(({ key, value }) => [key, value]);
   }
 
@@ -118,7 +124,9 @@ class IndexedDbTables {
 
   /** @returns {Promise<[string, ReleasedCache][]>} */
   async #firstReleasedCache() {
-    const [[keyed], [reduced]] = await Promise.all(['sources', 'folds'].map((name) => resultOf(this.#tx.objectStore(name).getAll(null, 1))));
+    const [[keyed], [reduced]] = await Promise.all(
+      ['sources', 'folds'].map((name) => resultOf(this.#tx.objectStore(name).getAll(null, 1))),
+    );
     if (reduced) return [[JSON.stringify([reduced.source, reduced.name]), reduced]];
     if (!keyed) return [];
     /** @type {any[]} */

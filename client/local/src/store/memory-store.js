@@ -62,7 +62,11 @@ class MemoryBackend {
           scan: async (table, ...range) => this.table(table).scan(...range),
           put: set,
           delete: set,
-          clear: (table) => this.table(table).scan('', undefined, Infinity).reverse().forEach(([key]) => set(table, key)),
+          clear: (table) =>
+            this.table(table)
+              .scan('', undefined, Infinity)
+              .reverse()
+              .forEach(([key]) => set(table, key)),
         });
         if (writes.length > 0) await this.commit(writes);
         return result;

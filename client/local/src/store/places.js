@@ -98,7 +98,7 @@ class Places {
       await other.append(members.map(({ source, body, unit }) => ({ source, body, ...(unit && { unit }), ...(intent && { intent }) })));
       if (other !== this.#store) await other.close();
       await store.reject(bufferId, seqs, { code: 'OTHER_LOG', detail: 'it went to the buffer of its own log' });
-      await store.discard(...seqs);
+      await store.discard(seqs);
       if (intent !== undefined) await store.changeIntents([[intent.id, null]]);
     }
   }

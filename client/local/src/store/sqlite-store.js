@@ -27,7 +27,8 @@ const SQLITE_ERRORS = Object.entries({
  * Escapes to printable ASCII and preserves prefixes and order. Drivers cut text at NUL, and replace lone surrogates.
  * @param {string} key
  */
-const toSqliteKey = (key) => key.replace(/[^!-}]/g, (unit) => (unit < '!' ? ' ' : '~') + unit.charCodeAt(0).toString(16).padStart(4, '0'));
+const toSqliteKey = (key) =>
+  key.replace(/[^!-}]/g, (unit) => (unit < '!' ? ' ' : '~') + unit.charCodeAt(0).toString(16).padStart(4, '0'));
 
 /** @param {string} key */
 const fromSqliteKey = (key) => key.replace(/[ ~](.{4})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
@@ -35,7 +36,11 @@ const fromSqliteKey = (key) => key.replace(/[ ~](.{4})/g, (_, hex) => String.fro
 /** @type {(db: string, run: (sql: string, params: string[]) => Promise<any[]>) => StoreTransaction} */
 const sqliteTables = (db, run) => ({
   async get(table, key) {
-    const [row] = await run('SELECT value FROM varve WHERE db = ? AND tbl = ? AND key = ?', [db, table, toSqliteKey(key)]);
+    const [row] = await run('SELECT value FROM varve WHERE db = ? AND tbl = ? AND key = ?', [
+      db,
+      table,
+      toSqliteKey(key),
+    ]);
     return row && JSON.parse(row.value);
   },
   async scan(table, prefix, after, limit) {
@@ -45,7 +50,8 @@ const sqliteTables = (db, run) => ({
     );
     return rows.map(({ key, value }) => [fromSqliteKey(key), JSON.parse(value)]);
   },
-  put: (table, key, value) => run('REPLACE INTO varve VALUES (?, ?, ?, ?)', [db, table, toSqliteKey(key), JSON.stringify(value)]),
+  put: (table, key, value) =>
+    run('REPLACE INTO varve VALUES (?, ?, ?, ?)', [db, table, toSqliteKey(key), JSON.stringify(value)]),
   delete: (table, key) => run('DELETE FROM varve WHERE db = ? AND tbl = ? AND key = ?', [db, table, toSqliteKey(key)]),
   clear: (table) => run('DELETE FROM varve WHERE db = ? AND tbl = ?', [db, table]),
 });
@@ -73,15 +79,17 @@ class SqliteFile {
     return {
       transaction: (_mode, work) => this.#queue.run(() => this.#transaction(name, work)),
       scrub: () => this.#queue.run(() => this.#vacuum()),
-      close: () => this.#queue.run(async () => {
-        if (this.#open.delete(name) && this.#open.size === 0) await this.#unlock();
-      }),
+      close: () =>
+        this.#queue.run(async () => {
+          if (this.#open.delete(name) && this.#open.size === 0) await this.#unlock();
+        }),
     };
   }
 
   async #lock() {
     const probe = await this.#run('SELECT ? AS value', ['probe']);
-    if (probe?.[0]?.value !== 'probe') throw invalid('query', 'query must bind the parameters, and return an array with an object per row');
+    if (probe?.[0]?.value !== 'probe')
+      throw invalid('query', 'query must bind the parameters, and return an array with an object per row');
     // The file lock does not exclude another store on this connection, and expo-sqlite shares connections.
     await this.#run('CREATE TEMP TABLE varve_lock (unused)');
     try {
@@ -144,14 +152,19 @@ class SqliteFile {
     try {
       return await this.#query(sql, params);
     } catch (/** @type {any} */ error) {
-      throw asVarveError(error, SQLITE_ERRORS.find(([, pattern]) => pattern.test(error?.message))?.[0] ?? 'STORE_FAILED', 'SQLite');
+      throw asVarveError(
+        error,
+        SQLITE_ERRORS.find(([, pattern]) => pattern.test(error?.message))?.[0] ?? 'STORE_FAILED',
+        'SQLite',
+      );
     }
   }
 }
 
 /** @param {SqliteQuery} query */
 export function sqliteStore(query) {
-  if (typeof query !== 'function') throw invalid('query', 'sqliteStore needs a function (sql, params) that returns the rows');
+  if (typeof query !== 'function')
+    throw invalid('query', 'sqliteStore needs a function (sql, params) that returns the rows');
   const file = new SqliteFile(query);
   return customStore((name) => file.connect(name));
 }

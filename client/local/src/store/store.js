@@ -5,7 +5,6 @@ import { StoredOutbox } from './stored-outbox.js';
 import { StoredReducers } from './stored-reducers.js';
 import { StoredReplica } from './stored-replica.js';
 import { TABLES } from './tables.js';
-/** @import { User } from '../login/users.js' */
 /** @import { StoreBackend } from '../varve-local.js' */
 
 /**
@@ -15,6 +14,12 @@ import { TABLES } from './tables.js';
  * @property {(name: string, change: (value: any) => any) => Promise<any>} change
  * @typedef {{shared?: boolean, extractableKeys?: boolean}} StoreTraits
  * @typedef {{jwk: any, privateKey: any}} KeyPair
+ *
+ * @typedef {object} User somebody who has a store of their own on this device
+ * @property {string} slot names that store; '' is the one that the application gave
+ * @property {string | undefined} [login] issuer and subject of their tokens
+ * @property {string | undefined} [label] what the application calls them
+ * @property {boolean} [isAmbiguous] the application has used that label with another login since this store was opened
  */
 
 /** The next scrub waits this many times as long as the last one took. */
@@ -121,7 +126,8 @@ class Store extends StoredOutbox {
         for (const table of TABLES) tx.clear(table);
         if (users && !settings) tx.put('meta', 'users', users);
       });
-      for (const name of ['keys', 'places', 'users']) await settings?.change(name, () => (name === 'users' ? users : undefined));
+      for (const name of ['keys', 'places', 'users'])
+        await settings?.change(name, () => (name === 'users' ? users : undefined));
       await this.#backend?.scrub?.();
       if (!users) await this.#backend?.destroy?.();
     } finally {
@@ -174,13 +180,16 @@ class Store extends StoredOutbox {
 
   /** @type {Settings['change']} */
   #changeSetting(name, change) {
-    return this.#backend?.settings?.change(name, change) ?? this.transaction('write', async (tx) => {
-      const before = await tx.get('meta', name);
-      const value = change(before);
-      // A full store must still open.
-      if (JSON.stringify(value) !== JSON.stringify(before)) tx.put('meta', name, value);
-      return value;
-    });
+    return (
+      this.#backend?.settings?.change(name, change) ??
+      this.transaction('write', async (tx) => {
+        const before = await tx.get('meta', name);
+        const value = change(before);
+        // A full store must still open.
+        if (JSON.stringify(value) !== JSON.stringify(before)) tx.put('meta', name, value);
+        return value;
+      })
+    );
   }
 }
 

@@ -1,13 +1,22 @@
 // @ts-check
 import { ifFull } from '../errors.js';
+import {
+  afterPush,
+  asUnit,
+  asUnsent,
+  isWholeUnit,
+  movable,
+  pushedBytes,
+  supersedes,
+  unitsOf,
+} from '../events/entries.js';
 import { changedIntent, intentRecord } from '../events/intent-record.js';
-import { uuid } from '../runtime.js';
 import { rowKey } from '../events/scope.js';
+import { uuid } from '../runtime.js';
 import { recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
-import { afterPush, asUnit, asUnsent, isWholeUnit, movable, pushedBytes, supersedes, unitsOf } from '../events/entries.js';
+/** @import { Entry, NewEntry } from '../events/entries.js' */
 /** @import { IntentChange, IntentRecord } from '../events/intent-record.js' */
 /** @import { StoreBackend, StoreTransaction } from '../varve-local.js' */
-/** @import { Entry, NewEntry } from '../events/entries.js' */
 
 /**
  * @typedef {object} BufferRecord
@@ -20,7 +29,8 @@ import { afterPush, asUnit, asUnsent, isWholeUnit, movable, pushedBytes, superse
 /** @typedef {{bufferId: string, through: number} | null} Acknowledged entries whose push is recorded, and which need not be read again */
 
 /** @type {(bufferId: string, acknowledged?: Acknowledged) => number} */
-const acknowledgedThrough = (bufferId, acknowledged) => (acknowledged?.bufferId === bufferId ? acknowledged.through : 0);
+const acknowledgedThrough = (bufferId, acknowledged) =>
+  acknowledged?.bufferId === bufferId ? acknowledged.through : 0;
 
 const READ_AHEAD_CHARACTERS = 256 * 1024;
 
@@ -28,17 +38,19 @@ const READ_AHEAD_CHARACTERS = 256 * 1024;
 const putEntry = (tx, entry) => tx.put('entries', seqKey(entry.seq), entry);
 
 /** @type {(tx: StoreTransaction, seqs: number[]) => Promise<Entry[]>} */
-const getEntries = async (tx, seqs) => (await Promise.all(seqs.map((seq) => tx.get('entries', seqKey(seq))))).filter(Boolean);
+const getEntries = async (tx, seqs) =>
+  (await Promise.all(seqs.map((seq) => tx.get('entries', seqKey(seq))))).filter(Boolean);
 
 /** @type {(tx: StoreTransaction, entry: Entry) => void} */
-const voidEntry = (tx, entry) => (entry.voidedAt === undefined ? putEntry(tx, { ...entry, state: 'void' }) : tx.delete('entries', seqKey(entry.seq)));
+const voidEntry = (tx, entry) =>
+  entry.voidedAt === undefined ? putEntry(tx, { ...entry, state: 'void' }) : tx.delete('entries', seqKey(entry.seq));
 
 /**
  * Visits entries in order while `visit` returns true. Reads little ahead, because an entry may be a photo.
  * @type {(tx: StoreTransaction, after: number, visit: (entry: Entry) => boolean) => Promise<void>}
  */
 const visitEntries = async (tx, after, visit) => {
-  for (let [key, limit] = [seqKey(after), 2]; ; ) {
+  for (let [key, limit] = [seqKey(after), 2]; ;) {
     const page = await tx.scan('entries', '', key, limit);
     if (!page.every(([, entry]) => visit(entry)) || page.length < limit) return;
     key = page[limit - 1][0];
@@ -52,7 +64,7 @@ const appendEntries = async (tx, items) => {
   tx.put('meta', 'buffer', { ...buffer, nextSeq: buffer.nextSeq + items.length });
   return items.map((item, i) => {
     /** @type {Entry} */
-    const entry = { ...item, seq: buffer.nextSeq + i, bufferId: buffer.bufferId, state: 'pending' };
+    const entry = { seq: buffer.nextSeq + i, bufferId: buffer.bufferId, state: 'pending', ...item };
     putEntry(tx, entry);
     if (entry.intent) tx.put('intents', entry.intent.id, intentRecord({ ...entry, intent: entry.intent }));
     return entry;
@@ -94,7 +106,8 @@ class StoredOutbox {
 
   createBuffer() {
     return this.#transaction('write', async (tx) => {
-      if (!(await tx.get('meta', 'buffer'))) tx.put('meta', 'buffer', { bufferId: uuid(), nextSeq: 1, logIdentity: null, sent: 0 });
+      if (!(await tx.get('meta', 'buffer')))
+        tx.put('meta', 'buffer', { bufferId: uuid(), nextSeq: 1, logIdentity: null, sent: 0 });
     });
   }
 
@@ -106,14 +119,20 @@ class StoredOutbox {
   /** @returns {Promise<BufferRecord & {entries: Entry[], intents: IntentRecord[]}>} */
   load() {
     return this.#transaction('read', async (tx) => {
-      const [buffer, entries, intents] = await Promise.all([tx.get('meta', 'buffer'), recordsOf(tx, 'entries', ''), recordsOf(tx, 'intents', '')]);
+      const [buffer, entries, intents] = await Promise.all([
+        tx.get('meta', 'buffer'),
+        recordsOf(tx, 'entries', ''),
+        recordsOf(tx, 'intents', ''),
+      ]);
       return { ...buffer, entries, intents };
     });
   }
 
   /** @param {string} logIdentity */
   setLogIdentity(logIdentity) {
-    return this.#transaction('write', async (tx) => tx.put('meta', 'buffer', { ...(await tx.get('meta', 'buffer')), logIdentity }));
+    return this.#transaction('write', async (tx) =>
+      tx.put('meta', 'buffer', { ...(await tx.get('meta', 'buffer')), logIdentity }),
+    );
   }
 
   /** @param {NewEntry[]} items */
@@ -139,7 +158,7 @@ class StoredOutbox {
           return false;
         }
         if (!entry.unit?.index) unitStart = run.length;
-        bytes += pushedBytes(entry.body);
+        bytes += pushedBytes(entry.state === 'pending' ? entry.body : '');
         const fits = unitStart === 0 || (run.length < maxEvents && bytes <= maxBytes);
         if (fits) run.push(entry);
         else run.length = unitStart;
@@ -167,15 +186,21 @@ class StoredOutbox {
    */
   landed(bufferId, through, positions, head, acknowledged) {
     const known = new Map(positions);
-    const record = (isFull = false) => this.#inBuffer(bufferId, 'cache', (tx) => visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
-      if (entry.seq > through) return false;
-      const pushed = afterPush(entry, known, head);
-      if (entry.state === 'void' || (isFull && pushed.state === 'landed')) tx.delete('entries', seqKey(entry.seq));
-      else if (pushed !== entry && !isFull) putEntry(tx, pushed);
-      return entry.seq < through;
-    }));
+    const record = (isFull = false) =>
+      this.#inBuffer(bufferId, 'cache', (tx) =>
+        visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
+          if (entry.seq > through) return false;
+          const pushed = afterPush(entry, known, head);
+          if (entry.state === 'void' || (isFull && pushed.state === 'landed')) tx.delete('entries', seqKey(entry.seq));
+          else if (pushed !== entry && !isFull) putEntry(tx, pushed);
+          return entry.seq < through;
+        }),
+      );
     // Sending must free a full store, which can only delete.
-    return record().then(() => true, ifFull(() => record(true).then(() => false)));
+    return record().then(
+      () => true,
+      ifFull(() => record(true).then(() => false)),
+    );
   }
 
   /**
@@ -203,12 +228,13 @@ class StoredOutbox {
 
   /**
    * A rejected intent becomes a void at once: its record has the problem.
-   * @type {(bufferId: string, seqs: number | number[], problem: object) => Promise<unknown>}
+   * @type {(bufferId: string, seqs: number | number[], problems: object | Map<number, object>) => Promise<unknown>}
    */
-  reject(bufferId, seqs, problem) {
+  reject(bufferId, seqs, problems) {
     return this.#inBuffer(bufferId, 'write', async (tx) => {
       for (const entry of await getEntries(tx, [seqs].flat())) {
         if (entry.state !== 'pending') continue;
+        const problem = problems instanceof Map ? problems.get(entry.seq) : problems;
         putEntry(tx, entry.intent ? { ...entry, state: 'void' } : { ...entry, state: 'rejected', problem });
         if (entry.intent) await updateIntents(tx, [[entry.intent.id, { state: 'refused', problem }]]);
       }
@@ -217,11 +243,11 @@ class StoredOutbox {
 
   /**
    * Resolves with false if none of them is rejected.
-   * @param {number[]} seqs
+   * @param {number | number[]} seqs
    */
-  discard(...seqs) {
+  discard(seqs) {
     return this.#transaction('write', async (tx) => {
-      const rejected = (await getEntries(tx, seqs)).filter(({ state }) => state === 'rejected');
+      const rejected = (await getEntries(tx, [seqs].flat())).filter(({ state }) => state === 'rejected');
       for (const entry of rejected) voidEntry(tx, entry);
       return rejected.length > 0;
     });
@@ -234,18 +260,30 @@ class StoredOutbox {
       const entries = await recordsOf(tx, 'entries', '');
       const units = unitsOf(entries.filter(({ state }) => state === 'rejected')).filter(isWholeUnit);
       if (units.length === 0) return;
-      const newest = new Map(entries.filter(({ state }) => state === 'pending' || state === 'landed').map(({ body, seq }) => [rowKey(JSON.parse(body)), seq]));
+      const newest = new Map(
+        entries
+          .filter(({ state }) => state === 'pending' || state === 'landed')
+          .map(({ body, seq }) => [rowKey(JSON.parse(body)), seq]),
+      );
       /** @param {Entry} entry */
       const isSuperseded = async (entry) => {
         const event = JSON.parse(entry.body);
-        return event.key !== undefined && (entry.superseded || Number(newest.get(rowKey(event))) > entry.seq || supersedes(await tx.get('rows', rowKey(event)), entry));
+        return (
+          event.key !== undefined &&
+          (entry.superseded ||
+            Number(newest.get(rowKey(event))) > entry.seq ||
+            supersedes(await tx.get('rows', rowKey(event)), entry))
+        );
       };
       const retried = [];
       for (const unit of units) {
         const superseded = await Promise.all(unit.map(isSuperseded));
         if (superseded.includes(true) && superseded.includes(false)) continue;
         for (const entry of unit) voidEntry(tx, entry);
-        if (!superseded[0]) retried.push(...asUnit(unit.map(({ source, body, gateways }) => ({ source, body, ...(gateways && { gateways }) }))));
+        if (!superseded[0])
+          retried.push(
+            ...asUnit(unit.map(({ source, body, gateways }) => ({ source, body, ...(gateways && { gateways }) }))),
+          );
       }
       await appendEntries(tx, retried);
     });

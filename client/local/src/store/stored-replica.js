@@ -1,17 +1,18 @@
 // @ts-check
-import { getOrCreate } from '../collections.js';
-import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
-import { LIMITS } from '../limits.js';
+import { groupBy } from '../collections.js';
 import { committedAt } from '../events/entries.js';
-import { deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
-import { Coverage, NOT_LOADED } from './coverage.js';
+import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { isUnder, rowKey, Scope } from '../events/scope.js';
-import { keepForReducers, resetReducers } from './stored-reducers.js';
+import { LIMITS } from '../limits.js';
+import { Coverage, NOT_LOADED } from './coverage.js';
+import { putSent } from './sent-sizes.js';
+import { resetReducers, sentForReducers } from './stored-reducers.js';
+import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
-/** @import { Store } from './store.js' */
-/** @import { Expired } from '../sync/subscription.js' */
+/** @import { Expired } from '../events/own-types.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
+/** @import { Store } from './store.js' */
 
 /**
  * @typedef {{scope: Scope, from: number, to: number, events: any[]}} Change all events of a scope after `from`, up to `to`
@@ -30,7 +31,13 @@ import { keepForReducers, resetReducers } from './stored-reducers.js';
  * @type {(tx: StoreTransaction, coverage: Coverage, events: any[]) => Promise<boolean>}
  */
 const mergeRows = async (tx, coverage, events) => {
-  const newest = [...new Map(events.filter((event) => event.key !== undefined && !isOwnType(event) && event.position > coverage.at(event)).map((event) => [rowKey(event), event]))];
+  const newest = [
+    ...new Map(
+      events
+        .filter((event) => event.key !== undefined && !isOwnType(event) && event.position > coverage.at(event))
+        .map((event) => [rowKey(event), event]),
+    ),
+  ];
   const rows = await Promise.all(newest.map(([key]) => tx.get('rows', key)));
   newest.forEach(([key, event], i) => {
     if (rows[i]?.position >= event.position) return;
@@ -44,10 +51,17 @@ const mergeRows = async (tx, coverage, events) => {
  * By key, because the other sent events may be photos.
  * @type {(tx: StoreTransaction, events: any[], position: number) => Promise<unknown>}
  */
-const dropSentOf = (tx, events, position) => Promise.all(events.map(async (event) => {
-  const entry = await tx.get('sent', rowKey(event));
-  if (entry && (committedAt(entry) <= position || (event.bufferId === entry.bufferId && event.clientSeq >= entry.seq))) tx.delete('sent', rowKey(event));
-}));
+const dropSentOf = (tx, events, position) =>
+  Promise.all(
+    events.map(async (event) => {
+      const entry = await tx.get('sent', rowKey(event));
+      if (
+        entry &&
+        (committedAt(entry) <= position || (event.bufferId === entry.bufferId && event.clientSeq >= entry.seq))
+      )
+        deleteRecord(tx, 'sent', rowKey(event));
+    }),
+  );
 
 /**
  * Resolves with whether it deleted anything.
@@ -57,7 +71,12 @@ const applyNotice = async (tx, { source, data, position }) => {
   const isErased = isRemovedBy(data);
   const hadRows = await deleteRecords(tx, 'rows', `${source}\0`, isErased);
   // A sent event has no version, and maybe only a bound on its position.
-  const hadSent = await deleteRecords(tx, 'sent', `${source}\0`, (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })));
+  const hadSent = await deleteRecords(
+    tx,
+    'sent',
+    `${source}\0`,
+    (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })),
+  );
   return (await resetReducers(tx, source, position)) || hadRows || hadSent;
 };
 
@@ -67,6 +86,8 @@ const applyNotice = async (tx, { source, data, position }) => {
  */
 class StoredReplica {
   #store;
+  /** @type {Promise<Coverage> | undefined} */
+  #readingLists;
 
   /** @param {Store} store */
   constructor(store) {
@@ -81,7 +102,9 @@ class StoredReplica {
    * @returns {Promise<T | undefined>}
    */
   inLog(logIdentity, work) {
-    return this.#store.transaction('cache', async (tx) => ((await tx.get('meta', 'buffer')).logIdentity === logIdentity ? work(tx) : undefined));
+    return this.#store.transaction('cache', async (tx) =>
+      (await tx.get('meta', 'buffer')).logIdentity === logIdentity ? work(tx) : undefined,
+    );
   }
 
   /** @type {(scope: Scope) => Promise<{logIdentity: string | null, position: number, coverage: Coverage, rows: any[], sent: Entry[]}>} */
@@ -90,7 +113,9 @@ class StoredReplica {
       /** @type {any[]} */
       const rows = [];
       const [{ logIdentity }, coverage, sent] = await Promise.all([
-        tx.get('meta', 'buffer'), Coverage.read(tx, [scope]), recordsOf(tx, 'sent', scope.rowPrefix),
+        tx.get('meta', 'buffer'),
+        Coverage.read(tx, [scope]),
+        recordsOf(tx, 'sent', scope.rowPrefix),
         forEachRecord(tx, 'rows', scope.rowPrefix, (row) => scope.selects(row) && rows.push(row)),
       ]);
       return { logIdentity, position: coverage.of(scope), coverage, rows, sent };
@@ -102,10 +127,17 @@ class StoredReplica {
     return this.#store.transaction('read', (tx) => Coverage.read(tx, scopes));
   }
 
+  /** One read for all prefixes that start together. */
+  listCoverage() {
+    return (this.#readingLists ??= this.coverage([]).finally(() => (this.#readingLists = undefined)));
+  }
+
   /** @param {Scope} scope */
   async oldestPosition(scope) {
     let oldest = Infinity;
-    await this.#store.transaction('read', (tx) => forEachRecord(tx, 'rows', scope.rowPrefix, ({ position }) => (oldest = Math.min(oldest, position))));
+    await this.#store.transaction('read', (tx) =>
+      forEachRecord(tx, 'rows', scope.rowPrefix, ({ position }) => (oldest = Math.min(oldest, position))),
+    );
     return oldest;
   }
 
@@ -116,7 +148,10 @@ class StoredReplica {
   async apply(logIdentity, changes) {
     let hasErased = false;
     const skipped = await this.inLog(logIdentity, async (tx) => {
-      const coverage = await Coverage.read(tx, changes.filter(({ scope, events }) => !scope.isList || events.length > 0).map(({ scope }) => scope));
+      const coverage = await Coverage.read(
+        tx,
+        changes.filter(({ scope, events }) => !scope.isList || events.length > 0).map(({ scope }) => scope),
+      );
       const hasSent = (await tx.scan('sent', '', undefined, 1)).length > 0;
       const gaps = changes.filter(({ scope, from }) => coverage.of(scope) < from);
       for (const { scope, to, events } of changes.filter((change) => !gaps.includes(change))) {
@@ -159,21 +194,27 @@ class StoredReplica {
     };
     return {
       /** @param {any[]} events */
-      add: (events) => step((tx, coverage) => {
-        for (const { position } of events) positions.add(position);
-        coverage.advance(scope, NOT_LOADED);
-        coverage.save(tx);
-        return mergeRows(tx, coverage, events);
-      }),
+      add: (events) =>
+        step((tx, coverage) => {
+          for (const { position } of events) positions.add(position);
+          coverage.advance(scope, NOT_LOADED);
+          coverage.save(tx);
+          return mergeRows(tx, coverage, events);
+        }),
       /** @param {number} asOf */
       finish: async (asOf) => {
         const isComplete = await step(async (tx, coverage) => {
-          let deleted = await deleteRecords(tx, 'rows', scope.rowPrefix, (row) => scope.selects(row) && row.position <= asOf && !positions.has(row.position));
+          let deleted = await deleteRecords(
+            tx,
+            'rows',
+            scope.rowPrefix,
+            (row) => scope.selects(row) && row.position <= asOf && !positions.has(row.position),
+          );
           coverage.advance(scope, asOf);
           coverage.save(tx);
           await forEachRecord(tx, 'sent', scope.rowPrefix, (entry, key) => {
             if (committedAt(entry) > coverage.at(entry)) return;
-            tx.delete('sent', key);
+            deleteRecord(tx, 'sent', key);
             deleted ||= !positions.has(entry.position);
           });
           return deleted;
@@ -190,46 +231,66 @@ class StoredReplica {
    */
   async save(logIdentity, scope, asOf, rows) {
     const snapshot = this.snapshot(logIdentity, scope);
-    for (let i = 0; i < rows.length; i += LIMITS.pageEvents) if (!(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return false;
+    for (let i = 0; i < rows.length; i += LIMITS.pageEvents)
+      if (!(await snapshot.add(rows.slice(i, i + LIMITS.pageEvents)))) return false;
     return snapshot.finish(asOf);
   }
 
   /** @type {(logIdentity: string | null, notices: any[]) => Promise<void>} */
   async erase(logIdentity, notices) {
-    const deleted = await this.inLog(logIdentity, (tx) => Promise.all(notices.map((notice) => applyNotice(tx, notice))));
+    const deleted = await this.inLog(logIdentity, (tx) =>
+      Promise.all(notices.map((notice) => applyNotice(tx, notice))),
+    );
     if (deleted?.includes(true)) this.#store.scrubSoon();
   }
 
   /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */
   async dropExpired(logIdentity, expired) {
-    const deleted = await this.inLog(logIdentity, (tx) => Promise.all(expired.map((gone) => deleteRecords(tx, 'rows', `${gone.source}\0`, isRemovedBy(gone)))));
+    const deleted = await this.inLog(logIdentity, (tx) =>
+      Promise.all(expired.map((gone) => deleteRecords(tx, 'rows', `${gone.source}\0`, isRemovedBy(gone)))),
+    );
     if (deleted?.includes(true)) this.#store.scrubSoon();
   }
 
   /**
    * Moves committed entries out of the outbox, and keeps them wherever the replica or a reducer's state is behind.
-   * @type {(committed: OwnEntry[], isShown: (source: string) => boolean) => Promise<void>}
+   * @type {(committed: OwnEntry[], isShown: (source: string) => boolean, maxBytes?: number) => Promise<void>}
    */
-  retire(committed, isShown) {
+  retire(committed, isShown, maxBytes = LIMITS.sentBytes) {
     return this.#store.transaction('cache', async (tx) => {
       const stored = await Promise.all(committed.map(({ entry }) => tx.get('entries', seqKey(entry.seq))));
-      /** @type {Map<string, OwnEntry[]>} */
-      const bySource = new Map();
-      for (const own of committed.filter(({ entry }, i) => stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed')) {
-        tx.delete('entries', seqKey(own.entry.seq));
-        if (isShown(own.entry.source)) getOrCreate(bySource, own.entry.source, () => []).push(own);
-      }
+      const retired = committed.filter(
+        ({ entry }, i) => stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed',
+      );
+      for (const { entry } of retired) tx.delete('entries', seqKey(entry.seq));
+      const bySource = groupBy(
+        retired.filter(({ entry }) => isShown(entry.source)),
+        ({ entry }) => entry.source,
+      );
       if (bySource.size === 0) return;
-      const coverage = await Coverage.read(tx, [...bySource.keys()].map((source) => new Scope(source)));
-      await Promise.all([...bySource].map(async ([source, all]) => {
-        const ahead = new Map(all.filter(({ event, at }) => event.key !== undefined && at > coverage.at(event)).map((own) => [rowKey(own.event), own]));
-        for (const [key, { entry, event }] of ahead) {
-          const kept = await tx.get('sent', key);
-          if (kept?.bufferId !== entry.bufferId || kept.seq < entry.seq) tx.put('sent', key, { ...entry, key: event.key });
-        }
-        if ((await keepForReducers(tx, source, all)) || ahead.size > 0) coverage.advance(new Scope(source), NOT_LOADED);
-      }));
+      const coverage = await Coverage.read(
+        tx,
+        [...bySource.keys()].map((source) => new Scope(source)),
+      );
+      const records = await Promise.all(
+        [...bySource].map(async ([source, all]) => {
+          const ofSource = await sentForReducers(tx, source, all);
+          const ahead = new Map(
+            all
+              .filter(({ event, at }) => event.key !== undefined && at > coverage.at(event))
+              .map((own) => [rowKey(own.event), own]),
+          );
+          for (const [key, { entry, event }] of ahead) {
+            const kept = await tx.get('sent', key);
+            if (kept?.bufferId !== entry.bufferId || kept.seq < entry.seq)
+              ofSource.push({ table: 'sent', key, entry: { ...entry, key: event.key } });
+          }
+          if (ofSource.length > 0) coverage.advance(new Scope(source), NOT_LOADED);
+          return ofSource;
+        }),
+      );
       coverage.save(tx);
+      await putSent(tx, records.flat(), maxBytes);
     });
   }
 
@@ -243,11 +304,13 @@ class StoredReplica {
       const positions = scopes.map((scope) => coverage.of(scope));
       // Scopes within these go too, even if they were stored after the caller looked.
       for (const stored of coverage.scopes) {
-        if (scopes.some((scope) => scope.covers(stored.name)) && !isUnder(readable, stored.name)) coverage.delete(stored);
+        if (scopes.some((scope) => scope.covers(stored.name)) && !isUnder(readable, stored.name))
+          coverage.delete(stored);
       }
       for (const [i, scope] of scopes.entries()) {
         const remaining = readable.filter((prefix) => scope.covers(prefix));
-        for (const table of ['rows', 'sent', 'reducers', 'reducerData']) await deleteRecords(tx, table, scope.sourcePrefix, (_, key) => !isUnder(remaining, key));
+        for (const table of ['rows', 'sent', 'reducers', 'reducerData'])
+          await deleteRecords(tx, table, scope.sourcePrefix, (_, key) => !isUnder(remaining, key));
         for (const prefix of remaining) coverage.advance(new Scope(prefix, true, scope.keyPrefix), positions[i]);
       }
       coverage.save(tx);
@@ -271,7 +334,8 @@ class StoredReplica {
     const [key, cache] = found;
     const { logIdentity, events, position } = cache;
     const scope = Scope.of(cache.source);
-    if (events === undefined) await this.#store.reducers.save(logIdentity, scope, cache.name, { firstVersion: 1, ...cache });
+    if (events === undefined)
+      await this.#store.reducers.save(logIdentity, scope, cache.name, { firstVersion: 1, ...cache });
     else await this.save(logIdentity, scope, position, scope.isList ? events.map(({ event }) => event) : events);
     await this.#store.transaction('cache', async (tx) => tx.delete('released', key));
     return true;

@@ -2,7 +2,7 @@
 /** @import { StoreTransaction } from '../varve-local.js' */
 
 /** The tables that can be rebuilt from the log. docs/local-stores.md describes their records. */
-const REPLICA_TABLES = ['rows', 'scopes', 'sent', 'reducers', 'reducerData', 'released'];
+const REPLICA_TABLES = ['rows', 'scopes', 'sent', 'reducers', 'reducerData', 'sentSizes', 'released'];
 const TABLES = ['meta', 'entries', 'intents', ...REPLICA_TABLES];
 
 /** Chromium reads larger pages more slowly. */
@@ -39,6 +39,15 @@ const recordsOf = async (tx, table, prefix) => {
 };
 
 /**
+ * Deletes a record, and its size if it may be a sent event.
+ * @type {(tx: StoreTransaction, table: string, key: string) => void}
+ */
+const deleteRecord = (tx, table, key) => {
+  tx.delete(table, key);
+  if (table === 'sent' || table === 'reducerData') tx.delete('sentSizes', key);
+};
+
+/**
  * Resolves with whether it deleted any.
  * @type {(tx: StoreTransaction, table: string, prefix: string, matches: (value: any, key: string) => boolean) => Promise<boolean>}
  */
@@ -46,10 +55,10 @@ const deleteRecords = async (tx, table, prefix, matches) => {
   let any = false;
   await forEachRecord(tx, table, prefix, (value, key) => {
     if (!matches(value, key)) return;
-    tx.delete(table, key);
+    deleteRecord(tx, table, key);
     any = true;
   });
   return any;
 };
 
-export { REPLICA_TABLES, TABLES, seqKey, forEachRecord, recordsOf, deleteRecords };
+export { REPLICA_TABLES, TABLES, seqKey, forEachRecord, recordsOf, deleteRecord, deleteRecords };

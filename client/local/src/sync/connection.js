@@ -1,41 +1,57 @@
 // @ts-check
 import { VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
+import { Listeners } from '../listeners.js';
 import { Backoff, deadline } from '../waiting.js';
-/** @import { Client } from '../client.js' */
+/** @import { DEFAULT_TIMING } from '../limits.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Gateway } from './gateway.js' */
 
 /** Refused because of what the client is, not of what it sent. */
 const REFUSED_CLIENT = new Set(['CLIENT_UNKNOWN', 'CLIENT_REVOKED']);
 
 /** This tab's requests: whether any may go out, to which log, and when failed ones are retried. */
 class Connection {
-  #client;
+  #deps;
   #requests = new AbortController();
   #renewedAt = 0;
   isSimulatedOffline = false;
   /** @type {string | null} */
   logIdentity = null;
+  /** Called when failed reads may work again. */
+  onRetryReads = new Listeners();
+  /** Called when every backoff ends. */
+  onRetryAll = new Listeners();
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    const { tab } = client;
-    tab.on('reset', ({ logIdentity }) => (this.logIdentity = logIdentity));
-    tab.on('identity', ({ logIdentity }) => {
-      this.logIdentity = logIdentity;
-      this.retryReads();
-    });
-    tab.on('retry', () => this.retryAll());
-    tab.on('simulate', ({ on }) => {
-      if (on === this.isSimulatedOffline) return;
-      this.isSimulatedOffline = on;
-      this.abortRequests();
-      this.retryAll();
-    });
+  /**
+   * @param {object} deps
+   * @param {Gateway} deps.gateway
+   * @param {Tab} deps.tab
+   * @param {Reporter} deps.reporter
+   * @param {typeof DEFAULT_TIMING} deps.timing
+   * @param {AbortSignal} deps.signal
+   * @param {boolean} deps.isInsecure
+   * @param {() => void} deps.onOtherLog
+   */
+  constructor(deps) {
+    this.#deps = deps;
+  }
+
+  /** @param {boolean} on */
+  simulateOffline(on) {
+    if (on === this.isSimulatedOffline) return;
+    this.isSimulatedOffline = on;
+    this.abortRequests();
+    this.retryAll();
+  }
+
+  get isOffline() {
+    return this.isSimulatedOffline || this.#deps.tab.leader.offline || this.#deps.isInsecure;
   }
 
   get isPaused() {
-    return this.isSimulatedOffline || this.#client.tab.isSuspended || this.#client.signal.aborted;
+    return this.isSimulatedOffline || this.#deps.tab.isSuspended || this.#deps.signal.aborted;
   }
 
   get mayPull() {
@@ -65,30 +81,29 @@ class Connection {
 
   /** Ends every backoff. */
   retryAll() {
-    this.#client.sync.hurry();
+    this.onRetryAll.emit();
     this.retryReads();
-    this.#client.status.changed();
+    this.#deps.reporter.changed();
   }
 
   retryReads() {
-    const { subscriptions, grants, verdicts } = this.#client;
-    for (const reader of [...subscriptions.all, grants, verdicts]) reader.wake();
+    this.onRetryReads.emit();
   }
 
   backoff() {
-    return new Backoff(this.#client.timing);
+    return new Backoff(this.#deps.timing);
   }
 
   /** @type {(error: {code: string, retryAfterMs?: number}, backoff: Backoff) => number} */
   delayAfter(error, backoff) {
-    const minimum = REFUSED_CLIENT.has(error.code) ? Math.min(LIMITS.refusedMs, this.#client.timing.backoffMaxMs) : 0;
+    const minimum = REFUSED_CLIENT.has(error.code) ? Math.min(LIMITS.refusedMs, this.#deps.timing.backoffMaxMs) : 0;
     return backoff.next(Math.max(minimum, error.retryAfterMs ?? 0));
   }
 
   /** @type {(method: string, path: string, options: any) => Promise<any>} */
   async request(method, path, options) {
     if (this.isPaused) throw new VarveError('ABORTED', 'the client is offline, suspended or closed');
-    return this.#client.gateway.json(method, path, { signal: this.signal, ...options });
+    return this.#deps.gateway.json(method, path, { signal: this.signal, ...options });
   }
 
   /**
@@ -100,10 +115,11 @@ class Connection {
     const both = deadline(Infinity, signal, this.signal);
     try {
       const page = await this.request('GET', path, { parameters: { ...parameters, logIdentity }, signal: both.signal });
-      if (page.logIdentity !== logIdentity) throw new VarveError('LOG_IDENTITY_MISMATCH', `the log is ${page.logIdentity}, not ${logIdentity}`);
+      if (page.logIdentity !== logIdentity)
+        throw new VarveError('LOG_IDENTITY_MISMATCH', `the log is ${page.logIdentity}, not ${logIdentity}`);
       return page;
     } catch (/** @type {any} */ error) {
-      if (error.code === 'LOG_IDENTITY_MISMATCH') this.#client.sync.recheck(false);
+      if (error.code === 'LOG_IDENTITY_MISMATCH') this.#deps.onOtherLog();
       throw error;
     } finally {
       both.done();

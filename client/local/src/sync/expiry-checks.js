@@ -1,8 +1,7 @@
 // @ts-check
 import { LIMITS } from '../limits.js';
 import { Wakeup } from '../waiting.js';
-/** @import { Client } from '../client.js' */
-/** @import { Sink, Subscription } from './subscription.js' */
+/** @import { Sink, Subscription, SubscriptionDeps } from './subscription.js' */
 
 const EXPIRY_RETRIES_PER_INTERVAL = 8;
 
@@ -11,18 +10,18 @@ const EXPIRY_RETRIES_PER_INTERVAL = 8;
  * expires only together with all older events of its source, so one version per source tells which keys are gone.
  */
 class ExpiryChecks {
-  #host;
+  #deps;
   #subscription;
   #sink;
   #wake = new Wakeup();
 
   /**
-   * @param {Client} host
+   * @param {SubscriptionDeps} deps
    * @param {Subscription} subscription
    * @param {Sink} sink
    */
-  constructor(host, subscription, sink) {
-    this.#host = host;
+  constructor(deps, subscription, sink) {
+    this.#deps = deps;
     this.#subscription = subscription;
     this.#sink = sink;
   }
@@ -36,22 +35,30 @@ class ExpiryChecks {
    * @param {AbortSignal} signal
    */
   async run(signal) {
-    const { expiryCheckMs } = this.#host.timing;
+    const { expiryCheckMs } = this.#deps.timing;
     let failed = false;
     while (!signal.aborted) {
-      const timer = setTimeout(() => this.checkNow(), failed ? expiryCheckMs / EXPIRY_RETRIES_PER_INTERVAL : expiryCheckMs);
+      const timer = setTimeout(
+        () => this.checkNow(),
+        failed ? expiryCheckMs / EXPIRY_RETRIES_PER_INTERVAL : expiryCheckMs,
+      );
       /** @type {any} */ (timer).unref?.();
       await this.#wake.wait(signal);
       clearTimeout(timer);
       // The stream reports lasting failures. A gateway of an earlier release answers 400 for a list.
-      failed = await this.#host.subscriptions.expiryChecks.run(() => this.#check(signal)).then(() => false, (error) => error.status !== 400);
+      failed = await this.#deps.subscriptions.expiryChecks
+        .run(() => this.#check(signal))
+        .then(
+          () => false,
+          (error) => error.status !== 400,
+        );
     }
   }
 
   /** @param {AbortSignal} signal */
   async #check(signal) {
-    if (this.#subscription.isBackground && this.#host.status.isOffline) return;
-    if (signal.aborted || !this.#host.connection.mayPull || this.#subscription.position < 0) return;
+    if (this.#subscription.isKept && this.#deps.connection.isOffline) return;
+    if (signal.aborted || !this.#deps.connection.mayPull || this.#subscription.position < 0) return;
     const { scope, oldestPosition } = this.#sink;
     if (oldestPosition === Infinity) return;
     const [path, selection] = scope.isList
@@ -60,9 +67,12 @@ class ExpiryChecks {
     /** @type {any} */
     let page;
     do {
-      page = await this.#host.connection.pull(path, { ...selection, after: page?.next, consistency: 'local' }, signal);
-      if (signal.aborted || page.logIdentity !== this.#host.connection.logIdentity || this.#subscription.position < 0) return;
-      const expired = [page.sources ?? page].flat().flatMap(({ source, expiredUpToVersion: upToVersion }) => (upToVersion > 0 ? { source, upToVersion } : []));
+      page = await this.#deps.connection.pull(path, { ...selection, after: page?.next, consistency: 'local' }, signal);
+      if (signal.aborted || page.logIdentity !== this.#deps.connection.logIdentity || this.#subscription.position < 0)
+        return;
+      const expired = [page.sources ?? page]
+        .flat()
+        .flatMap(({ source, expiredUpToVersion: upToVersion }) => (upToVersion > 0 ? { source, upToVersion } : []));
       if (expired.length > 0) await this.#sink.dropExpired(expired);
     } while (page.more);
   }

@@ -26,6 +26,7 @@ function problemOf(status, text, headers) {
       clientSeq: problem.clientSeq,
       pointer: problem.pointer,
       rule: problem.rule,
+      others: problem.others,
     },
   );
 }

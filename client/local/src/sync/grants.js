@@ -1,10 +1,18 @@
 // @ts-check
 import { plainError } from '../errors.js';
+import { verdictSource } from '../events/intent-record.js';
+import { isUnder } from '../events/scope.js';
 import { Listeners } from '../listeners.js';
-import { isUnder, Scope } from '../events/scope.js';
 import { TaskQueue } from '../task-queue.js';
 import { Wakeup } from '../waiting.js';
-/** @import { Client } from '../client.js' */
+/** @import { Intents } from '../intents/intents.js' */
+/** @import { DEFAULT_TIMING } from '../limits.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { PlainError } from '../tabs/messages.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Connection } from './connection.js' */
+/** @import { Gateway } from './gateway.js' */
 
 /** @typedef {{read: string[], append: string[], shares: {prefix: string, access: string}[]}} GrantsState */
 
@@ -12,7 +20,10 @@ import { Wakeup } from '../waiting.js';
 const asPrefixes = (granted) => granted.map((prefix) => (prefix === '*' ? '' : prefix));
 
 /** @param {Omit<GrantsState, 'read'>} grants */
-const writablePrefixes = ({ append, shares }) => [...asPrefixes(append), ...shares.filter(({ access }) => access === 'readAndAppend').map(({ prefix }) => prefix)];
+const writablePrefixes = ({ append, shares }) => [
+  ...asPrefixes(append),
+  ...shares.filter(({ access }) => access === 'readAndAppend').map(({ prefix }) => prefix),
+];
 
 /**
  * @param {GrantsState | undefined} grants
@@ -20,8 +31,13 @@ const writablePrefixes = ({ append, shares }) => [...asPrefixes(append), ...shar
  */
 export function readablePrefixes({ read, append, shares } = { read: [], append: [], shares: [] }, under = '') {
   const writable = writablePrefixes({ append, shares });
-  const readable = [...asPrefixes(read), ...shares.map(({ prefix }) => prefix)].map((prefix) => (under.startsWith(prefix) ? under : prefix));
-  return [...new Set(readable)].filter((prefix) => prefix.startsWith(under)).sort().map((prefix) => ({ prefix, access: isUnder(writable, prefix) ? 'readAndAppend' : 'read' }));
+  const readable = [...asPrefixes(read), ...shares.map(({ prefix }) => prefix)].map((prefix) =>
+    under.startsWith(prefix) ? under : prefix,
+  );
+  return [...new Set(readable)]
+    .filter((prefix) => prefix.startsWith(under))
+    .sort()
+    .map((prefix) => ({ prefix, access: isUnder(writable, prefix) ? 'readAndAppend' : 'read' }));
 }
 
 /**
@@ -29,7 +45,7 @@ export function readablePrefixes({ read, append, shares } = { read: [], append: 
  * another tag; what they do not cover is then deleted. Once they are followed, they are also polled while no stream reports a tag.
  */
 class Grants {
-  #client;
+  #deps;
   #wake = new Wakeup();
   #listeners = new Listeners();
   #requests = new TaskQueue();
@@ -42,13 +58,26 @@ class Grants {
   ready = new Promise((resolve) => (this.#resolveReady = resolve));
   /** @type {GrantsState | undefined} */
   state;
-  /** @type {{code: string, status?: number} | undefined} */
+  /** @type {PlainError | undefined} */
   error;
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    for (const type of ['denied', 'retry', 'reset']) client.tab.on(type, () => this.invalidate());
+  /**
+   * @param {object} deps
+   * @param {Store} deps.store
+   * @param {Tab} deps.tab
+   * @param {Reporter} deps.reporter
+   * @param {Connection} deps.connection
+   * @param {Gateway} deps.gateway
+   * @param {Intents} deps.intents
+   * @param {typeof DEFAULT_TIMING} deps.timing
+   * @param {AbortSignal} deps.signal
+   * @param {string} deps.clientId
+   * @param {() => void} deps.onUpdate
+   * @param {(readable: string[], logIdentity: string | null) => Promise<void>} deps.onRefreshed
+   */
+  constructor(deps) {
+    this.#deps = deps;
+    deps.connection.onRetryReads.add(() => this.wake());
   }
 
   /** Whether the grants are as current as they can be, or the gateway is too old to list them. */
@@ -58,7 +87,13 @@ class Grants {
 
   /** The readable source prefixes; undefined if they are not known. */
   get readable() {
-    return this.state && [...asPrefixes(this.state.read), ...this.state.shares.map(({ prefix }) => prefix), this.#client.verdicts.source];
+    return (
+      this.state && [
+        ...asPrefixes(this.state.read),
+        ...this.state.shares.map(({ prefix }) => prefix),
+        verdictSource(this.#deps.clientId),
+      ]
+    );
   }
 
   /** @param {string} source */
@@ -85,21 +120,33 @@ class Grants {
     this.#wake.raise();
   }
 
-  async run() {
-    const { store, status, connection, sync, timing, signal } = this.#client;
-    const cached = await store.transaction('read', (tx) => tx.get('meta', 'grants')).catch((error) => status.storeFailed(error));
-    if (this.state === undefined && cached?.logIdentity === connection.logIdentity) this.#update(cached.state);
-    const readyIfOffline = () => status.isOffline && this.#resolveReady();
-    status.listeners.add(readyIfOffline);
-    readyIfOffline();
+  checkReady() {
+    if (this.#deps.connection.isOffline) this.#resolveReady();
+  }
 
+  get hasFetched() {
+    return this.#fetched !== undefined;
+  }
+
+  async readCache() {
+    const { store, reporter, connection } = this.#deps;
+    const cached = await store
+      .transaction('read', (tx) => tx.get('meta', 'grants'))
+      .catch((error) => reporter.storeFailed(error));
+    if (this.state === undefined && cached?.logIdentity === connection.logIdentity) this.#update(cached.state);
+  }
+
+  async run() {
+    const { connection, tab, timing, signal } = this.#deps;
+    this.checkReady();
     const backoff = connection.backoff();
     while (!signal.aborted) {
       let delayMs = Infinity;
-      const { grantsTag } = sync.state;
+      const { grantsTag } = tab.leader;
       const isOutdated = grantsTag === undefined ? this.isFollowed : grantsTag !== this.#fetched?.tag;
       try {
-        if (connection.mayPull && (this.#isInvalid || isOutdated || (this.error && this.isFollowed))) await this.#refresh();
+        if (connection.mayPull && (this.#isInvalid || isOutdated || (this.error && this.isFollowed)))
+          await this.#refresh();
         backoff.reset();
       } catch (/** @type {any} */ error) {
         if (error.code !== 'ABORTED') this.#update(this.state, plainError(error));
@@ -112,62 +159,50 @@ class Grants {
   }
 
   async #refresh() {
-    const { store, replica, views, sync, tab, intents, connection: { logIdentity } } = this.#client;
+    const {
+      intents,
+      onRefreshed,
+      connection: { logIdentity },
+    } = this.#deps;
     this.#isInvalid = false;
     const { awaitingGrants } = intents;
     const release = () => intents.change(awaitingGrants.map((id) => [id, { awaitsGrants: null }]));
-    const first = await this.fetch().catch((error) => {
+    const readable = await this.fetch().catch((error) => {
       if (error.status === 404) release();
       throw error;
     });
     release();
-    if (first.includes('')) return;
-    // Another tab may have an older login, so only the leader deletes.
-    const { leads } = sync;
-    if (leads) replica.migrate();
-    if (leads) await replica.flush(({ scope }) => !isUnder(first, scope.name));
-    const stored = leads ? (await store.replica.coverage([new Scope('', true)])).scopes : [];
-    const suspects = [...stored, ...views.all.filter(({ hasLogState }) => hasLogState).map(({ scope }) => scope)].filter(({ name }) => !isUnder(first, name));
-    if (suspects.length === 0) return;
-    // The first answer may be older than the share under which those were stored.
-    const readable = await this.fetch();
-    const scopes = suspects.filter(({ name }) => !isUnder(readable, name));
-    if (scopes.length === 0) return;
-    const message = { t: 'withdrawn', scopes: scopes.map(({ id }) => id), readable };
-    if (!leads || !sync.leads) return tab.emit(message);
-    await store.replica.withdraw(logIdentity, scopes, readable);
-    intents.cached(({ source = '' }) => !isUnder(readable, source), Infinity);
-    tab.publish(message);
+    await onRefreshed(readable, logIdentity);
   }
 
   /** Asks the gateway, with the current login, and resolves with the readable prefixes. */
   fetch() {
-    const { gateway, connection, store, status, verdicts, signal } = this.#client;
+    const { gateway, connection, store, reporter, signal } = this.#deps;
     return this.#requests.run(async () => {
       await gateway.useCurrentLogin(signal);
       const { tag, logIdentity, read, append, shares } = await connection.pull('/v1/grants', {}, signal);
       const state = { read, append, shares };
       if (tag !== this.#fetched?.tag || logIdentity !== this.#fetched?.logIdentity) {
-        await store.transaction('cache', async (tx) => tx.put('meta', 'grants', { logIdentity, state })).catch((error) => status.storeFailed(error));
+        await store
+          .transaction('cache', async (tx) => tx.put('meta', 'grants', { logIdentity, state }))
+          .catch((error) => reporter.storeFailed(error));
       }
       this.#fetched = { tag, logIdentity };
-      // A stream needs a source, and every client may read its own verdicts.
-      if (this.isFollowed) verdicts.follow();
       this.#update(state);
       return this.readable ?? [''];
     });
   }
 
-  /** @type {(state: GrantsState | undefined, error?: {code: string}) => void} */
+  /** @type {(state: GrantsState | undefined, error?: PlainError) => void} */
   #update(state, error) {
-    if (this.#client.signal.aborted) return;
+    if (this.#deps.signal.aborted) return;
     if (JSON.stringify([state, error]) !== JSON.stringify([this.state, this.error])) {
       [this.state, this.error] = [state, error];
       this.#resolveReady();
       this.#listeners.emit({ state, error });
-      this.#client.status.changed();
+      this.#deps.reporter.changed();
     }
-    this.#client.keep.update();
+    this.#deps.onUpdate();
   }
 }
 

@@ -1,90 +1,198 @@
 // @ts-check
-import { getOrCreate } from '../collections.js';
+import { closeUnwanted, getOrCreate } from '../collections.js';
 import { invalid } from '../errors.js';
-import { LIMITS } from '../limits.js';
-import { onAbort } from '../waiting.js';
-import { KeptPrefix } from '../replica/kept-prefix.js';
 import { isUnder, outermost, Scope } from '../events/scope.js';
-/** @import { Client } from '../client.js' */
+import { LIMITS } from '../limits.js';
+import { NOT_LOADED } from '../store/coverage.js';
+import { keptId, KeptScope } from './kept-scope.js';
+import { KeptStateSink } from './kept-state-sink.js';
+import { RowSink } from './row-sink.js';
 /** @import { VarveError } from '../errors.js' */
-/** @import { Coverage } from '../store/coverage.js' */
+/** @import { Own } from '../events/own-event.js' */
+/** @import { KeptReducer } from '../events/reducer.js' */
+/** @import { Chunk, LeaderState, Messages } from '../tabs/messages.js' */
+/** @import { Grants } from './grants.js' */
+/** @import { SinkDeps } from './subscriptions.js' */
 
 /** More prefixes than this catch up through one stream, which is not compressed, instead of a request each. */
 const MAX_PAGED_PREFIXES = 10;
 
 /** The option `keep`: syncs what the user may read under its prefixes, unless the leading tab does. */
 class Keep {
-  #client;
-  /** @type {Map<string, KeptPrefix>} */
+  #deps;
+  /** @type {Map<string, KeptScope>} by their ids */
   #kept = new Map();
-  /** @type {Promise<Coverage> | undefined} */
-  #reading;
+  /** @type {Set<number>} of their prefixes */
+  #lengths = new Set();
+  /** @type {Set<string> | undefined} */
+  #servedByLeader;
+  #stalled = '';
   #backlog = 0;
   /** @type {VarveError | undefined} */
   error;
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    const { keep = [] } = client.options;
-    this.prefixes = keep === 'all' ? [''] : [...keep];
-    client.tab.on('withdrawn', ({ scopes }) => {
-      for (const kept of this.#kept.values()) if (scopes.some((/** @type {string} */ id) => Scope.of(id).overlaps(kept.scope))) kept.writeFailed();
-    });
-    onAbort(client.signal, () => this.#kept.forEach((kept) => kept.close()));
+  /** @param {SinkDeps & {grants: Grants, signal: AbortSignal, prefixes: string[], reducers: KeptReducer[], onChange: () => void}} deps */
+  constructor(deps) {
+    this.#deps = deps;
+    this.prefixes = deps.prefixes;
+  }
+
+  get #all() {
+    return [...this.#kept.values()];
   }
 
   /** Whether the prefixes to sync are still unknown. */
   get isWaiting() {
-    return this.prefixes.length > 0 && !this.#client.grants.hasAnswer;
+    return this.prefixes.length > 0 && !this.#deps.grants.hasAnswer;
   }
 
-  /** One read for all prefixes that start together. */
-  coverage() {
-    return (this.#reading ??= this.#client.store.replica.coverage([]).finally(() => (this.#reading = undefined)));
+  get isBusy() {
+    return this.isWaiting || this.#all.some(({ sink }) => sink instanceof KeptStateSink && sink.isRepairing);
+  }
+
+  /** @returns {Pick<LeaderState, 'keep' | 'keptReducers' | 'serving'>} */
+  get report() {
+    const serving = this.isWaiting ? undefined : this.#all.flatMap((kept) => (kept.isSyncedHere ? kept.id : []));
+    return {
+      keep: this.prefixes,
+      keptReducers: this.#deps.reducers.map(({ prefix, cacheAs }) => [prefix, cacheAs]),
+      serving,
+    };
   }
 
   /**
-   * Switches to pages if the stream's backlog is long: it has no backpressure, and holds up the open views.
-   * @param {number} count of events
+   * The kept scope that syncs a source or prefix, in this tab or the leading one.
+   * @type {(name: string, cacheAs?: string) => KeptScope | undefined}
    */
-  streamed(count) {
-    this.#backlog = this.#client.sync.state.idle ? 0 : this.#backlog + count;
-    if (this.#backlog < LIMITS.listReplay) return;
-    this.#backlog = 0;
-    this.#client.subscriptions.catchUp([...this.#kept.values()].map(({ subscription }) => subscription));
+  serving(name, cacheAs) {
+    for (const length of this.#lengths) {
+      const kept = this.#kept.get(keptId(new Scope(name.slice(0, length), true).id, cacheAs));
+      if (kept && (kept.sink ? kept.isSyncedHere : (this.#servedByLeader?.has(kept.id) ?? true))) return kept;
+    }
+    return undefined;
   }
 
   /**
-   * Whether a list spans kept grants or shares, none of which covers it. The replica alone feeds such a list.
+   * Whether a list spans kept grants or shares, none of which covers it.
    * @param {Scope} scope
    */
   spans({ isList, name }) {
     if (!isList || !isUnder(this.prefixes, name)) return false;
-    const { readable } = this.#client.grants;
+    const { readable } = this.#deps.grants;
     if (readable === undefined) return this.isWaiting;
-    return !isUnder(readable, name) && (this.prefixes.includes(name) || readable.some((prefix) => prefix.startsWith(name)));
+    return (
+      !isUnder(readable, name) && (this.prefixes.includes(name) || readable.some((prefix) => prefix.startsWith(name)))
+    );
   }
 
-  /** Call it when the grants or the leading tab have changed. */
+  /**
+   * Whether a kept reducer has yet to store the log's copy of an own event.
+   * @param {Own} own
+   */
+  awaits({ event: { source }, at }) {
+    return this.#deps.reducers.some(
+      ({ prefix, cacheAs }) =>
+        source.startsWith(prefix) && (this.isWaiting || Number(this.serving(source, cacheAs)?.reducedAt) < at),
+    );
+  }
+
+  /** Call it when the grants or the leading tab's state have changed. */
   update() {
-    const { grants, views, sync, status, signal } = this.#client;
+    const { grants, tab, reporter, subscriptions, signal, reducers, onChange } = this.#deps;
     if (this.prefixes.length === 0 || signal.aborted) return;
-    const own = this.prefixes.filter((prefix) => sync.leads || (sync.state.keep !== undefined && !isUnder(sync.state.keep, prefix)));
     const readable = this.isWaiting ? [] : (grants.readable ?? ['']);
-    const both = [...own.filter((prefix) => isUnder(readable, prefix)), ...readable.filter((prefix) => isUnder(own, prefix) && !prefix.startsWith('_varve/'))];
-    const error = both.includes('') ? (this.error ?? invalid('keep', "keep: 'all' needs a gateway from 0.6 on, and a user who may not read the whole log: name the prefixes")) : undefined;
-    if (error && !this.error) status.notify(error);
+    const isWholeLog = this.prefixes.includes('') && readable.includes('');
+    const error = isWholeLog
+      ? (this.error ??
+        invalid(
+          'keep',
+          "keep: 'all' needs a gateway from 0.6 on, and a user who may not read the whole log: name the prefixes",
+        ))
+      : undefined;
+    if (error && !this.error) reporter.notify(error);
     this.error = error;
-    for (const { subscription, scope } of views.all) subscription.setPassive(this.spans(scope));
-    const wanted = new Set(outermost(both.filter(Boolean).map((prefix) => new Scope(prefix, true).id)));
-    for (const [id, kept] of this.#kept) {
-      if (wanted.has(id)) continue;
-      kept.close();
-      this.#kept.delete(id);
+
+    /** @param {string[]} prefixes */
+    const scopesOf = (prefixes) => {
+      const both = [
+        ...prefixes.filter((prefix) => isUnder(readable, prefix)),
+        ...readable.filter((prefix) => isUnder(prefixes, prefix) && !prefix.startsWith('_varve/')),
+      ];
+      return outermost(both.filter(Boolean).map((prefix) => new Scope(prefix, true).id)).map(Scope.of);
+    };
+    const wanted = [
+      ...scopesOf(this.prefixes).map((scope) => new KeptScope(scope)),
+      ...reducers.flatMap((reducer) => scopesOf([reducer.prefix]).map((scope) => new KeptScope(scope, reducer))),
+    ];
+    closeUnwanted(this.#kept, new Set(wanted.map(({ id }) => id)));
+    this.#lengths = new Set(wanted.map(({ scope }) => scope.name.length));
+    this.#servedByLeader = tab.leader.serving && new Set(tab.leader.serving);
+    for (const candidate of wanted) {
+      const kept = getOrCreate(this.#kept, candidate.id, () => candidate);
+      const isCurrent = tab.leader.idle && (this.#servedByLeader?.has(kept.id) ?? true);
+      kept.hasSynced = (kept.hasSynced || isCurrent) && !subscriptions.leftOut.has(kept.scope.id);
+      if (!tab.leads && this.#isLeftToLeader(kept)) kept.close();
+      else if (kept.sink === undefined) {
+        kept.sink = kept.reducer
+          ? new KeptStateSink(this.#deps, kept.scope, kept.reducer)
+          : new RowSink(this.#deps, kept.scope, true);
+        kept.sink.start(tab.leads && wanted.length > MAX_PAGED_PREFIXES);
+      }
     }
-    for (const id of wanted) getOrCreate(this.#kept, id, () => new KeptPrefix(this.#client, Scope.of(id).name, sync.leads && wanted.size > MAX_PAGED_PREFIXES));
-    status.changed();
+    onChange();
+  }
+
+  /** @param {KeptScope} kept */
+  #isLeftToLeader({ scope: { name }, reducer }) {
+    const { keep, keptReducers = [] } = this.#deps.tab.leader;
+    if (keep === undefined) return true;
+    return reducer
+      ? keptReducers.some(([prefix, cacheAs]) => cacheAs === reducer.cacheAs && name.startsWith(prefix))
+      : isUnder(keep, name);
+  }
+
+  /** Reports sinks that have stalled or recovered since the last call. */
+  checkStalled() {
+    const stalled = this.#all.flatMap(({ id, sink }) => (sink?.isStalled ? id : [])).join();
+    if (stalled !== this.#stalled) this.#deps.onChange();
+    this.#stalled = stalled;
+  }
+
+  /** @param {Chunk} chunk that this tab's subscriptions have taken */
+  streamed({ sources, from, to, events }) {
+    const { tab, subscriptions, replica } = this.#deps;
+    // The views of this tab need not wait until the leading one has stored the events.
+    const ofLeader = sources.flatMap((id) => this.#kept.get(id) ?? []).filter(({ sink }) => !sink);
+    if (ofLeader.length > 0) subscriptions.observe(events.filter(({ source }) => this.serving(source)));
+    for (const { scope } of ofLeader) replica.apply({ scope, from, to, events });
+
+    // A long backlog is fetched in pages: the stream has no backpressure, and holds up the open views.
+    this.#backlog = tab.leader.idle ? 0 : this.#backlog + events.length;
+    if (this.#backlog < LIMITS.listReplay || this.#kept.size === 0) return;
+    this.#backlog = 0;
+    subscriptions.catchUp(this.#all.flatMap(({ sink }) => sink?.subscription ?? []));
+  }
+
+  /** @param {Messages['reduced']} message */
+  reduced({ id, cacheAs, to }) {
+    const kept = this.#kept.get(keptId(id, cacheAs));
+    if (kept) kept.reducedAt = Math.max(kept.reducedAt, to);
+    this.#deps.writes.flushSoon();
+  }
+
+  /** The log has been replaced. */
+  rebase() {
+    for (const kept of this.#kept.values()) Object.assign(kept, { reducedAt: NOT_LOADED, hasSynced: false });
+  }
+
+  /** @param {Scope[]} scopes */
+  withdraw(scopes) {
+    for (const { scope, sink } of this.#kept.values())
+      if (scopes.some((withdrawn) => withdrawn.overlaps(scope))) sink?.restart();
+  }
+
+  close() {
+    closeUnwanted(this.#kept, new Set());
   }
 }
 

@@ -55,6 +55,9 @@ class Pace {
         // Timers are a little early at times.
         if (performance.now() - start >= 0.9 * timeoutMs) this.#patienceMs = 2 * timeoutMs;
         this.bytes = Math.max(LEAST_PUSH_BYTES, Math.min(this.bytes, size / 4));
+      } else if (/** @type {{clientSeq?: number}} */ (error).clientSeq !== undefined) {
+        // The gateway has read it, and refused one of its events.
+        this.#answered(size, performance.now() - start);
       }
       throw error;
     }

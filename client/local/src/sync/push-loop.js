@@ -26,7 +26,7 @@ class PushLoop {
   #pace;
   #signal;
   #acknowledged = null; // {bufferId, through}: entries that need not be read again
-  #refusal = null; // {bufferId, seq, source, problem}: goes no further before what is before it has landed
+  #refusal = null; // {bufferId, seq, entry, problem, others}: goes no further before what is before it has landed
 
   constructor(host) {
     this.#host = host;
@@ -79,7 +79,7 @@ class PushLoop {
     const { store, clientId } = this.#host;
     const { bufferId, logIdentity: known } = await store.buffer();
     const origin = await this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId, clientId } });
-    await this.#host.options.onLog(known, origin.logIdentity).catch((error) => {
+    await this.#host.onLog(known, origin.logIdentity).catch((error) => {
       this.#host.tab.publish({ t: 'reload' });
       throw error;
     });
@@ -96,10 +96,10 @@ class PushLoop {
         this.#refusal = null;
         this.#host.tab.publish({ t: 'reset', logIdentity: origin.logIdentity });
         const what = `the log is ${origin.logIdentity} now, it was ${known}: everything is read again`;
-        this.#host.status.report(new VarveError('LOG_IDENTITY_CHANGED', what + this.#moved(rotated)));
+        this.#host.reporter.report(new VarveError('LOG_IDENTITY_CHANGED', what + this.#moved(rotated)));
         this.#reportLost(rotated.lost);
         if (origin.lostEvents > 0) {
-          this.#host.status.report(new VarveError('EVENTS_LOST', `the restored log lacks ${origin.lostEvents} of the events up to number ${origin.landedThrough}`));
+          this.#host.reporter.report(new VarveError('EVENTS_LOST', `the restored log lacks ${origin.lostEvents} of the events up to number ${origin.landedThrough}`));
         }
       }
     } else if (this.#host.connection.logIdentity !== known) {
@@ -115,7 +115,7 @@ class PushLoop {
   #reportLost(lost) {
     if (lost === null) return;
     const [first, last] = lost;
-    this.#host.status.report(
+    this.#host.reporter.report(
       new VarveError('EVENTS_LOST', `the log does not have what landed before as numbers ${first} to ${last}, and the buffer no longer holds it`),
     );
   }
@@ -123,7 +123,7 @@ class PushLoop {
   /** Pushes one run, or settles what stops the queue. Returns whether there may be more to do. */
   async #step() {
     const { store } = this.#host;
-    const { places } = this.#host.options;
+    const { places } = this.#host;
     const { bufferId, nextSeq, run, foreign } = await store.unsent({
       maxEvents: this.#limit, maxBytes: this.#pace.bytes, acknowledged: this.#acknowledged, isOurs: (entry) => places.isOurs(entry),
     });
@@ -155,7 +155,8 @@ class PushLoop {
     return false;
   }
 
-  async #reject(bufferId, batch, { seq, source, problem }) {
+  async #reject(bufferId, batch, refusal) {
+    const { seq, problem } = refusal;
     this.#refusal = null;
     if (problem.code === 'PERMISSION_DENIED') await this.#host.login.offerLead(this.#signal);
     const { landedThrough, head } = await this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId, clientId: this.#host.clientId } });
@@ -165,12 +166,12 @@ class PushLoop {
       await this.#acknowledge(bufferId, unitAt(batch, seq).at(-1).seq, [], head);
       return;
     }
-    await rejectRefused(this.#host, batch, { seq, source, problem }, this.#signal);
+    await rejectRefused(this.#host, batch, refusal, this.#signal);
   }
 
   /** Everything of the buffer up to that number has landed. */
   async #acknowledge(bufferId, through, positions, head) {
-    if (!(await this.#host.store.landed(bufferId, through, positions, head, this.#acknowledged))) this.#host.status.reportFull('sent events');
+    if (!(await this.#host.store.landed(bufferId, through, positions, head, this.#acknowledged))) this.#host.reporter.reportFull('sent events');
     this.#acknowledged = { bufferId, through };
     this.#host.tab.publish({ t: 'landed', bufferId, through, positions, head });
   }
@@ -181,7 +182,7 @@ class PushLoop {
     this.#through = 0;
     this.#host.tab.publish({ t: 'reload' });
     if (rotated === null) return;
-    this.#host.status.report(new VarveError('BUFFER_REPLACED', why + this.#moved(rotated)));
+    this.#host.reporter.report(new VarveError('BUFFER_REPLACED', why + this.#moved(rotated)));
     this.#reportLost(rotated.lost);
   }
 
@@ -241,8 +242,8 @@ class PushLoop {
     if (error.status < 400 || error.status >= 500) return false;
     if (batch.some((entry) => entry.seq === error.clientSeq)) {
       if (error.code === 'ORIGIN_DIVERGED') return this.#diverged(bufferId, batch);
-      const { source } = batch.find((entry) => entry.seq === error.clientSeq);
-      this.#refusal = { bufferId, seq: unitAt(batch, error.clientSeq)[0].seq, source, problem: plainError(error) };
+      const entry = batch.find(({ seq }) => seq === error.clientSeq);
+      this.#refusal = { bufferId, seq: unitAt(batch, error.clientSeq)[0].seq, entry, problem: plainError(error), others: error.others };
       return true;
     }
     if (!REFUSED_RUN.has(error.code) || NOT_OF_AN_EVENT.has(error.field)) return false;

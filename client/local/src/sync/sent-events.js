@@ -28,7 +28,9 @@ class SentEvents {
 
   /** What a stream is asked to leave out. */
   get parameters() {
-    return this.#isOff || this.#bufferId === null ? {} : { ownClient: this.#clientId, ownBuffer: this.#bufferId, ownFrom: this.#from };
+    return this.#isOff || this.#bufferId === null
+      ? {}
+      : { ownClient: this.#clientId, ownBuffer: this.#bufferId, ownFrom: this.#from };
   }
 
   /**
@@ -89,7 +91,14 @@ class SentEvents {
     const newest = lacking[lacking.length - 1].clientSeq;
     // The stream may be faster than the push's answer.
     const end = Date.now() + LIMITS.pushAnswerMs;
-    while (this.#isPushing && newest <= this.#highest && newest >= this.#from && !this.#landed.has(newest) && Date.now() < end && !signal.aborted) {
+    while (
+      this.#isPushing &&
+      newest <= this.#highest &&
+      newest >= this.#from &&
+      !this.#landed.has(newest) &&
+      Date.now() < end &&
+      !signal.aborted
+    ) {
       await this.#answered.wait(signal, end - Date.now());
     }
     const isWhole = lacking.every((event) => this.#putBack(event));

@@ -5,6 +5,7 @@ import { LIMITS } from '../limits.js';
 import { isUnder, outermost, Scope, streamParameters } from '../events/scope.js';
 import { deadline, Wakeup } from '../waiting.js';
 import { SseParser } from './sse-parser.js';
+import { StreamedScopes } from './streamed-scopes.js';
 
 /** The one stream of a browser: what all open sources of all its tabs miss, from the lowest of their positions. */
 class StreamLoop {
@@ -13,7 +14,7 @@ class StreamLoop {
   #hurry = new Wakeup();
   #backoff;
   #retryMs = 1000;
-  #tabs = new Map(); // tab → Map id of a scope → position
+  #scopes = new StreamedScopes();
   #streaming = []; // the sources of the stream now
   #cursor = 0; // everything up to here was published for all of them
   #recent = []; // the last chunks up to the cursor, for scopes that join a little behind it
@@ -34,26 +35,25 @@ class StreamLoop {
 
   /** What failed may work now. */
   hurry() {
+    if (this.#scopes.resetCapacity()) this.#changed();
     this.#backoff.reset();
     this.#hurry.raise();
     this.#wake.raise();
   }
 
   /** The sources a tab has open, with the position from which each goes on. */
-  opened(tab, sources) {
-    const before = this.#tabs.get(tab);
-    // What was published meanwhile and is still on its way to the tab is not published again.
-    this.#tabs.set(tab, new Map(sources.map(([s, position]) => [s, Math.max(position, before?.get(s) ?? 0)])));
+  opened(tab, sources, viewed) {
+    this.#scopes.set(tab, sources, viewed);
     this.#changed();
   }
 
   tabGone(tab) {
-    if (this.#tabs.delete(tab)) this.#changed();
+    if (this.#scopes.deleteTab(tab)) this.#changed();
   }
 
   /** All positions are void: the tabs tell new ones. */
   forget() {
-    this.#tabs.clear();
+    this.#scopes.delete();
     this.#cursor = 0;
     this.#recent = [];
     this.#changed();
@@ -62,6 +62,10 @@ class StreamLoop {
   /** Whether what is open is being followed. */
   get isIdle() {
     return this.#connection === null ? this.#wanted().sources.length === 0 : this.#connection.caughtUp && !this.#connection.isOutdated;
+  }
+
+  get leftOut() {
+    return this.#scopes.selection.leftOut;
   }
 
   get isOpen() {
@@ -96,34 +100,25 @@ class StreamLoop {
   }
 
   #wanted() {
-    const lowest = new Map();
-    for (const sources of this.#tabs.values()) {
-      for (const [source, position] of sources) lowest.set(source, Math.min(position, lowest.get(source) ?? Infinity));
-    }
-    const all = outermost([...lowest.keys()]);
-    const roots = all.slice(0, LIMITS.sources);
-    const excess = all.slice(LIMITS.sources).map(Scope.of);
-    const sources = [...lowest.keys()].filter((id) => !excess.some((scope) => scope.contains(Scope.of(id)))).sort();
-    const after = Math.min(...sources.map((s) => lowest.get(s)), Infinity);
-    return { sources, roots, after, crowded: excess.length > 0 };
+    return { ...this.#scopes.selection, after: this.#scopes.after };
   }
 
   async run(signal) {
     while (!signal.aborted) {
-      const { sources, roots, crowded } = this.#wanted();
+      const { sources, roots } = this.#wanted();
       if (this.#host.connection.isPaused || sources.length === 0 || this.#host.connection.logIdentity === null) {
         this.#streaming = [];
         this.#host.sync.attempted('stream', null);
         await this.#wake.wait(signal);
         continue;
       }
-      if (crowded) this.#host.status.notify(new VarveError('TOO_MANY_SOURCES', `more than ${LIMITS.sources} sources are open in this browser: the others are not followed`));
       try {
         await this.#follow(sources, signal);
       } catch (error) {
         if (signal.aborted) break;
         if (error.code === 'ABORTED' || error.code === 'RESTART') continue;
         if (exceedsStreamLimit(error, roots.length)) {
+          if (this.#scopes.shrink()) continue;
           this.#host.gateway.moveOn();
           this.#host.sync.attempted('stream', new VarveError('TOO_MANY_SOURCES', `the gateway or a proxy rejects a stream of ${roots.length} sources and lists: ${error.detail}`, error));
         } else if (!(await this.#findRefused(this.#streaming, error))) this.#host.sync.attempted('stream', asVarveError(error, 'NETWORK', 'the stream broke'));
@@ -146,7 +141,7 @@ class StreamLoop {
       if (denied.length > 0) refused = denied;
     }
     // A frozen tab would never take back its denied source, so the tabs announce these again.
-    for (const ofTab of this.#tabs.values()) for (const id of refused) ofTab.delete(id);
+    this.#scopes.delete(refused);
     this.#host.tab.publish({ t: 'refused', sources: refused });
     return !again;
   }
@@ -200,7 +195,7 @@ class StreamLoop {
         this.#publish(chunk, logIdentity);
         if (chunk.grantsTag !== undefined && chunk.grantsTag !== this.#grantsTag) {
           this.#grantsTag = chunk.grantsTag;
-          this.#host.status.changed();
+          this.#host.reporter.changed();
         }
         if (chunk.renew) this.#host.gateway.renewToken();
         chunk.renew = false;
@@ -218,7 +213,7 @@ class StreamLoop {
       abort.abort(); // lets go of the connection, whatever the reason
       limit.done();
       this.#connection = null;
-      this.#host.status.changed();
+      this.#host.reporter.changed();
     }
     await this.#ended(end, signal);
   }
@@ -239,17 +234,13 @@ class StreamLoop {
 
   async #caughtUp(connection) {
     await null; // until the chunk is delivered
-    if (this.#host.keep.prefixes.length > 0) await this.#host.replica.flush(({ isBackground }, { isUrgent }) => isBackground && isUrgent);
+    await this.#host.storeKept();
     connection.caughtUp = true;
-    this.#host.status.changed();
+    this.#host.reporter.changed();
   }
 
   #deliver(pulled) {
-    for (const sources of this.#tabs.values()) {
-      for (const source of this.#streaming) {
-        if (sources.has(source)) sources.set(source, Math.max(sources.get(source), this.#cursor));
-      }
-    }
+    this.#scopes.advance(this.#streaming, this.#cursor);
     this.#host.tab.publish({ t: 'pulled', sources: this.#streaming, ...pulled });
   }
 

@@ -1,33 +1,52 @@
 // @ts-check
 import { plainError, refusesSource } from '../errors.js';
-import { isOwnType, NOTICE } from '../events/own-types.js';
-import { decidedFor } from '../events/intent-record.js';
+import { NOTICE } from '../events/own-types.js';
 import { LIMITS } from '../limits.js';
 import { NOT_LOADED } from '../store/coverage.js';
 import { Wakeup } from '../waiting.js';
 import { ExpiryChecks } from './expiry-checks.js';
 import { mayBeTooLarge } from './pace.js';
-/** @import { Client } from '../client.js' */
 /** @import { VarveError } from '../errors.js' */
+/** @import { Expired } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
+/** @import { DEFAULT_TIMING } from '../limits.js' */
+/** @import { Change } from '../store/stored-replica.js' */
+/** @import { PlainError } from '../tabs/messages.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Connection } from './connection.js' */
+/** @import { Gateway } from './gateway.js' */
+/** @import { Subscriptions } from './subscriptions.js' */
 
 /**
- * @typedef {{source: string, upToVersion: number}} Expired
+ * @typedef {object} SubscriptionDeps
+ * @property {Connection} connection
+ * @property {Gateway} gateway
+ * @property {Reporter} reporter
+ * @property {Subscriptions} subscriptions
+ * @property {typeof DEFAULT_TIMING} timing
+ * @property {(events: any[]) => void} observe gets the log's events before any sink
+ * @property {() => void} onDenied
+ * @property {(scope: Scope) => void} onProgress a subscription has loaded, failed or recovered
  *
  * @typedef {object} Sink where a subscription delivers
  * @property {Scope} scope
  * @property {boolean} [needsHistory] it loads all events, not the newest per key
- * @property {boolean} [isBackground] nobody waits for it
- * @property {() => {add: (events: any[]) => unknown, finish: (position: number, isCurrent: () => boolean) => unknown}} beginLoad
- * @property {(events: any[], from: number, to: number) => void} apply
+ * @property {boolean} [isKept] it syncs for the option `keep`
+ * @property {() => Load} [beginLoad] without it, the sink starts at position 0 and skips expired events
+ * @property {(change: Change) => void} apply
+ * @property {() => void} [invalidate] it may hold events that are gone, and will be loaded again
+ * @property {() => Promise<void>} [backpressure] resolves once it can take another page
+ * @property {() => void} rebase the log has been replaced
  * @property {number} oldestPosition no event that it holds is older; Infinity if it has none
  * @property {(expired: Expired[]) => void | Promise<void>} dropExpired
  * @property {() => void} changed `caughtUp`, `loaded` or `error` has changed
+ *
+ * @typedef {{add: (events: any[], asOf: number) => unknown, finish: (position: number) => unknown}} Load
  */
 
 /** Delivers one scope of the log: a first load, then pages up to the head, then its part of the browser's stream. */
 class Subscription {
-  #client;
+  #deps;
   #sink;
   /** Incremented whenever the responses in flight become obsolete. */
   #epoch = 0;
@@ -35,7 +54,7 @@ class Subscription {
   #isCatchingUp = false;
   /** The log is known to reach this position. */
   #head = 0;
-  /** @type {{target: ReturnType<Sink['beginLoad']>, count: number, head?: number, last?: any} | undefined} survives a failed page */
+  /** @type {{target: Load, count: number, head?: number, last?: any} | undefined} survives a failed page */
   #load;
   #pageEvents = Number(LIMITS.pageEvents);
   /** Set only once a gateway has reported missing events, because an older one rejects the parameter. */
@@ -45,24 +64,25 @@ class Subscription {
   /** Negative until the sink is loaded. */
   position = NOT_LOADED;
   caughtUp = false;
-  /** It requests nothing, because others sync its scope. */
-  isPassive = false;
-  /** @type {{code: string} | undefined} */
+  /** The stream is to bring what it has missed, so only the stream's state says whether it is current. */
+  isViaStream = false;
+  /** The log's head when it began to read from position 0. */
+  firstHead = 0;
+  /** @type {PlainError | undefined} */
   error;
 
   /**
    * Starts paused.
-   * @param {Client} client
+   * @param {SubscriptionDeps} deps
    * @param {Sink} sink
    */
-  constructor(client, sink) {
-    this.#client = client;
+  constructor(deps, sink) {
+    this.#deps = deps;
     this.#sink = sink;
     this.scope = sink.scope;
-    this.isBackground = sink.isBackground ?? false;
-    this.expiry = new ExpiryChecks(client, this, sink);
+    this.isKept = sink.isKept ?? false;
+    this.expiry = new ExpiryChecks(deps, this, sink);
     this.expiry.run(this.#closed.signal);
-    client.subscriptions.add(this);
   }
 
   get isClosed() {
@@ -73,24 +93,18 @@ class Subscription {
     return !this.#isPaused && !this.#isCatchingUp && this.position >= 0;
   }
 
-  get isLoading() {
-    return this.#load !== undefined;
-  }
-
-  /** @param {boolean} isPassive */
-  setPassive(isPassive) {
-    if (isPassive === this.isPassive) return;
-    this.isPassive = isPassive;
-    this.error = undefined;
-    if (!this.#isPaused) this.pause()(this.position);
-    this.#client.subscriptions.announce();
+  get isPaused() {
+    return this.#isPaused;
   }
 
   /** There may be hundreds of kept prefixes, so they wait while one of them retries. */
   get #mayRead() {
-    const { connection, subscriptions } = this.#client;
-    const waits = this.isBackground && !this.error && subscriptions.all.some(({ isBackground, error }) => isBackground && error && !refusesSource(error));
-    return !this.#isPaused && !this.isPassive && connection.mayPull && !waits;
+    const { connection, subscriptions } = this.#deps;
+    const waits =
+      this.isKept &&
+      !this.error &&
+      subscriptions.all.some(({ isKept, error }) => isKept && error && !refusesSource(error));
+    return !this.#isPaused && connection.mayPull && !waits;
   }
 
   get loaded() {
@@ -100,7 +114,7 @@ class Subscription {
   close() {
     this.#epoch++;
     this.#closed.abort();
-    this.#client.subscriptions.delete(this);
+    this.#deps.subscriptions.delete(this);
   }
 
   wake() {
@@ -112,6 +126,7 @@ class Subscription {
     const epoch = ++this.#epoch;
     this.#isPaused = true;
     this.#load = undefined;
+    this.firstHead = 0;
     this.caughtUp = false;
     return (/** @type {number} */ position, head = 0, viaStream = false) => {
       if (epoch !== this.#epoch) return;
@@ -120,22 +135,23 @@ class Subscription {
       this.#head = Math.max(this.#head, head);
       this.wake();
       if (!viaStream || !this.isLive) return void this.catchUp();
-      // From here on, the stream's state says whether it is current.
-      this.caughtUp = true;
-      this.#client.subscriptions.announce();
+      this.caughtUp = this.isViaStream = true;
+      this.#deps.subscriptions.announce();
       this.expiry.checkNow();
     };
   }
 
   /** Loads the scope again, because the sink has events that are gone. */
   reload() {
+    this.#sink.invalidate?.();
     this.pause()(NOT_LOADED, this.position);
   }
 
   /** Loads the scope again, because the log has been replaced. */
   rebase() {
     this.#head = 0;
-    this.pause()(NOT_LOADED);
+    this.#sink.rebase();
+    this.pause()(this.#sink.beginLoad ? NOT_LOADED : 0);
   }
 
   /** @param {{from: number, to: number, events: any[], caughtUp: boolean}} chunk of the stream */
@@ -143,63 +159,58 @@ class Subscription {
     this.#head = Math.max(this.#head, to);
     if (this.#isPaused || from > this.position) return void this.catchUp();
     this.#deliver(events, to);
-    if (caughtUp && this.isLive) this.caughtUp = true;
+    if (!caughtUp || !this.isLive || this.caughtUp) return;
+    this.caughtUp = true;
     this.#sink.changed();
   }
 
   /** @type {(events: any[], to: number) => void} */
   #deliver(events, to) {
     const from = this.position;
-    if (to <= from) return;
+    // Position 0 of an empty log is news to a sink that has stored nothing.
+    if (to <= from && to + from > 0) return;
     const fresh = events.filter((event) => event.position > from && this.scope.needs(event));
-    this.#observe(fresh);
+    this.#deps.observe(fresh);
     this.position = to;
-    this.#sink.apply(fresh, from, to);
-  }
-
-  /** @param {any[]} events */
-  #observe(events) {
-    const { intents, verdicts, outbox, replica, store, connection: { logIdentity } } = this.#client;
-    // The other sinks pass all their events to the replica.
-    const notices = this.#sink.needsHistory ? events.filter(({ type }) => type === NOTICE) : [];
-    if (notices.length > 0) replica.flush().then(() => replica.run(() => store.replica.erase(logIdentity, notices)));
-    if (events.length > 0) for (const observer of [intents, verdicts, outbox]) observer.pulled(events);
+    this.#sink.apply({ scope: this.scope, from, to, events: fresh });
   }
 
   /** Reads up to the head, retrying until that succeeds. */
   async catchUp() {
-    const { connection, subscriptions, status } = this.#client;
+    const { connection, subscriptions, reporter } = this.#deps;
     const { signal } = this.#closed;
-    this.caughtUp = false;
+    this.caughtUp = this.isViaStream = false;
     this.#sink.changed();
-    status.changed();
+    reporter.changed();
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
     await null; // the sink may be in the middle of a delivery
     const backoff = connection.backoff();
     while (!signal.aborted && !this.caughtUp) {
       if (!this.#mayRead) {
-        if (this.isBackground) subscriptions.announce();
+        if (this.isKept) subscriptions.announce();
         await this.#wake.wait(signal);
         continue;
       }
       const epoch = this.#epoch;
       const isCurrent = () => epoch === this.#epoch;
-      const read = async () => this.#mayRead && (this.position < 0 ? this.#loadAll(isCurrent) : this.#readPages(isCurrent)).then(() => true);
+      const read = async () =>
+        this.#mayRead && (this.position < 0 ? this.#loadAll(isCurrent) : this.#readPages(isCurrent)).then(() => true);
       try {
-        const hasRead = await (this.isBackground ? subscriptions.background.run(read) : read());
+        const hasRead = await subscriptions.schedule(this, read);
         if (!hasRead || !isCurrent()) continue;
-        if (this.error && this.isBackground) connection.retryReads();
+        if (this.error && this.isKept) connection.retryReads();
         this.error = undefined;
         this.caughtUp = this.position >= this.#head;
         this.#sink.changed();
+        this.#deps.onProgress(this.scope);
       } catch (/** @type {any} */ error) {
         if (isCurrent() && this.#failed(error)) await this.#wake.wait(signal, connection.delayAfter(error, backoff));
       }
     }
     this.#isCatchingUp = false;
     // Hundreds of kept prefixes join the stream together.
-    if (!this.isBackground || !subscriptions.background.hasWaiting) subscriptions.announce();
+    if (!this.isKept || !subscriptions.hasKeptWaiting) subscriptions.announce();
   }
 
   /**
@@ -207,20 +218,21 @@ class Subscription {
    * @param {VarveError} error
    */
   #failed(error) {
-    const { status, login, subscriptions } = this.#client;
+    const { reporter, subscriptions, onDenied, onProgress } = this.#deps;
     if (error.code === 'ABORTED') return false;
     if (error.code === 'EVENTS_MISSING') {
       this.#skipsMissing = true;
-      this.reload();
+      if (this.#sink.beginLoad) this.reload();
       return false;
     }
     if (mayBeTooLarge(error)) this.#pageEvents = Math.ceil(this.#pageEvents / 2);
     else if (error.code !== 'QUOTA_EXCEEDED') this.#load = undefined;
-    const isNew = (this.isBackground ? subscriptions.all : [this]).every((other) => other.error?.code !== error.code);
+    const isNew = (this.isKept ? subscriptions.all : [this]).every((other) => other.error?.code !== error.code);
     this.error = plainError(error);
-    if (isNew) status.notify(error);
-    if (this.isBackground && refusesSource(error)) for (const other of subscriptions.all) if (!other.error) other.wake();
-    if (isNew && error.code === 'PERMISSION_DENIED') login.denied();
+    if (isNew) reporter.notify(error);
+    if (this.isKept && refusesSource(error)) for (const other of subscriptions.all) if (!other.error) other.wake();
+    if (isNew && error.code === 'PERMISSION_DENIED') onDenied();
+    onProgress(this.scope);
     this.#sink.changed();
     subscriptions.announce();
     return true;
@@ -228,7 +240,7 @@ class Subscription {
 
   /** @param {() => boolean} isCurrent */
   async #loadAll(isCurrent) {
-    if (!isCurrent()) return;
+    if (!isCurrent() || !this.#sink.beginLoad) return;
     const load = (this.#load ??= { target: this.#sink.beginLoad(), count: 0 });
     while (load.last?.more !== false) {
       const { asOf, lastSource, lastKey, next = 0 } = load.last ?? {};
@@ -236,12 +248,11 @@ class Subscription {
         ? await this.#pullEvents({ after: next, missing: this.#skipsMissing || undefined })
         : await this.#pull('/v1/latest', { ...this.scope.latest, asOf, afterSource: lastSource, afterKey: lastKey });
       if (!isCurrent()) return;
-      this.#observe(events);
+      this.#deps.observe(events);
       // An earlier page may have had what was erased since.
       const head = (load.head ??= page.head);
       if (events.some(({ type, position }) => type === NOTICE && position > head)) return this.reload();
-      // A later page may be newer than the snapshot. Its events for an own intent come again, and replace the intent then.
-      await load.target.add(events.filter((event) => !isOwnType(event) && !(event.position > page.asOf && this.#client.intents.records.has(decidedFor(event) ?? ''))));
+      await load.target.add(events, page.asOf);
       if (!isCurrent()) return;
       load.last = page;
       load.count += events.length;
@@ -249,22 +260,24 @@ class Subscription {
     }
     const position = load.last.asOf ?? load.last.next;
     this.#load = undefined;
-    await load.target.finish(position, isCurrent);
+    await load.target.finish(position);
     if (isCurrent()) this.position = position;
   }
 
   /** @param {() => boolean} isCurrent */
   async #readPages(isCurrent) {
-    for (let more = true, replayed = 0; more && isCurrent(); ) {
-      if (this.scope.isList && replayed >= LIMITS.listReplay) return this.reload();
-      const page = await this.#pullEvents({ after: this.position });
+    for (let more = true, replayed = 0; more && isCurrent();) {
+      if (this.scope.isList && this.#sink.beginLoad && replayed >= LIMITS.listReplay) return this.reload();
+      const page = await this.#pullEvents({
+        after: this.position,
+        missing: (this.#skipsMissing && !this.#sink.beginLoad) || undefined,
+      });
       if (!isCurrent()) return;
+      if (this.position === 0) this.#head = Math.max(this.#head, (this.firstHead = page.head));
       this.#deliver(page.events, page.next);
-      this.#sink.changed();
       more = page.more;
       replayed += page.events.length;
-      // Backpressure: kept events must not pile up in memory.
-      if (this.isBackground && page.events.length > 0) await this.#client.replica.settled(this.scope);
+      await this.#sink.backpressure?.();
     }
     this.expiry.checkNow();
   }
@@ -272,14 +285,21 @@ class Subscription {
   /** @type {(parameters: object) => Promise<Page>} */
   async #pullEvents(parameters) {
     const { keyPrefix, events, needs } = this.scope;
-    const page = await this.#client.gateway.preferring(keyPrefix === '' ? {} : { keyPrefix }, (/** @type {object} */ optional) => this.#pull('/v1/events', { ...events, ...parameters, ...optional }));
+    const page = await this.#deps.gateway.preferring(
+      keyPrefix === '' ? {} : { keyPrefix },
+      (/** @type {object} */ optional) => this.#pull('/v1/events', { ...events, ...parameters, ...optional }),
+    );
     return { ...page, events: page.events.filter(needs) };
   }
 
   /** @type {(path: string, parameters: object) => Promise<Page>} */
   async #pull(path, parameters) {
     const atLeast = Math.max(this.#head, this.position) || undefined;
-    const page = await this.#client.connection.pull(path, { ...parameters, limit: this.#pageEvents, consistency: 'local', atLeast }, this.#closed.signal);
+    const page = await this.#deps.connection.pull(
+      path,
+      { ...parameters, limit: this.#pageEvents, consistency: 'local', atLeast },
+      this.#closed.signal,
+    );
     this.#pageEvents = Math.min(LIMITS.pageEvents, Math.ceil(this.#pageEvents * 1.25));
     return page;
   }

@@ -1,63 +1,99 @@
 // @ts-check
 import { refusesSource } from '../errors.js';
+import { Scope } from '../events/scope.js';
 import { coalesced } from '../listeners.js';
-import { isUnder, Scope } from '../events/scope.js';
 import { TaskQueue } from '../task-queue.js';
-/** @import { Client } from '../client.js' */
+import { Subscription } from './subscription.js';
 /** @import { Own } from '../events/own-event.js' */
-/** @import { Subscription } from './subscription.js' */
+/** @import { Intents } from '../intents/intents.js' */
+/** @import { Replica } from '../replica/replica.js' */
+/** @import { WriteQueue } from '../replica/write-queue.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Connection } from './connection.js' */
+/** @import { Sink, SubscriptionDeps } from './subscription.js' */
+
+/**
+ * @typedef {object} SinkDeps
+ * @property {Subscriptions} subscriptions
+ * @property {Connection} connection
+ * @property {Store} store
+ * @property {WriteQueue} writes
+ * @property {Replica} replica
+ * @property {Intents} intents
+ * @property {Tab} tab
+ * @property {Reporter} reporter
+ */
 
 /** Leaves half of HTTP/1.1's six connections to the stream, pushes and open views. */
 const BACKGROUND_REQUESTS = 3;
 
+/** Browsers fail requests beyond about a thousand, and a push waits behind those that are queued there. */
+const FOREGROUND_REQUESTS = 32;
+
 /** This tab's subscriptions. It announces them to the leading tab, and hands them the stream's chunks. */
 class Subscriptions {
-  #client;
+  #deps;
   /** @type {Set<Subscription>} */
   #all = new Set();
-  background = new TaskQueue(BACKGROUND_REQUESTS);
+  #foreground = new TaskQueue(FOREGROUND_REQUESTS);
+  #background = new TaskQueue(BACKGROUND_REQUESTS);
   expiryChecks = new TaskQueue(BACKGROUND_REQUESTS);
+  /** @type {Set<string>} the ids of the scopes that feed this tab's views */
+  viewed = new Set();
+  /** @type {Set<string>} the ids of the scopes that the stream has no capacity for */
+  leftOut = new Set();
+  isAnnouncing = false;
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    const { tab, connection } = client;
-    tab.on('pulled', (chunk) => {
-      if (chunk.logIdentity === connection.logIdentity) for (const subscription of this.#of(chunk.sources)) subscription.receive(chunk);
-    });
-    tab.on('refused', ({ sources }) => this.catchUp(this.#of(sources)));
-    tab.on('reconnected', () => this.#all.forEach(({ expiry }) => expiry.checkNow()));
-    tab.on('who', this.announce);
-    for (const type of ['reset', 'rebase']) tab.on(type, () => this.#all.forEach((subscription) => subscription.rebase()));
+  /** @param {Omit<SubscriptionDeps, 'subscriptions'> & {tab: Tab, writes: WriteQueue}} deps */
+  constructor(deps) {
+    this.#deps = deps;
+    this.observe = deps.observe;
+    deps.connection.onRetryReads.add(() => this.#all.forEach((subscription) => subscription.wake()));
   }
 
   get all() {
     return [...this.#all];
   }
 
-  /** @param {Subscription} subscription */
-  add(subscription) {
+  /**
+   * The subscription starts paused.
+   * @type {(sink: Sink) => Subscription}
+   */
+  subscribe(sink) {
+    const subscription = new Subscription({ ...this.#deps, subscriptions: this }, sink);
     this.#all.add(subscription);
-    this.#client.status.changed();
+    this.#deps.reporter.changed();
+    return subscription;
   }
 
   /** @param {Subscription} subscription */
   delete(subscription) {
     this.#all.delete(subscription);
-    if (subscription.isBackground && subscription.error) this.#client.connection.retryReads();
-    this.#client.replica.flushSoon();
+    if (subscription.isKept && subscription.error) this.#deps.connection.retryReads();
+    this.#deps.writes.flushSoon();
     this.announce();
   }
 
+  /** @type {<T>(subscription: Subscription, read: () => Promise<T>) => Promise<T>} */
+  schedule({ isKept, scope }, read) {
+    return isKept ? this.#background.run(read, () => this.viewed.has(scope.id)) : this.#foreground.run(read);
+  }
+
+  get hasKeptWaiting() {
+    return this.#background.hasWaiting;
+  }
+
   /** @param {string[]} ids of scopes */
-  #of(ids) {
+  of(ids) {
     const wanted = new Set(ids);
     return this.all.filter(({ scope }) => wanted.has(scope.id));
   }
 
   /** Those that have yet to catch up, and can. */
   get behind() {
-    return this.all.filter(({ caughtUp, isPassive, error }) => !caughtUp && !isPassive && !refusesSource(error));
+    return this.all.filter(({ caughtUp, error }) => !caughtUp && !refusesSource(error));
   }
 
   /**
@@ -65,25 +101,34 @@ class Subscriptions {
    * @param {Own} own
    */
   awaits({ event, at }) {
-    return this.all.some(({ scope, position, isPassive, error }) => position < at && !isPassive && scope.selects(event) && !refusesSource(error)) && isUnder(this.#client.grants.readable ?? [''], event.source);
+    return this.all.some(
+      ({ scope, position, error }) =>
+        position < at && scope.selects(event) && !refusesSource(error) && !this.leftOut.has(scope.id),
+    );
   }
 
-  catchUp(subscriptions = this.all) {
+  /** @param {Subscription[]} subscriptions */
+  catchUp(subscriptions) {
     for (const subscription of subscriptions) subscription.catchUp();
     this.announce();
   }
 
-  announce = coalesced(() => {
-    const { tab, sync, status } = this.#client;
+  announce() {
+    this.isAnnouncing = true;
+    this.#announce();
+  }
+
+  #announce = coalesced(() => {
+    const { tab, reporter } = this.#deps;
+    this.isAnnouncing = false;
     /** @type {Map<string, number>} */
     const lowest = new Map();
-    for (const { isLive, scope, position } of this.#all) if (isLive) lowest.set(scope.id, Math.min(position, lowest.get(scope.id) ?? Infinity));
+    for (const { isLive, scope, position } of this.#all)
+      if (isLive) lowest.set(scope.id, Math.min(position, lowest.get(scope.id) ?? Infinity));
     const scopes = [...lowest];
-    // The first releases read only `sources`, and know only whole ones.
-    const message = { t: 'open', tab: tab.id, scopes, sources: scopes.filter(([id]) => Scope.of(id).isWholeSource) };
-    if (sync.leads) tab.emit(message);
-    else tab.post(message);
-    status.changed();
+    const sources = scopes.filter(([id]) => Scope.of(id).isWholeSource);
+    tab[tab.leads ? 'emit' : 'post']({ t: 'open', tab: tab.id, scopes, sources, viewed: [...this.viewed] });
+    reporter.changed();
   });
 }
 

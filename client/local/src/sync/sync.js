@@ -1,125 +1,141 @@
 // @ts-check
-import { plainError } from '../errors.js';
+import { plainError, VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { inOwnTask } from '../waiting.js';
-import { PushLoop } from './push-loop.js';
-import { StreamLoop } from './stream-loop.js';
-/** @import { Client } from '../client.js' */
-/** @import { VarveError } from '../errors.js' */
+/** @import { Login } from '../login/login.js' */
+/** @import { WriteQueue } from '../replica/write-queue.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { LeaderState, Messages } from '../tabs/messages.js' */
+/** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Connection } from './connection.js' */
+/** @import { Feeds } from './feeds.js' */
+/** @import { Grants } from './grants.js' */
+/** @import { Keep } from './keep.js' */
+/** @import { PushLoop } from './push-loop.js' */
+/** @import { StreamLoop } from './stream-loop.js' */
+/** @import { Subscriptions } from './subscriptions.js' */
 
-/**
- * @typedef {object} SyncState what the leading tab reports to the others
- * @property {boolean} offline
- * @property {boolean} started the log has answered it
- * @property {boolean} idle
- * @property {{code: string} | undefined} [error]
- * @property {boolean} [knowsScopes] without it, released tabs take over
- * @property {string[]} [keep] absent if the leader is of a release before 0.6
- * @property {string | undefined} [grantsTag] as its stream reports it
- */
+/** @param {number} count */
+const leftOutError = (count) =>
+  new VarveError(
+    'TOO_MANY_SOURCES',
+    `the stream has no capacity for ${count} of the sources, lists and kept prefixes, which are not updated; open views come first`,
+  );
 
 /** Runs the push and stream loops while this tab leads, and otherwise tracks the leader's state. */
 class Sync {
-  #client;
+  #deps;
   /** @type {PushLoop | undefined} */
-  #push;
+  push;
   /** @type {StreamLoop | undefined} */
-  #stream;
+  stream;
   /** @type {{push?: VarveError | null, stream?: VarveError | null}} */
   #errors = {};
   #hasStarted = false;
   #tookOverAt = 0;
-  /** @type {SyncState} */
-  state = { offline: false, started: false, idle: false };
 
-  /** @param {Client} client */
-  constructor(client) {
-    this.#client = client;
-    const { tab, connection } = client;
-    // After the page has reacted: a transaction that is open during a dialog blocks the other tabs.
-    tab.on('appended', () => this.leads && inOwnTask(() => this.wakePush()));
-    tab.on('discarded', () => this.wakePush());
-    tab.on('landed', ({ bufferId, through }) => !this.leads && bufferId === client.outbox.bufferId && client.sent.forgetThrough(through));
-    tab.on('identity', () => this.#stream?.wake());
-    for (const type of ['reset', 'rebase']) tab.on(type, () => this.#stream?.forget());
-    tab.on('doubt', ({ rebase }) => this.leads && this.recheck(rebase));
-    tab.on('awake', ({ atMostEveryMs }) => this.leads && connection.renew(atMostEveryMs));
-    // During a dialog, Firefox delivers messages, but stops timers and requests.
-    tab.on('hi', ({ runs }) => (runs ? setTimeout(() => this.#answer()) : this.#answer()));
-    tab.on('sync', ({ sync }) => this.leads || this.#follow(sync));
-    tab.on('bye', ({ tab: id }) => this.#stream?.tabGone(id));
-    tab.on('open', ({ tab: id, sources, scopes = sources }) => {
-      this.#stream?.opened(id, scopes);
-      if (this.leads && id !== tab.id) tab.onGone(id, () => this.#stream?.tabGone(id));
-    });
-  }
-
-  get leads() {
-    return this.#stream !== undefined;
+  /**
+   * @param {object} deps
+   * @param {Store} deps.store
+   * @param {Tab} deps.tab
+   * @param {Reporter} deps.reporter
+   * @param {Connection} deps.connection
+   * @param {Login} deps.login
+   * @param {Grants} deps.grants
+   * @param {WriteQueue} deps.writes
+   * @param {Subscriptions} deps.subscriptions
+   * @param {Keep} deps.keep
+   * @param {Feeds} deps.feeds
+   * @param {() => [PushLoop, StreamLoop]} deps.createLoops
+   */
+  constructor(deps) {
+    this.#deps = deps;
+    deps.connection.onRetryAll.add(() => [this.push, this.stream].forEach((loop) => loop?.hurry()));
   }
 
   /** @param {AbortSignal} signal */
   async lead(signal) {
     if (signal.aborted) return;
-    const { tab, keep, grants, subscriptions } = this.#client;
-    this.#push = new PushLoop(this.#client);
-    this.#stream = new StreamLoop(this.#client);
+    const { tab, keep, grants, subscriptions, createLoops } = this.#deps;
+    [this.push, this.stream] = createLoops();
+    tab.leads = true;
     this.#hasStarted = false;
     this.#errors = {};
     tab.publish({ t: 'who' });
     grants.invalidate();
     keep.update();
-    await Promise.all([this.#push.run(signal), this.#stream.run(signal)]);
-    this.#push = this.#stream = undefined;
+    await Promise.all([this.push.run(signal), this.stream.run(signal)]);
+    this.push = this.stream = undefined;
+    tab.leads = false;
     tab.post({ t: 'hi' });
     keep.update();
     subscriptions.announce();
   }
 
-  /** @param {SyncState} state */
-  #follow(state) {
+  /** @param {LeaderState} state */
+  follow(state) {
     this.#setState(state);
     // A released leader cannot push units. After losing the lead, it answers until its last request has ended.
     if (state.keep !== undefined || Math.abs(Date.now() - this.#tookOverAt) < LIMITS.silentMs) return;
     this.#tookOverAt = Date.now();
-    this.#client.tab.takeOver();
+    this.#deps.tab.takeOver();
   }
 
-  /** @param {SyncState} state */
+  /**
+   * Returns whether it has changed.
+   * @param {LeaderState} state
+   */
   #setState(state) {
-    const { connection, keep, status, views } = this.#client;
-    const before = this.state;
-    this.state = state;
-    if ((before.offline && !state.offline) || (state.grantsTag !== undefined && state.grantsTag !== before.grantsTag)) connection.retryReads();
-    if (state.idle !== before.idle) for (const view of views.all) if (view.subscription.isPassive) view.changed();
-    if (JSON.stringify(state.keep) !== JSON.stringify(before.keep)) keep.update();
-    status.changed();
+    const { tab, connection, keep, feeds, subscriptions, reporter } = this.#deps;
+    const before = tab.leader;
+    if (JSON.stringify(state) === JSON.stringify(before)) return false;
+    tab.leader = state;
+    if ((before.offline && !state.offline) || (state.grantsTag !== undefined && state.grantsTag !== before.grantsTag))
+      connection.retryReads();
+    if (state.leftOut?.length && !before.leftOut?.length) reporter.notify(leftOutError(state.leftOut.length));
+    subscriptions.leftOut = new Set(state.leftOut);
+    keep.update();
+    feeds.update();
+    return true;
   }
 
   /** Recomputes and broadcasts the state, if this tab leads. */
   refresh() {
-    if (this.#stream === undefined) return;
-    const { tab, keep, subscriptions } = this.#client;
+    const { tab, keep, subscriptions } = this.#deps;
+    keep.checkStalled();
+    if (this.stream === undefined) return;
+    const { isOpen, isIdle, leftOut, grantsTag } = this.stream;
     const error = this.#errors.push ?? this.#errors.stream;
     const sync = {
-      offline: Boolean(error) && !this.#stream.isOpen,
+      offline: Boolean(error) && !isOpen,
       started: this.#hasStarted,
-      idle: this.#stream.isIdle && !keep.isWaiting && !subscriptions.behind.some(({ isBackground }) => isBackground),
-      error: plainError(error),
+      idle: isIdle && !keep.isBusy && !subscriptions.behind.some(({ isKept }) => isKept),
+      error: plainError(error ?? (leftOut.length > 0 ? leftOutError(leftOut.length) : undefined)),
       knowsScopes: true,
-      keep: keep.prefixes,
-      grantsTag: this.#stream.grantsTag,
+      grantsTag,
+      leftOut,
+      ...keep.report,
     };
-    if (JSON.stringify(sync) === JSON.stringify(this.state)) return;
-    this.#setState(sync);
-    tab.post({ t: 'sync', sync });
+    if (this.#setState(sync)) tab.post({ t: 'sync', sync });
   }
 
-  #answer() {
-    if (!this.leads) return;
-    const { tab, connection } = this.#client;
-    tab.post({ t: 'sync', sync: this.state });
+  answer() {
+    const { tab, connection } = this.#deps;
+    if (!tab.leads) return;
+    tab.post({ t: 'sync', sync: tab.leader });
     tab.post({ t: 'simulate', on: connection.isSimulatedOffline });
+  }
+
+  /** @param {Messages['open']} message */
+  opened({ tab: id, sources, scopes = sources, viewed }) {
+    const { tab, writes } = this.#deps;
+    this.stream?.opened(id, scopes, viewed);
+    if (!tab.leads || id === tab.id) return;
+    tab.onGone(id, () => this.stream?.tabGone(id));
+    // That tab's views start from the store.
+    writes.flush(
+      ({ scope, isKept = false }, { isUrgent }) => isKept && (isUrgent || viewed?.includes(scope.id) === true),
+    );
   }
 
   /**
@@ -127,22 +143,13 @@ class Sync {
    * @type {(loop: 'push' | 'stream', error: VarveError | null) => void}
    */
   attempted(loop, error) {
-    const { status, login } = this.#client;
+    const { reporter, login } = this.#deps;
     const before = this.#errors[loop];
     this.#errors[loop] = error;
     this.#hasStarted ||= loop === 'push' && error === null;
-    if (error !== null && error.code !== before?.code && error.code !== 'OTHER_USER') status.notify(error);
+    if (error !== null && error.code !== before?.code && error.code !== 'OTHER_USER') reporter.notify(error);
     login.failed(error);
-    status.changed();
-  }
-
-  wakePush() {
-    this.#push?.wake();
-  }
-
-  hurry() {
-    this.#push?.hurry();
-    this.#stream?.hurry();
+    reporter.changed();
   }
 
   /**
@@ -150,10 +157,10 @@ class Sync {
    * @param {boolean} rebase whether the log ends before this device's position
    */
   recheck(rebase) {
-    const { tab, replica, store } = this.#client;
-    if (this.#push === undefined) return tab.post({ t: 'doubt', rebase });
-    this.#push.recheck();
-    if (rebase) replica.run(() => store.replica.clear()).then(() => tab.publish({ t: 'rebase' }));
+    const { tab, writes, store } = this.#deps;
+    if (this.push === undefined) return tab.post({ t: 'doubt', rebase });
+    this.push.recheck();
+    if (rebase) writes.run(() => store.replica.clear()).then(() => tab.publish({ t: 'rebase' }));
   }
 }
 

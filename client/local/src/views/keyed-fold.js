@@ -1,72 +1,60 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
-import { seenEvent } from '../events/numbers.js';
-import { supersedes } from '../events/entries.js';
+import { copyEvent } from '../events/copies.js';
 import { replaceInOrder } from '../events/own-event.js';
-import { Scope } from '../events/scope.js';
+import { LIMITS } from '../limits.js';
+import { inOwnTask } from '../waiting.js';
 import { KeyOrderedMap } from './key-ordered-map.js';
 /** @import { Own } from '../events/own-event.js' */
+/** @import { OpenRows } from '../replica/open-rows.js' */
+/** @import { Update } from '../replica/open-scope.js' */
 
-/** @typedef {{name: string, rows: Map<string, any>, own?: Map<string, Own[]>, shown: KeyOrderedMap<any>}} SourceState */
+/** @typedef {{own?: Map<string, Own[]>, originals: Map<string, unknown>, shown: KeyOrderedMap<any>}} SourceState */
 
-/** @type {(own: Own, row: any) => boolean} */
-const isOverwritten = ({ entry, at }, row) => (entry?.state === 'rejected' ? entry.superseded || supersedes(row, entry) : row?.position >= at);
-
-/** The default state of a source or list: the newest event per key, with own events on top. */
+/** The default state of a source or list: copies of the newest event per key, with own events on top. */
 class KeyedFold {
-  #isList;
+  #rows;
+  #onShown;
   /** @type {Map<string, SourceState>} */
   #sources = new Map();
+  /** @type {{source: string, key: string}[]} */
+  #outdated = [];
   /** @type {Set<string>} sources in a list, otherwise keys */
   #changed = new Set();
   /** @type {KeyOrderedMap<any>} */
   state = new KeyOrderedMap();
 
-  /** @param {boolean} isList */
-  constructor(isList) {
-    this.#isList = isList;
-  }
-
   /**
-   * The log's events in a scope.
-   * @param {Scope} scope
+   * @param {OpenRows} rows
+   * @param {() => void} onShown called when `isUpdating` ends
    */
-  rows(scope) {
-    const sources = scope.isList ? [...this.#sources.values()].filter(({ name }) => scope.covers(name)) : [this.#sources.get(scope.name)];
-    return sources.flatMap((source) => [...(source?.rows.values() ?? [])]).filter(scope.selects);
+  constructor(rows, onShown) {
+    this.#rows = rows;
+    this.#onShown = onShown;
+    for (const row of rows.rows()) this.#show(row);
   }
 
-  /** @param {any} event */
-  apply(event) {
-    const { key } = event;
-    if (key === undefined) return;
-    const source = this.#source(event.source);
-    // The later pages of a snapshot may be newer than the events that follow it.
-    if (source.rows.get(key)?.position > event.position) return;
-    if (event.tombstone) source.rows.delete(key);
-    else source.rows.set(key, seenEvent(event));
-    this.#show(source, key);
+  /** A large update is shown in slices, between which the page runs. */
+  get isUpdating() {
+    return this.#outdated.length > 0;
   }
 
-  /**
-   * Returns whether it removed any.
-   * @type {(source: string, isRemoved: (row: any) => boolean) => boolean}
-   */
-  remove(source, isRemoved) {
-    const removed = this.rows(new Scope(source)).filter(isRemoved);
-    for (const { key } of removed) this.apply({ source, key, tombstone: true });
-    return removed.length > 0;
+  /** @param {Update} update */
+  update({ events = [], isVoid }) {
+    const wasUpdating = this.isUpdating;
+    for (const event of events) this.#outdated.push(event);
+    // What the user may no longer see goes at once.
+    if (isVoid) for (const event of this.#outdated.splice(0)) this.#show(event);
+    else if (!wasUpdating) this.#showSlice();
   }
 
-  /**
-   * Replaces all of the log's events, and yields after each.
-   * @param {any[]} rows
-   */
-  *replace(rows) {
-    const before = [...this.#sources.values()].map((source) => ({ name: source.name, keys: [...source.rows.keys()] }));
-    for (const source of this.#sources.values()) source.rows.clear();
-    for (const row of rows) yield this.apply(row);
-    for (const { name, keys } of before) for (const key of keys) yield this.#show(this.#source(name), key);
+  #showSlice() {
+    for (const event of this.#outdated.splice(0, LIMITS.keysAtOnce)) this.#show(event);
+    if (!this.isUpdating) return;
+    inOwnTask(() => {
+      this.#showSlice();
+      if (!this.isUpdating) this.#onShown();
+    });
   }
 
   /** @type {(before: Own | undefined, after: Own | undefined) => void} */
@@ -74,14 +62,11 @@ class KeyedFold {
     const { event } = /** @type {Own} */ (before ?? after);
     if (event.key === undefined) return;
     const source = this.#source(event.source);
-    const own = getOrCreate((source.own ??= new Map()), event.key, () => []);
-    replaceInOrder(own, before, after);
-    if (own.length === 0) source.own.delete(event.key);
-    this.#show(source, event.key);
-  }
-
-  get hasChanged() {
-    return this.#changed.size > 0;
+    const own = (source.own ??= new Map()).get(event.key);
+    if (own) replaceInOrder(own, before, after);
+    else if (after) source.own.set(event.key, [after]);
+    if (own?.length === 0) source.own.delete(event.key);
+    this.#show(event);
   }
 
   takeChanged() {
@@ -92,21 +77,31 @@ class KeyedFold {
 
   /** @param {string} name */
   #source(name) {
-    return getOrCreate(this.#sources, name, () => ({ name, rows: new Map(), shown: this.#isList ? new KeyOrderedMap() : this.state }));
+    return getOrCreate(this.#sources, name, () => ({
+      originals: new Map(),
+      shown: this.#rows.scope.isList ? new KeyOrderedMap() : this.state,
+    }));
   }
 
-  /** @type {(source: SourceState, key: string) => void} */
-  #show({ name, rows, own, shown }, key) {
-    const row = rows.get(key);
-    const newest = own?.get(key)?.findLast((one) => !isOverwritten(one, row))?.event ?? row;
+  /** @param {{source: string, key: string}} changed */
+  #show({ source, key }) {
+    const { isList } = this.#rows.scope;
+    const { own, originals, shown } = this.#source(source);
+    const row = this.#rows.get(source, key);
+    const newest = own?.get(key)?.findLast(({ at }) => !(row?.position >= at))?.event ?? row;
     const event = newest?.tombstone ? undefined : newest;
-    if (shown.get(key) === event) return;
-    if (event === undefined) shown.delete(key);
-    else shown.set(key, event);
-    this.#changed.add(this.#isList ? name : key);
-    if (!this.#isList) return;
-    if (shown.size === 0) this.state.delete(name);
-    else if (shown.size === 1) this.state.set(name, shown);
+    if (originals.get(key) === event) return;
+    if (event === undefined) {
+      originals.delete(key);
+      shown.delete(key);
+    } else {
+      originals.set(key, event);
+      shown.set(key, copyEvent(event));
+    }
+    this.#changed.add(isList ? source : key);
+    if (!isList) return;
+    if (shown.size === 0) this.state.delete(source);
+    else if (shown.size === 1) this.state.set(source, shown);
   }
 }
 

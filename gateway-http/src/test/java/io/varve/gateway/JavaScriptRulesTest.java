@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,10 +76,27 @@ class JavaScriptRulesTest {
         .contains(
             "wrong.ts", "no-floating-promises", "eqeqeq", " 2 problems (2 errors, 0 warnings)");
 
+    assertThat(unformatted(client)).isEmpty();
+
     // The benchmarks need Node's types, which only this package has.
     String benchmarks = CHECKOUT.resolve("deploy/benchmark").toString();
     String types = client.resolve("node_modules/@types").toString();
     assertThat(said(client, "tsc", "--project", benchmarks, "--typeRoots", types)).isEmpty();
+  }
+
+  /** Checks the typed modules of varve-local with the TypeScript client's Prettier and settings. */
+  private static String unformatted(Path client) throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(List.of("npx", "prettier", "--list-different", "--config=package.json"));
+    try (Stream<Path> files = Files.walk(CHECKOUT.resolve("client/local/src"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file).startsWith("// @ts-check")) {
+          command.add(file.toString());
+        }
+      }
+    }
+    assertThat(command).anyMatch(file -> file.endsWith("view.js"));
+    return ProgramRun.of(client, LIMIT, command.toArray(String[]::new)).output();
   }
 
   @Test

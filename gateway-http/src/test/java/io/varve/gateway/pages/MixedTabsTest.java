@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.WindowType;
 
-/** Tests a tab beside a frozen one, and beside one of the last release without a replica. */
+/** Tests a tab beside a frozen one, and beside those of 0.5, which has no replica, and 0.6. */
 @Tag("system")
 class MixedTabsTest {
   private static final String SOURCE = "canvas/t-mixed";
@@ -63,9 +63,12 @@ class MixedTabsTest {
   }
 
   private void loadRelease() throws IOException {
+    loadRelease("836df55");
+  }
+
+  private void loadRelease(String commit) throws IOException {
     Path jar =
-        FileTrees.children(Release.of("836df55").distribution().orElseThrow().resolve("lib"))
-            .stream()
+        FileTrees.children(Release.of(commit).distribution().orElseThrow().resolve("lib")).stream()
             .filter(file -> file.getFileName().toString().startsWith("varve-gateway-http-"))
             .findFirst()
             .orElseThrow();
@@ -100,6 +103,31 @@ class MixedTabsTest {
 
     await("views.every(({ state }) => state.size === 3 && state.get('c').version === 3)");
     assertLog("a", "b", "c");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"released", "current"})
+  void keptViewsAreLiveBesideATabOfTheFirstReleaseWithAReplica(String leader) throws IOException {
+    loadRelease("38875f8");
+    browser.run(
+        """
+        const counter = { reduce: (count) => count + 1, initial: 0, cacheAs: 'count' };
+        const open = (library) => library.openVarve({ keep: [library === current ? { prefix: 'canvas/', ...counter } : 'canvas/'] });
+        const first = window[args[0]];
+        window.tabs = [await open(first), await open(first === current ? released : current)];
+        window.views = tabs.map((tab) => [tab.source(source), tab.list('canvas/'), tab.source(source, counter)]);
+        window.shows = (count) => ([one, list, counted]) =>
+          one.state.size === count && list.state.get(source)?.size === count && counted.state === count
+            && [...one.state.values()].every(({ version }) => version > 0);
+        """,
+        leader);
+    await("tabs[0].status.leader && tabs.every(({ status }) => status.state === 'online')");
+    browser.run("await tabs[0].append(unit('a', 'b')); await tabs[1].append(unit('c'));");
+    await("views.every(shows(3)) && tabs[0].status.leader");
+
+    browser.run("await tabs[0].close(); await tabs[1].append(unit('d'));");
+    await("shows(4)(views[1])");
+    assertLog("a", "b", "c", "d");
   }
 
   @Test

@@ -1,0 +1,41 @@
+// @ts-check
+import { seenEvent } from './numbers.js';
+
+/**
+ * Copies arrays, maps, sets, bytes and plain objects deeply. Instances of other classes are shared, because a copy would
+ * lose their methods.
+ * @param {any} value
+ * @param {Map<unknown, unknown>} [copies] of the objects so far; needed only if there may be cycles
+ * @returns {any}
+ */
+function deepCopy(value, copies) {
+  if (value === null || typeof value !== 'object') return value;
+  if (copies?.has(value)) return copies.get(value);
+  const type = Object.getPrototypeOf(value);
+  if (type === Uint8Array.prototype) return value.slice();
+  if (type === Map.prototype || type === Set.prototype) {
+    const copy = new type.constructor();
+    copies?.set(value, copy);
+    for (const [key, item] of value.entries()) {
+      if (copy instanceof Map) copy.set(deepCopy(key, copies), deepCopy(item, copies));
+      else copy.add(deepCopy(item, copies));
+    }
+    return copy;
+  }
+  if (type !== Array.prototype && type !== Object.prototype) return value;
+  const copy = type === Array.prototype ? value.slice() : { ...value };
+  copies?.set(value, copy);
+  for (const key of Object.keys(copy)) if (typeof copy[key] === 'object') copy[key] = deepCopy(copy[key], copies);
+  return copy;
+}
+
+/**
+ * An event as one view or reducer gets it. The application may change it, so nothing else holds it.
+ * @param {unknown} event
+ */
+const copyEvent = (event) => seenEvent(deepCopy(event));
+
+/** @param {unknown} state of a reducer */
+const copyState = (state) => deepCopy(state, new Map());
+
+export { copyEvent, copyState };

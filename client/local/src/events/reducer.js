@@ -1,0 +1,36 @@
+// @ts-check
+import { VarveError } from '../errors.js';
+import { copyEvent } from './copies.js';
+
+/**
+ * @typedef {object} Reducer
+ * @property {(state: any, event: any) => unknown} reduce
+ * @property {unknown} initial
+ * @property {string} [cacheAs]
+ * @property {boolean} [holdsEvents] false if its state needs no expiry checks
+ *
+ * @typedef {Reducer & {prefix: string, cacheAs: string}} KeptReducer an entry of the option `keep`
+ */
+
+/**
+ * Skips an event on which the reducer throws: alike on every client, because it is pure.
+ * @type {(reducer: Reducer, state: unknown, events: any[], onError?: (error: VarveError) => void) => unknown}
+ */
+const reduceEvents = ({ reduce }, state, events, onError) =>
+  events.reduce((before, event) => {
+    try {
+      return reduce(before, copyEvent(event));
+    } catch (/** @type {any} */ cause) {
+      // A draft is reduced again once it is stored.
+      if (event.pending && event.clientSeq === undefined) return before;
+      const where = event.position === undefined ? `own event ${event.clientSeq}` : `the event at ${event.position}`;
+      onError?.(
+        new VarveError('REDUCE_FAILED', `reduce failed on ${where}, which is left out: ${cause?.message ?? cause}`, {
+          cause,
+        }),
+      );
+      return before;
+    }
+  }, state);
+
+export { reduceEvents };

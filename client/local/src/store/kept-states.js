@@ -1,0 +1,216 @@
+// @ts-check
+import { groupBy } from '../collections.js';
+import { copyState } from '../events/copies.js';
+import { committedAt } from '../events/entries.js';
+import { isOwnType, NOTICE } from '../events/own-types.js';
+import { reduceEvents } from '../events/reducer.js';
+import { Scope } from '../events/scope.js';
+import { Coverage, NOT_LOADED } from './coverage.js';
+import { getReduced, reducerKey } from './stored-reducers.js';
+import { deleteRecords, forEachRecord } from './tables.js';
+/** @import { VarveError } from '../errors.js' */
+/** @import { Expired } from '../events/own-types.js' */
+/** @import { KeptReducer } from '../events/reducer.js' */
+/** @import { StoreTransaction } from '../varve-local.js' */
+/** @import { Store } from './store.js' */
+/** @import { Reduced } from './stored-reducers.js' */
+/** @import { Change } from './stored-replica.js' */
+
+/** The lengths of all prefixes that have had a position, by which a source finds its own. */
+const KEPT_LENGTHS_KEY = '\0kept';
+
+/**
+ * The stored states of one kept reducer. Each synced prefix has a position, which also holds for its sources that have had
+ * no event since. A source without a record has the initial state. One whose record was reset is stale: it had an event that
+ * is gone, and must be reduced again. The records have a name of their own, so that no view writes them.
+ */
+class KeptStates {
+  #store;
+  #reducer;
+
+  /**
+   * @param {Store} store
+   * @param {KeptReducer} reducer
+   */
+  constructor(store, reducer) {
+    this.#store = store;
+    this.#reducer = reducer;
+  }
+
+  /** @param {string} source */
+  #key(source) {
+    return reducerKey(new Scope(source), `_varve/kept/${this.#reducer.cacheAs}`);
+  }
+
+  /**
+   * It lies under the prefix, so that a withdrawal deletes it with the states.
+   * @param {string} prefix
+   */
+  #positionKey(prefix) {
+    return `${prefix}\0\0kept:${encodeURIComponent(this.#reducer.cacheAs)}`;
+  }
+
+  /** @type {(tx: StoreTransaction, prefix: string) => Promise<number>} */
+  async #positionOf(tx, prefix) {
+    return (await tx.get('reducerData', this.#positionKey(prefix)))?.position ?? NOT_LOADED;
+  }
+
+  /**
+   * A source's state, or the one that a view has stored if that is newer.
+   * @param {Scope} scope
+   */
+  read(scope) {
+    const { cacheAs, initial } = this.#reducer;
+    return this.#store.transaction('read', async (tx) => {
+      const [{ logIdentity }, lengths = [], kept, viewed] = await Promise.all([
+        tx.get('meta', 'buffer'),
+        tx.get('reducerData', KEPT_LENGTHS_KEY),
+        getReduced(tx, this.#key(scope.name)),
+        getReduced(tx, reducerKey(scope, cacheAs)),
+      ]);
+      const ofPrefixes = await Promise.all(
+        lengths.map((/** @type {number} */ length) => this.#positionOf(tx, scope.name.slice(0, length))),
+      );
+      const position = kept.exists && kept.position < 0 ? NOT_LOADED : Math.max(kept.position, ...ofPrefixes);
+      const newer =
+        viewed.position > position
+          ? viewed
+          : { ...kept, position, state: kept.exists ? kept.state : copyState(initial) };
+      return { ...newer, logIdentity, sent: [...viewed.sent, ...kept.sent] };
+    });
+  }
+
+  /**
+   * A prefix's position, and its stale sources.
+   * @param {Scope} scope
+   */
+  progress({ name }) {
+    return this.#store.transaction('read', async (tx) => {
+      /** @type {string[]} */
+      const stale = [];
+      await forEachRecord(tx, 'reducers', name, ({ position }, key) => {
+        const [source] = key.split('\0');
+        if (position < 0 && key === this.#key(source)) stale.push(source);
+      });
+      return { position: await this.#positionOf(tx, name), stale };
+    });
+  }
+
+  /**
+   * Reduces the events that the states lack. Resolves with the sources among them that are stale; or with undefined if the
+   * store lacks earlier events.
+   * @param {string | null} logIdentity
+   * @param {Change} change
+   * @param {number} readAt the log's head before these events were read, so that they reflect the erasures up to there
+   * @param {(error: VarveError) => void} onError
+   */
+  apply(logIdentity, { scope, from, to, events }, readAt, onError) {
+    return this.#store.replica.inLog(logIdentity, async (tx) => {
+      const before = await this.#positionOf(tx, scope.name);
+      if (Math.max(before, 0) < from) return undefined;
+      if (before < 0) await this.#register(tx, scope);
+      tx.put('reducerData', this.#positionKey(scope.name), { position: Math.max(before, to) });
+      const bySource = groupBy(
+        events.filter((event) => event.position > before && (event.type === NOTICE || !isOwnType(event))),
+        ({ source }) => source,
+      );
+      const stale = await Promise.all(
+        Array.from(bySource, async ([source, all]) => {
+          const key = this.#key(source);
+          const [record = { position: 0, readAt }, data] = await Promise.all([
+            tx.get('reducers', key),
+            tx.get('reducerData', key),
+          ]);
+          const news = all.filter(
+            ({ type, position }) => position > record.position && (type !== NOTICE || position > record.readAt),
+          );
+          if (record.position < 0 || news.some(({ type }) => type === NOTICE))
+            return this.#reset(tx, source, all.at(-1).position);
+          if (news.length === 0) return [];
+          const state = reduceEvents(
+            this.#reducer,
+            copyState(data ? data.state : this.#reducer.initial),
+            news,
+            onError,
+          );
+          await this.#put(
+            tx,
+            source,
+            { position: to, state, firstVersion: data?.firstVersion ?? news[0].version },
+            record.readAt,
+          );
+          return [];
+        }),
+      );
+      return stale.flat();
+    });
+  }
+
+  /**
+   * Resolves with the sources that have become stale.
+   * @type {(logIdentity: string | null, expired: Expired[]) => Promise<string[]>}
+   */
+  async dropExpired(logIdentity, expired) {
+    const stale = await this.#store.replica.inLog(logIdentity, (tx) =>
+      Promise.all(
+        expired.map(async ({ source, upToVersion }) => {
+          const firstVersion = (await tx.get('reducerData', this.#key(source)))?.firstVersion ?? Infinity;
+          return firstVersion <= upToVersion ? this.#reset(tx, source, 0) : [];
+        }),
+      ),
+    );
+    return stale?.flat() ?? [];
+  }
+
+  /**
+   * Replaces a stale state. Resolves with false if it lacks events that have been reduced or skipped.
+   * @type {(logIdentity: string | null, source: string, reduced: Reduced) => Promise<boolean | undefined>}
+   */
+  replace(logIdentity, source, reduced) {
+    return this.#store.replica.inLog(logIdentity, async (tx) => {
+      const record = await tx.get('reducers', this.#key(source));
+      // Another tab may have replaced or withdrawn it.
+      if (!(record?.position < 0)) return true;
+      if (record.needs > reduced.position) return false;
+      await this.#put(tx, source, reduced, reduced.position);
+      return true;
+    });
+  }
+
+  /** @type {(tx: StoreTransaction, scope: Scope) => Promise<void>} */
+  async #register(tx, scope) {
+    tx.put('reducerData', KEPT_LENGTHS_KEY, [
+      ...new Set(await tx.get('reducerData', KEPT_LENGTHS_KEY)).add(scope.name.length),
+    ]);
+    const coverage = await Coverage.read(tx, []);
+    coverage.advance(scope, NOT_LOADED);
+    coverage.save(tx);
+  }
+
+  /** @type {(tx: StoreTransaction, source: string, reduced: Reduced, readAt: number) => Promise<void>} */
+  async #put(tx, source, { position, state, firstVersion }, readAt) {
+    const [key, viewedKey] = [this.#key(source), reducerKey(new Scope(source), this.#reducer.cacheAs)];
+    tx.delete('reducerData', key);
+    const [viewed] = await Promise.all([
+      tx.get('reducers', viewedKey),
+      deleteRecords(tx, 'reducerData', key, (entry) => committedAt(entry) <= position),
+    ]);
+    tx.put('reducers', key, { key, keyPrefix: '', position, needs: position, readAt, isKept: true });
+    tx.put('reducerData', key, { state, firstVersion });
+    // Otherwise own events would go on being stored for the view's older state.
+    if (!(viewed?.position <= position)) return;
+    tx.delete('reducers', viewedKey);
+    await deleteRecords(tx, 'reducerData', viewedKey, () => true);
+  }
+
+  /** @type {(tx: StoreTransaction, source: string, skippedTo: number) => Promise<string[]>} */
+  async #reset(tx, source, skippedTo) {
+    const key = this.#key(source);
+    const needs = Math.max(skippedTo, (await tx.get('reducers', key))?.needs ?? 0);
+    tx.put('reducers', key, { key, keyPrefix: '', position: NOT_LOADED, needs, isKept: true });
+    await deleteRecords(tx, 'reducerData', key, () => true);
+    return [source];
+  }
+}
+
+export { KeptStates };

@@ -1,0 +1,171 @@
+// @ts-check
+import { closeUnwanted, getOrCreate, groupBy } from '../collections.js';
+import { refusesSource } from '../errors.js';
+import { isUnder, Scope } from '../events/scope.js';
+import { coalesced } from '../listeners.js';
+import { HistorySink } from './history-sink.js';
+import { RowSink } from './row-sink.js';
+/** @import { Feed, OpenScope } from '../replica/open-scope.js' */
+/** @import { Grants } from './grants.js' */
+/** @import { Keep } from './keep.js' */
+/** @import { Subscription } from './subscription.js' */
+/** @import { SinkDeps } from './subscriptions.js' */
+
+/** @type {Feed} */
+const NO_FEED_YET = { caughtUp: false, loaded: 0 };
+
+/** @type {Feed} */
+const LEFT_OUT = {
+  ...NO_FEED_YET,
+  error: {
+    code: 'TOO_MANY_SOURCES',
+    detail: 'the stream has no capacity for all of this view: close other views, or keep fewer prefixes',
+  },
+};
+
+/** Decides what syncs each open scope: a kept prefix, the subscription of an open list, or one of its own. */
+class Feeds {
+  #deps;
+  /** @type {Map<string, RowSink>} by the ids of their scopes */
+  #rowSinks = new Map();
+  /** @type {Map<string, HistorySink>} */
+  #historySinks = new Map();
+  /** @type {Map<OpenScope, string>} the progress that each has last been told of */
+  #progress = new Map();
+  isUpdating = false;
+
+  /** @param {SinkDeps & {keep: Keep, grants: Grants, signal: AbortSignal}} deps */
+  constructor(deps) {
+    this.#deps = deps;
+  }
+
+  update() {
+    this.isUpdating = true;
+    this.#update();
+  }
+
+  /**
+   * Updates only if the read can change a decision, because thousands of sources may open together.
+   * @param {OpenScope} open
+   */
+  hasRead({ scope, feed, position }) {
+    const isMissing = feed?.caughtUp && position < 0;
+    if (scope.isList || isMissing) return this.update();
+    this.#historySinks.get(scope.id)?.feed();
+    this.#deps.reporter.changed();
+  }
+
+  /** @param {Scope} scope whose subscription has loaded, failed or recovered */
+  progressed(scope) {
+    if (scope.isList) this.update();
+    else this.#historySinks.get(scope.id)?.feed();
+  }
+
+  #update = coalesced(() => {
+    const { replica, subscriptions, reporter, tab, signal } = this.#deps;
+    this.isUpdating = false;
+    reporter.changed();
+    if (signal.aborted) return;
+    replica.sweep();
+    const [before, viewed] = [this.#progress, new Set()];
+    this.#progress = new Map();
+    let hasOpened = false;
+    for (const [open, feed] of [...this.#feedRows(), ...this.#feedStates()]) {
+      if (feed.scope) viewed.add(feed.scope.id);
+      open.feed = feed.scope && subscriptions.leftOut.has(feed.scope.id) ? LEFT_OUT : feed;
+      hasOpened ||= !before.has(open);
+      this.#progress.set(open, `${open.feed.caughtUp} ${open.feed.error?.code}`);
+      if (this.#progress.get(open) !== before.get(open)) open.notify();
+    }
+    // The announcement also makes the leading tab store what a new view needs.
+    if ((hasOpened && !tab.leads) || [...viewed].join() !== [...subscriptions.viewed].join()) subscriptions.announce();
+    subscriptions.viewed = viewed;
+  });
+
+  /** @returns {[OpenScope, Feed & {scope?: Scope}][]} */
+  #feedRows() {
+    /** @param {OpenScope} open */
+    const width = ({ scope }) => scope.name.length + scope.keyPrefix.length + Number(!scope.isList);
+    const widestFirst = [...this.#deps.replica.rows.values()].sort((a, b) => width(a) - width(b));
+    const wanted = new Set();
+    /** @type {Subscription[]} */
+    const lists = [];
+    /** @param {OpenScope} open */
+    const subscribe = ({ scope, position }) => {
+      wanted.add(scope.id);
+      const { subscription } = getOrCreate(this.#rowSinks, scope.id, () => {
+        const sink = new RowSink(this.#deps, scope, false);
+        sink.start();
+        return sink;
+      });
+      // A source does not wait for the first load of a list, and may be readable although the list is not.
+      if (scope.isList && position >= 0 && !refusesSource(subscription.error)) lists.push(subscription);
+      return subscription;
+    };
+    /** @param {OpenScope} open */
+    const feedOf = (open) =>
+      this.#spanning(open) ??
+      this.#kept(open) ??
+      lists.find(({ scope }) => scope.contains(open.scope)) ??
+      subscribe(open);
+    const feeds = widestFirst.map((open) => /** @type {[OpenScope, Feed]} */ ([open, feedOf(open)]));
+    closeUnwanted(this.#rowSinks, wanted);
+    return feeds;
+  }
+
+  /** @returns {Map<OpenScope, Feed & {scope?: Scope}>} */
+  #feedStates() {
+    const { states } = this.#deps.replica;
+    const feeds = new Map();
+    for (const open of states) feeds.set(open, open.kept && this.#kept(open, open.kept.cacheAs));
+    const byScope = groupBy(
+      [...states].filter((open) => !feeds.get(open)),
+      ({ scope }) => scope.id,
+    );
+    closeUnwanted(this.#historySinks, byScope);
+    for (const [id, ofScope] of byScope) {
+      const sink = getOrCreate(this.#historySinks, id, () => new HistorySink(this.#deps, Scope.of(id)));
+      sink.feed(ofScope);
+      for (const open of ofScope) feeds.set(open, sink.subscription);
+    }
+    return feeds;
+  }
+
+  /** @type {(open: OpenScope) => Feed | undefined} */
+  #spanning({ scope }) {
+    const { keep, tab, subscriptions } = this.#deps;
+    if (!keep.spans(scope)) return undefined;
+    if ([...subscriptions.leftOut].some((id) => Scope.of(id).overlaps(scope))) return LEFT_OUT;
+    return {
+      caughtUp: tab.leader.idle && !keep.isBusy && !subscriptions.behind.some(({ isKept }) => isKept),
+      loaded: 0,
+      isPartial: true,
+    };
+  }
+
+  /** @type {(open: OpenScope, cacheAs?: string) => Feed | undefined} */
+  #kept({ scope, position, reading }, cacheAs) {
+    const { keep, grants } = this.#deps;
+    if (!isUnder(keep.prefixes, scope.name)) return undefined;
+    // A gateway that fails to list the grants may still answer reads.
+    if (keep.isWaiting) return grants.error?.status ? undefined : NO_FEED_YET;
+    const kept = keep.serving(scope.name, cacheAs);
+    // The store may have failed, or dropped the replica to make space.
+    return kept?.caughtUp && !reading && position < 0 ? undefined : kept;
+  }
+
+  /** @type {(scopes: Scope[], readable: string[]) => void} */
+  withdraw(scopes, readable) {
+    for (const { scope, subscription } of [...this.#rowSinks.values(), ...this.#historySinks.values()]) {
+      if (scopes.some((withdrawn) => withdrawn.overlaps(scope)) && !isUnder(readable, scope.name))
+        subscription.rebase();
+    }
+    this.update();
+  }
+
+  close() {
+    for (const sinks of [this.#rowSinks, this.#historySinks]) closeUnwanted(sinks, new Set());
+  }
+}
+
+export { Feeds };

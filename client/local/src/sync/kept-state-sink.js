@@ -1,0 +1,161 @@
+// @ts-check
+import { plainError } from '../errors.js';
+import { copyState } from '../events/copies.js';
+import { isOwnType, NOTICE } from '../events/own-types.js';
+import { reduceEvents } from '../events/reducer.js';
+import { LIMITS } from '../limits.js';
+import { KeptStates } from '../store/kept-states.js';
+import { StoredSink } from './stored-sink.js';
+/** @import { Expired } from '../events/own-types.js' */
+/** @import { KeptReducer } from '../events/reducer.js' */
+/** @import { Scope } from '../events/scope.js' */
+/** @import { Change } from '../store/stored-replica.js' */
+/** @import { Sink } from './subscription.js' */
+/** @import { SinkDeps } from './subscriptions.js' */
+
+/**
+ * Reduces all events under one prefix into the stored states of a kept reducer.
+ * @implements {Sink}
+ */
+class KeptStateSink extends StoredSink {
+  #reducer;
+  #states;
+  /** @type {Set<string>} the sources whose states had an event that is gone */
+  #stale = new Set();
+  /** @type {Map<string, number>} by source, the version up to which expiry has been handled */
+  #expired = new Map();
+  isRepairing = false;
+  oldestPosition = 1;
+
+  /**
+   * @param {SinkDeps} deps
+   * @param {Scope} scope
+   * @param {KeptReducer} reducer
+   */
+  constructor(deps, scope, reducer) {
+    super(deps, scope, true);
+    this.#reducer = reducer;
+    this.#states = new KeptStates(deps.store, reducer);
+  }
+
+  async startPosition() {
+    const { logIdentity } = this.deps.connection;
+    await this.deps.writes.settled(this.scope);
+    const { position, stale } = await this.#states.progress(this.scope);
+    this.#stale = new Set(stale);
+    if (position >= 0) this.#publish(logIdentity, position);
+    return { position: Math.max(position, 0), viaStream: position >= 0 && stale.length === 0 };
+  }
+
+  rebase() {
+    this.#stale.clear();
+    this.#expired.clear();
+  }
+
+  /** @param {Change} change */
+  apply(change) {
+    this.deps.writes.append(this, change);
+  }
+
+  /** Also writes a page without events, whose position says that the other sources have their initial state. */
+  async backpressure() {
+    await this.deps.writes.flush((writer) => writer === this);
+    this.#repair([]);
+  }
+
+  /** @type {(logIdentity: string | null, change: Change) => Promise<boolean>} */
+  async write(logIdentity, change) {
+    const stale = await this.#states.apply(logIdentity, change, this.subscription.firstHead, this.deps.reporter.notify);
+    if (stale === undefined) return false;
+    this.recovered();
+    this.#publish(logIdentity, change.to);
+    this.#repair(stale);
+    return true;
+  }
+
+  /** @param {unknown} [error] */
+  writeFailed(error) {
+    this.restart(error);
+  }
+
+  /** @param {Expired[]} expired */
+  async dropExpired(expired) {
+    const { logIdentity } = this.deps.connection;
+    const news = expired.filter(({ source, upToVersion }) => this.#expired.get(source) !== upToVersion);
+    if (news.length === 0) return;
+    await this.deps.writes.settled(this.scope);
+    this.#repair(await this.#states.dropExpired(logIdentity, news));
+    for (const { source, upToVersion } of news) this.#expired.set(source, upToVersion);
+  }
+
+  /** @type {(logIdentity: string | null, to: number, source?: string) => void} */
+  #publish(logIdentity, to, source) {
+    this.deps.tab.publish({
+      t: 'reduced',
+      logIdentity,
+      id: source ?? this.scope.id,
+      cacheAs: this.#reducer.cacheAs,
+      to,
+    });
+  }
+
+  /** @param {string[]} stale */
+  async #repair(stale) {
+    const { store, connection, reporter } = this.deps;
+    for (const source of stale) this.#stale.add(source);
+    if (stale.length > 0) store.scrubSoon();
+    if (this.isRepairing || this.#stale.size === 0) return;
+    this.isRepairing = true;
+    reporter.changed();
+    try {
+      while (this.#stale.size > 0 && !this.subscription.isClosed) {
+        const [source] = this.#stale;
+        const { logIdentity } = connection;
+        this.#stale.delete(source);
+        const reduced = await this.#reduceAgain(source);
+        if (reduced && (await this.#states.replace(logIdentity, source, reduced)) !== false)
+          this.#publish(logIdentity, Infinity, source);
+        else this.#stale.add(source);
+      }
+    } catch (/** @type {any} */ error) {
+      if (error.code !== 'ABORTED') this.subscription.error = plainError(error);
+      this.restart();
+    }
+    this.isRepairing = false;
+    reporter.changed();
+  }
+
+  /**
+   * Resolves with undefined if an earlier page may have had what was erased since.
+   * @param {string} source
+   */
+  async #reduceAgain(source) {
+    const { connection, reporter } = this.deps;
+    const reduced = { position: 0, state: copyState(this.#reducer.initial), firstVersion: null };
+    for (let more = true, head = 0; more;) {
+      const atLeast = Math.max(head, this.subscription.position) || undefined;
+      const parameters = {
+        source,
+        after: reduced.position,
+        missing: true,
+        limit: LIMITS.pageEvents,
+        consistency: 'local',
+        atLeast,
+      };
+      /** @type {{events: any[], head: number, next: number, more: boolean}} */
+      const page = await connection.pull('/v1/events', parameters, connection.signal);
+      head ||= page.head;
+      if (page.events.some(({ type, position }) => type === NOTICE && position > head)) return undefined;
+      const events = page.events.filter((event) => !isOwnType(event));
+      this.deps.subscriptions.observe(events);
+      reduced.state = reduceEvents(this.#reducer, reduced.state, events, reporter.notify);
+      reduced.firstVersion ??= events[0]?.version ?? null;
+      reduced.position = page.next;
+      more = page.more;
+    }
+    await this.deps.writes.saveOwnMarks();
+    return reduced;
+  }
+}
+
+export { KeptStateSink };

@@ -1,0 +1,72 @@
+// @ts-check
+/** @import { Entry } from '../events/entries.js' */
+/** @import { IntentChange } from '../events/intent-record.js' */
+
+/**
+ * @typedef {{code: string, detail: string, status?: number}} PlainError
+ *
+ * @typedef {object} LeaderState what the leading tab reports to the others
+ * @property {boolean} offline
+ * @property {boolean} started the log has answered it
+ * @property {boolean} idle its stream and kept prefixes are current
+ * @property {PlainError | undefined} [error]
+ * @property {boolean} [knowsScopes] without it, released tabs take over
+ * @property {string | undefined} [grantsTag] as its stream reports it
+ * @property {string[]} [keep] absent if the leader is of a release before 0.6
+ * @property {[prefix: string, cacheAs: string][]} [keptReducers]
+ * @property {string[] | undefined} [serving] the kept scopes that it can sync; absent while unknown, and before 0.7
+ * @property {string[]} [leftOut] the scopes that its stream has no capacity for
+ *
+ * @typedef {{logIdentity: string | null, sources: string[], from: number, to: number, events: any[], caughtUp: boolean}} Chunk
+ * @typedef {{bufferId: string, through: number, head: number, positions: [number, number][]}} Push
+ */
+
+/**
+ * The messages between tabs, by their field `t`. Released tabs share the channel, so fields and kinds can only be added.
+ * Scopes are named by their ids.
+ *
+ * @typedef {object} Messages
+ *
+ * @property {{runs?: boolean}} hi asks the leader for its state; with `runs`, to show that its timers run
+ * @property {{sync: LeaderState}} sync
+ * @property {{}} who a new leader asks for `open`
+ * @property {{tab: string, sources: [string, number][], scopes?: [string, number][], viewed?: string[]}} open what a tab
+ *   needs streamed, from which positions, and which scopes feed its views. The first releases know only whole `sources`
+ * @property {{tab: string}} bye
+ * @property {{atMostEveryMs: number}} awake the device has slept
+ * @property {{on: boolean}} simulate `simulateOffline`
+ * @property {{}} retry
+ * @property {{error: PlainError}} report shown until `retry`
+ *
+ * @property {{logIdentity: string | null}} identity the log has answered for the first time
+ * @property {{logIdentity: string | null}} reset the log has been replaced
+ * @property {{}} rebase the log ends before this device's position
+ * @property {{rebase: boolean}} doubt asks the leader to check for those two
+ *
+ * @property {{entries: Entry[]}} appended
+ * @property {Push} landed
+ * @property {{entry: Entry, seqs?: number[]}} rejected one for each event; the first has the `seqs` of its unit
+ * @property {{clientSeq: number, seqs?: number[]}} discarded likewise
+ * @property {{bufferId: string, marks: Map<number, Partial<Entry>>}} marked
+ * @property {{unlanded?: boolean}} reload the stored outbox has changed in another way
+ * @property {{changes: IntentChange[]}} intents
+ *
+ * @property {Chunk} pulled from the stream
+ * @property {{sources: string[]}} refused the stream has failed for these scopes
+ * @property {{}} reconnected
+ * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: any[] | undefined}} stored
+ *   a kept prefix has been written; without `events`, it must be read again
+ * @property {{logIdentity: string | null, id: string, cacheAs: string, to: number}} reduced a kept reducer has been written
+ * @property {{scopes: string[], readable: string[]}} withdrawn
+ *
+ * @property {{expires: number | undefined}} denied with the end of the leader's login, for a tab with a later one
+ * @property {{}} claimed the store has got its user
+ * @property {{}} signed-out
+ */
+
+/**
+ * @typedef {{[T in keyof Messages]: {t: T} & Messages[T]}[keyof Messages]} Message
+ * @typedef {{[T in keyof Messages]: (message: Messages[T]) => unknown}} MessageHandlers
+ */
+
+export {};

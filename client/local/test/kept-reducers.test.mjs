@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { memoryStore } from '../target/varve-local.js';
+import { eventually, FAST } from './fake-gateway.mjs';
+import { browserOf } from './fake-tabs.mjs';
+import { journalIn, OFFLINE, scenario } from './scenario.mjs';
+
+const ITEMS = { reduce: (items, { data }) => [...items, data], initial: [], cacheAs: 'items' };
+const KEEP = { keep: [{ prefix: 'shop/', ...ITEMS }] };
+
+const book = (article, data) => ({ source: `shop/${article}`, type: 'Booked', data });
+const online = (varve) => eventually('online', () => varve.status.state === 'online');
+const shows = (view, text) => eventually(`the view shows '${text}'`, () => view.state.join() === text);
+const stored = (root, pattern) => eventually(`the journal matches ${pattern}`, () => pattern.test(journalIn(join(root, 'a'))));
+const readsBySource = (gateway) => gateway.requests.filter(({ path, parameters }) => path === '/v1/events' && parameters.source?.startsWith('shop/'));
+
+async function firstStates(varve, ...articles) {
+  const views = articles.map((article) => varve.source(`shop/${article}`, ITEMS));
+  await Promise.all(views.map(({ ready }) => ready));
+  return views.map(({ state }) => state.join());
+}
+
+scenario('every source opens offline with its state, without a request of its own', async (gateway, open) => {
+  gateway.pageEvents = 2;
+  for (const event of [book('tea', 1), book('rice', 2), book('tea', 3)]) gateway.append(event);
+  const varve = await open('a', KEEP);
+  const tea = varve.source('shop/tea', ITEMS);
+  await online(varve);
+  await varve.append([book('salt', 4)]);
+  await varve.drained();
+  gateway.append(book('tea', 5));
+  await shows(tea, '1,3,5');
+  await varve.close();
+
+  assert.deepEqual(await firstStates(await open('a', { ...KEEP, ...OFFLINE }), 'tea', 'rice', 'salt', 'new'), ['1,3,5', '2', '4', '']);
+  assert.deepEqual(readsBySource(gateway), []);
+});
+
+scenario('a sent event counts although the stream never brought its copy', async (gateway, open) => {
+  const tab = browserOf(memoryStore());
+  const tabs = [await open('a', { ...KEEP, ...tab() }), await open('a', { ...KEEP, ...tab() })];
+  await Promise.all(tabs.map(online));
+  gateway.fault = ({ path }) => path !== '/v1/push' && 'cut-before';
+  gateway.cutStreams();
+  await tabs[1].append([book('tea', 1)]);
+  await tabs[1].drained();
+  for (const varve of tabs.reverse()) await varve.close();
+
+  for (let start = 0; start < 2; start++) {
+    const offline = await open('a', { ...KEEP, ...tab(), ...OFFLINE });
+    assert.deepEqual(await firstStates(offline, 'tea'), ['1']);
+    await offline.close();
+  }
+});
+
+scenario('a reducer that changes its argument does not mix sources', async (gateway, open) => {
+  for (const event of [book('tea', 1), book('rice', 2)]) gateway.append(event);
+  const varve = await open('a', { keep: [{ ...KEEP.keep[0], initial: [], reduce: (items, { data }) => items.push(data) && items }] });
+  await online(varve);
+  assert.deepEqual(await firstStates(varve, 'tea', 'rice', 'new'), ['1', '2', '']);
+});
+
+for (const removal of ['erase', 'expire']) {
+  for (const when of ['connected', 'closed']) {
+    scenario(`a state is reduced again after ${removal} while the client is ${when}`, async (gateway, open, root) => {
+      const options = { ...KEEP, timing: { ...FAST, expiryCheckMs: 20 } };
+      const gone = ['tea', 'rice'].map((article) => gateway.append(book(article, 'secret')));
+      gateway.append(book('tea', 'stays'));
+      let varve = await open('a', options);
+      await online(varve);
+      if (when === 'closed') await varve.close();
+      else await firstStates(varve, 'tea');
+      for (const position of gone) gateway[removal](position);
+      gateway.append(book('tea', 'later'));
+      if (when === 'closed') varve = await open('a', options);
+
+      await shows(varve.source('shop/tea', ITEMS), 'stays,later');
+      await stored(root, /^(?!.*secret).*later/s);
+    });
+  }
+}
+
+scenario('a first sync skips erased and expired events without further requests', async (gateway, open) => {
+  gateway.pageEvents = 1;
+  gateway.expire(gateway.append(book('tea', 1)));
+  gateway.append(book('tea', 2));
+  gateway.erase(gateway.append(book('tea', 3)));
+  const varve = await open('a', KEEP);
+  await online(varve);
+  assert.deepEqual([await firstStates(varve, 'tea'), readsBySource(gateway)], [['2'], []]);
+});
+
+scenario('states follow a withdrawal, a new share and a restore', async (gateway, open, root) => {
+  Object.assign(gateway, { granted: [] }).setShares('shop/a/', 'shop/b/');
+  for (const event of [book('a/1', 'secret'), book('b/1', 'stays'), book('b/1', 'undone')]) gateway.append(event);
+  const varve = await open('a', KEEP);
+  const [a, b] = ['a', 'b'].map((project) => varve.source(`shop/${project}/1`, ITEMS));
+  await shows(a, 'secret');
+  gateway.setShares('shop/b/');
+  await shows(a, '');
+  await stored(root, /^(?!.*secret).*stays/s);
+  gateway.setShares('shop/a/', 'shop/b/');
+  await shows(a, 'secret');
+  gateway.restore(2);
+  await shows(b, 'stays');
+});
+
+scenario('a tab keeps its reducer although the leading tab does not', async (gateway, open) => {
+  gateway.append(book('tea', 1));
+  const tab = browserOf(memoryStore());
+  await online(await open('a', { keep: ['shop/'], ...tab() }));
+  const newer = await open('a', { ...KEEP, ...tab() });
+  await online(newer);
+  newer.simulateOffline(true);
+  assert.deepEqual(await firstStates(newer, 'tea'), ['1']);
+});
+
+scenario('an incomplete entry is refused by field', async (gateway, open) => {
+  const [entry] = KEEP.keep;
+  for (const field of ['prefix', 'reduce', 'cacheAs', 'keyPrefix']) {
+    await assert.rejects(open('a', { keep: [{ ...entry, [field]: undefined }] }), { field: `keep[0].${field}` });
+  }
+  await assert.rejects(open('a', { keep: [entry, { ...entry, prefix: 'shop/a/' }] }), { field: 'keep[1].cacheAs' });
+});
