@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ public final class InvalidArgumentException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   private final @Nullable SchemaViolation violation;
+
+  /** Null if an earlier release serialized this exception. */
+  private final InvalidArgumentException @Nullable [] others;
 
   /**
    * Public for application tests.
@@ -30,8 +34,18 @@ public final class InvalidArgumentException extends VarveException {
    */
   public InvalidArgumentException(
       String message, String field, @Nullable SchemaViolation violation) {
+    this(message, field, violation, List.of());
+  }
+
+  /** Creates the exception with a schema violation and those of {@link #others() later events}. */
+  public InvalidArgumentException(
+      String message,
+      String field,
+      @Nullable SchemaViolation violation,
+      List<InvalidArgumentException> others) {
     super(ErrorCode.INVALID_ARGUMENT, message, field, null);
     this.violation = violation;
+    this.others = others.toArray(InvalidArgumentException[]::new);
   }
 
   /**
@@ -39,5 +53,13 @@ public final class InvalidArgumentException extends VarveException {
    */
   public Optional<SchemaViolation> violation() {
     return Optional.ofNullable(violation);
+  }
+
+  /**
+   * For a schema violation in an append with an {@link Origin}, returns the errors of later events
+   * that also violate their schemas, in order. The list may be incomplete.
+   */
+  public List<InvalidArgumentException> others() {
+    return others == null ? List.of() : List.of(others);
   }
 }

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -162,6 +163,10 @@ final class PushEndpoint implements Endpoint {
     Problem problem = Problems.of(failure);
     if (!(failure instanceof VarveException varve)) {
       return problem;
+    }
+    if (failure instanceof InvalidArgumentException invalid) {
+      problem =
+          problem.others(invalid.others().stream().map(other -> problem(body, other)).toList());
     }
     Matcher event = EVENT.matcher(varve.field());
     Matcher gone = VOID.matcher(varve.field());

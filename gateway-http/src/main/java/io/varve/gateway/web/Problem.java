@@ -16,6 +16,7 @@ import io.varve.client.json.ResultJson;
 import io.varve.client.json.SchemaJson;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import java.util.OptionalLong;
  * @param clientSeq the sequence number of the permanently rejected event
  * @param conflict for {@link ProblemCode#CONFLICT}, the failed conditions, in the CLI's JSON format
  * @param violation how the event at {@code field} violates its schema
+ * @param others for a push, the problems of later events that also violate their schemas
  */
 public record Problem(
     HttpStatus status,
@@ -45,7 +47,8 @@ public record Problem(
     OptionalLong expectedSeq,
     OptionalLong clientSeq,
     Optional<Conflict> conflict,
-    Optional<SchemaViolation> violation) {
+    Optional<SchemaViolation> violation,
+    List<Problem> others) {
 
   /** The field name for problems with a compressed body. */
   public static final String CONTENT_ENCODING = "Content-Encoding";
@@ -62,6 +65,7 @@ public record Problem(
     Objects.requireNonNull(clientSeq, "clientSeq");
     Objects.requireNonNull(conflict, "conflict");
     Objects.requireNonNull(violation, "violation");
+    others = List.copyOf(others);
   }
 
   /** Returns a problem with the code's default status. */
@@ -80,7 +84,8 @@ public record Problem(
         OptionalLong.empty(),
         OptionalLong.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** Returns a 400 for an invalid field. */
@@ -106,7 +111,8 @@ public record Problem(
         OptionalLong.empty(),
         OptionalLong.empty(),
         Optional.of(conflict),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** Returns a copy with a retry delay. */
@@ -120,7 +126,8 @@ public record Problem(
         expectedSeq,
         clientSeq,
         conflict,
-        violation);
+        violation,
+        others);
   }
 
   /** Returns a copy with the next expected sequence number. */
@@ -134,7 +141,8 @@ public record Problem(
         OptionalLong.of(number),
         clientSeq,
         conflict,
-        violation);
+        violation,
+        others);
   }
 
   /** Returns a copy with the rejected event's sequence number. */
@@ -148,7 +156,8 @@ public record Problem(
         expectedSeq,
         OptionalLong.of(number),
         conflict,
-        violation);
+        violation,
+        others);
   }
 
   /** Returns a copy with the given code, its status, and the given field. */
@@ -162,7 +171,8 @@ public record Problem(
         expectedSeq,
         clientSeq,
         conflict,
-        violation);
+        violation,
+        others);
   }
 
   /** Returns a copy with a schema violation. */
@@ -176,7 +186,23 @@ public record Problem(
         expectedSeq,
         clientSeq,
         conflict,
-        Optional.of(how));
+        Optional.of(how),
+        others);
+  }
+
+  /** Returns a copy with the problems of later events. */
+  public Problem others(List<Problem> later) {
+    return new Problem(
+        status,
+        code,
+        detail,
+        field,
+        retryAfter,
+        expectedSeq,
+        clientSeq,
+        conflict,
+        violation,
+        later);
   }
 
   /** Returns single-line JSON. */
@@ -216,6 +242,19 @@ public record Problem(
   private void write(JsonGenerator out) throws IOException {
     out.writeStringField("type", "urn:varve:problem:" + kebab(code));
     out.writeStringField("title", code.title());
+    writeDetails(out);
+    if (!others.isEmpty()) {
+      out.writeArrayFieldStart("others");
+      for (Problem other : others) {
+        out.writeStartObject();
+        other.writeDetails(out);
+        out.writeEndObject();
+      }
+      out.writeEndArray();
+    }
+  }
+
+  private void writeDetails(JsonGenerator out) throws IOException {
     out.writeNumberField("status", status.code());
     out.writeStringField("detail", detail);
     out.writeStringField("code", code.name());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.NewEvent;
 import io.varve.client.SchemaMode;
 import io.varve.client.localfirst.LocalBuffer;
@@ -18,10 +19,13 @@ import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemasGatewayTest extends WholeGatewayTest {
 
   private static final String PRICED = "{\"properties\":{\"price\":{\"minimum\":1}}}";
+  private static final String VOID = "\"void\":true";
 
   @TempDir Path directory;
 
@@ -73,6 +78,56 @@ class SchemasGatewayTest extends WholeGatewayTest {
             refused("400 INVALID_ARGUMENT", "events[1]", () -> asAlice.post("/v1/push", run))
                 .text())
         .contains("\"clientSeq\":2,\"pointer\":\"/price\",\"rule\":\"minimum\"");
+  }
+
+  private JsonNode push(String buffer, List<String> elements) {
+    String events =
+        IntStream.range(0, elements.size())
+            .mapToObj(i -> "{\"clientSeq\":" + (i + 1) + "," + elements.get(i) + "}")
+            .collect(Collectors.joining(","));
+    return asAlice
+        .post("/v1/push", "{\"bufferId\":\"" + buffer + "\",\"events\":[" + events + "]}")
+        .json();
+  }
+
+  @Test
+  void refusedPushListsLaterInvalidEventsAsIfEachWereFirst() {
+    String type = fresh("T");
+    String buffer = fresh("b");
+    log.schemas().add(type, PRICED);
+    String valid = element(type, 1);
+    String invalid = element(type, 0);
+
+    JsonNode problem = push(buffer, List.of(VOID, invalid, valid, invalid, VOID, valid, invalid));
+    assertThat(problem.path("clientSeq").asInt()).isEqualTo(2);
+    assertThat(problem.path("others").findValuesAsText("clientSeq")).containsExactly("4", "7");
+
+    var alone = (ObjectNode) push(buffer, List.of(VOID, valid, valid, valid, VOID, valid, invalid));
+    assertThat(problem.at("/others/1")).isEqualTo(alone.remove(List.of("type", "title")));
+  }
+
+  @Test
+  void refusedPushDoesNotListCommittedEvents() {
+    String type = fresh("T");
+    String buffer = fresh("b");
+    String invalid = element(type, 0);
+    List<String> committed = List.of(invalid, VOID, invalid);
+    push(buffer, committed);
+    log.schemas().add(type, PRICED);
+
+    assertThat(push(buffer, committed).path("landedThrough").asInt()).isEqualTo(3);
+    JsonNode problem = push(buffer, List.of(invalid, VOID, invalid, invalid, invalid));
+    assertThat(problem.findValuesAsText("clientSeq")).containsExactly("4", "5");
+  }
+
+  @Test
+  void oneRefusalNamesAll500InvalidEvents() {
+    String type = fresh("T".repeat(150));
+    log.schemas().add(type, "{\"required\":[\"" + "p".repeat(300) + "\"]}");
+
+    JsonNode problem = push(fresh("b"), Collections.nCopies(500, element(type, 0)));
+    assertThat(problem.findValuesAsText("clientSeq"))
+        .isEqualTo(IntStream.rangeClosed(1, 500).mapToObj(Integer::toString).toList());
   }
 
   private LocalBuffer open() {

@@ -2,6 +2,7 @@ package io.varve.node.pipeline;
 
 import io.varve.proto.v1.Error;
 import io.varve.statemachine.AppendOutcome;
+import java.util.List;
 
 /** The result of submitting an append to the pipeline. */
 public sealed interface PipelineAnswer {
@@ -18,8 +19,16 @@ public sealed interface PipelineAnswer {
    */
   record Unknown(String message) implements PipelineAnswer {}
 
-  /** An {@link AppendCheck} rejected this attempt, which appended nothing. */
-  record Refused(Error error) implements PipelineAnswer {}
+  /**
+   * An {@link AppendCheck} rejected this attempt, which appended nothing.
+   *
+   * @param others the errors of later events that would be rejected too
+   */
+  record Refused(Error error, List<Error> others) implements PipelineAnswer {
+    public Refused(Error error) {
+      this(error, List.of());
+    }
+  }
 
   /** Why an append was not appended. */
   enum Reason {

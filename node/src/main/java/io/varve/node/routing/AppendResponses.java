@@ -42,7 +42,9 @@ final class AppendResponses {
       };
     }
     if (answer instanceof PipelineAnswer.Refused refused) {
-      return error(refused.error());
+      return new Answered(
+          response().setError(refused.error()).addAllOtherErrors(refused.others()).build(),
+          Effect.NONE);
     }
     return unknown(((Unknown) answer).message());
   }

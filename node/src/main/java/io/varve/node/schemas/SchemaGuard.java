@@ -10,6 +10,8 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaViolation;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Validates appends against their log's schemas, according to the log's mode. Thread-safe. */
@@ -24,6 +26,9 @@ public final class SchemaGuard implements AppendCheck {
           "append takes more than "
               + MAX_STEPS
               + " steps to check against its schemas: send fewer events at a time");
+
+  /** Covers a device's run. An error takes up to 1.1 KB, so a response stays below 1 MiB. */
+  private static final int MAX_OTHER_ERRORS = 500;
 
   /** Parsing costs no steps, so an inline check is also limited by the append's size. */
   private static final int INLINE_BYTES = 8 << 10;
@@ -65,7 +70,6 @@ public final class SchemaGuard implements AppendCheck {
       return Optional.empty();
     }
     boolean refuses = mode != SchemaMode.SCHEMA_MODE_WARN;
-    boolean tooLarge = budget == Budget.INLINE && append.getSerializedSize() > INLINE_BYTES;
     Optional<AppendRejection> rejection = Optional.empty();
     long steps = 0;
     int passed = 0;
@@ -75,22 +79,21 @@ public final class SchemaGuard implements AppendCheck {
       if (event.isExempt()) {
         continue;
       }
-      if (tooLarge && catalog.hasSchema(log, event.type())) {
-        throw new OverBudgetException();
-      }
       if (steps > MAX_STEPS) {
         failed++;
         // Object to the first event: if it has already landed, the rest may fit the limit.
-        rejection = refuses ? rejection(fromEvent, TOO_COSTLY) : Optional.empty();
+        rejection = refuses ? rejection(fromEvent, TOO_COSTLY, List.of()) : Optional.empty();
         break;
       }
-      SchemaCheckResult verdict = judge(log, event, budget, steps);
+      SchemaCheckResult verdict = judge(log, append, event, budget, steps);
       steps += verdict.steps();
       Optional<SchemaViolation> violation = violation(mode, event, verdict);
       if (violation.isPresent()) {
         failed++;
         if (refuses) {
-          rejection = rejection(i, Violations.refusal(i, event.type(), violation.get()));
+          List<Error> others =
+              append.hasOrigin() ? errorsAfter(log, mode, append, i, budget, steps) : List.of();
+          rejection = rejection(i, Violations.refusal(i, event.type(), violation.get()), others);
         }
       } else if (verdict.hasSchema()) {
         passed++;
@@ -101,10 +104,41 @@ public final class SchemaGuard implements AppendCheck {
     return rejection;
   }
 
-  private SchemaCheckResult judge(String log, CheckedEvent event, Budget budget, long spent)
+  /**
+   * Lists the invalid events after the first, so that a device can reject them together. The
+   * metrics omit these checks, which repeat for a client that rejects one event at a time.
+   */
+  private List<Error> errorsAfter(
+      String log, SchemaMode mode, Append append, int first, Budget budget, long spent)
+      throws OverBudgetException {
+    List<Error> errors = new ArrayList<>();
+    long steps = spent;
+    for (int i = first + 1;
+        i < append.getEventsCount() && steps <= MAX_STEPS && errors.size() < MAX_OTHER_ERRORS;
+        i++) {
+      CheckedEvent event = CheckedEvent.of(append.getEvents(i));
+      if (event.isExempt()) {
+        continue;
+      }
+      SchemaCheckResult verdict = judge(log, append, event, budget, steps);
+      steps += verdict.steps();
+      Optional<SchemaViolation> violation = violation(mode, event, verdict);
+      if (violation.isPresent()) {
+        errors.add(Violations.refusal(i, event.type(), violation.get()));
+      }
+    }
+    return errors;
+  }
+
+  private SchemaCheckResult judge(
+      String log, Append append, CheckedEvent event, Budget budget, long spent)
       throws OverBudgetException {
     if (budget == Budget.FULL) {
       return catalog.judge(log, event, event.newBudget());
+    }
+    boolean tooLarge = budget == Budget.INLINE && append.getSerializedSize() > INLINE_BYTES;
+    if (tooLarge && catalog.hasSchema(log, event.type())) {
+      throw new OverBudgetException();
     }
     long left = (budget == Budget.INLINE ? INLINE_STEPS : SHORT_STEPS) - spent;
     SchemaCheckResult verdict = catalog.judge(log, event, new Steps(left));
@@ -130,7 +164,7 @@ public final class SchemaGuard implements AppendCheck {
             + (generation > 1 ? " for generation " + generation : ""));
   }
 
-  private static Optional<AppendRejection> rejection(int event, Error error) {
-    return Optional.of(new AppendRejection(event, new PipelineAnswer.Refused(error)));
+  private static Optional<AppendRejection> rejection(int event, Error error, List<Error> others) {
+    return Optional.of(new AppendRejection(event, new PipelineAnswer.Refused(error, others)));
   }
 }

@@ -22,9 +22,14 @@ import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.Origin;
+import io.varve.proto.v1.SchemaMode;
+import io.varve.proto.v1.SchemaServiceGrpc;
+import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.testing.Eventually;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -92,6 +97,25 @@ class ForwardingTest {
     assertThat(answers.end()).isEqualTo(Status.OK);
     assertThat(follower.router.held()).isZero();
     Eventually.holds("the leader's end of it", () -> leader.router.held() == 0);
+  }
+
+  @Test
+  void laterSchemaViolationsAreForwardedOnStreamsButStayOutOfTrailers() throws Exception {
+    leader.raft.activate();
+    var unused =
+        SchemaServiceGrpc.newBlockingStub(leader.channel())
+            .setSchemaMode(
+                SetSchemaModeRequest.newBuilder().setMode(SchemaMode.SCHEMA_MODE_CLOSED).build());
+    Append run =
+        Append.newBuilder()
+            .setOrigin(Origin.newBuilder().setClientId("c").setBufferId("b").setFirstSequence(1))
+            .addAllEvents(Collections.nCopies(500, append("a", "T").getEvents(0)))
+            .build();
+
+    send(run);
+    AppendStreamResponse streamed = answers.next();
+    assertThat(streamed.getOtherErrorsCount()).isEqualTo(499);
+    assertThat(errorOf(() -> follower.stub().append(request(run)))).isEqualTo(streamed.getError());
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.varve.proto.v1.EventSchema;
 import io.varve.proto.v1.ListSchemasRequest;
 import io.varve.proto.v1.ListSchemasResponse;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.SystemSource;
@@ -265,6 +266,55 @@ class SchemaGuardTest {
             refusal("", Append.newBuilder().addAllEvents(Collections.nCopies(40, costly)).build())
                 .map(Error::getField))
         .contains("append");
+  }
+
+  private static Append.Builder runWithInvalidFirstEvent() {
+    return Append.newBuilder().setOrigin(Origin.getDefaultInstance()).addEvents(event("Sold", "?"));
+  }
+
+  private List<String> otherFields(Append.Builder append) {
+    var refused =
+        (PipelineAnswer.Refused) check("", append.build()).rejection().orElseThrow().answer();
+    assertThat(refused.error().getField()).isEqualTo("append.events[0]");
+    return refused.others().stream().map(Error::getField).toList();
+  }
+
+  @Test
+  void laterViolationsAreListedOnlyForRunsAndAreNotCounted() {
+    add("", "Sold", 1, SEAT);
+    mode("", SchemaMode.SCHEMA_MODE_CLOSED);
+    Append.Builder run =
+        runWithInvalidFirstEvent()
+            .addEvents(event("Sold", "{\"seat\":1}"))
+            .addEvents(event("Sold", "").setTombstone(true))
+            .addEvents(event("Other", "{}"))
+            .addEvents(event("Sold", "{}"));
+
+    assertThat(otherFields(run)).containsExactly("append.events[3]", "append.events[4]");
+    assertThat(metrics.text()).contains("{result=\"valid\"} 0", "{result=\"invalid\"} 1");
+    assertThat(otherFields(run.clearOrigin())).isEmpty();
+  }
+
+  @Test
+  void atMost500LaterViolationsAreListed() {
+    add("", "Sold", 1, SEAT);
+    List<NewEvent> invalid = Collections.nCopies(600, event("Sold", "{}").build());
+    assertThat(otherFields(runWithInvalidFirstEvent().addAllEvents(invalid))).hasSize(500);
+  }
+
+  @Tag("integration")
+  @Test
+  void laterViolationsEndAtTheStepLimitAndOmitCostlyValidEvents() {
+    add("", "Sold", 1, "{\"pattern\":\"a{900}$\"}");
+    NewEvent costly = event("Sold", '"' + "a".repeat(3_000) + '"').build();
+    Append.Builder run =
+        runWithInvalidFirstEvent()
+            .addEvents(costly)
+            .addEvents(event("Sold", "?"))
+            .addAllEvents(Collections.nCopies(40, costly))
+            .addEvents(event("Sold", "?"));
+
+    assertThat(otherFields(run)).containsExactly("append.events[2]");
   }
 
   @Test

@@ -380,7 +380,7 @@ public final class Appender implements AppendStream.Owner {
           backoff.reset();
         }
       }
-      case ERROR -> refused(op, op.restate(response.getError()));
+      case ERROR -> refused(op, op.restate(response.getError()), response.getOtherErrorsList());
       case OUTCOME_NOT_SET ->
           results.fail(
               op,
@@ -388,8 +388,8 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
-  private void refused(AppendOp op, Error error) {
-    Failure reported = Failure.of(error);
+  private void refused(AppendOp op, Error error, List<Error> others) {
+    Failure reported = Failure.of(error, others);
     Failure failure = route.afterFailure(nodes, reported);
     boolean moved = failure.retriable() && !reported.retriable();
     boolean sealed =

@@ -32,6 +32,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.tls.TlsFailures;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -74,6 +75,11 @@ public record Failure(
 
   /** Classifies an error sent by a node. */
   public static Failure of(Error error) {
+    return of(error, List.of());
+  }
+
+  /** Classifies an append's error, which may come with the schema violations of later events. */
+  public static Failure of(Error error, List<Error> others) {
     Duration retryAfter =
         error.hasRetryAfter()
             ? Duration.ofSeconds(
@@ -81,7 +87,7 @@ public record Failure(
             : Duration.ZERO;
     ErrorCode code = code(error);
     String message = error.getMessage().isEmpty() ? code.name() : error.getMessage();
-    VarveException exception = exception(code, error, message, retryAfter);
+    VarveException exception = exception(code, error, others, message, retryAfter);
     boolean retriable =
         switch (code) {
           case ERROR_CODE_OVERLOADED,
@@ -184,15 +190,19 @@ public record Failure(
     return Optional.empty();
   }
 
+  private static InvalidArgumentException invalid(Error error, String message, List<Error> others) {
+    return new InvalidArgumentException(
+        message,
+        error.getField(),
+        error.hasViolation() ? Convert.violation(error.getViolation()) : null,
+        others.stream().map(other -> invalid(other, other.getMessage(), List.of())).toList());
+  }
+
   private static VarveException exception(
-      ErrorCode code, Error error, String message, Duration retryAfter) {
+      ErrorCode code, Error error, List<Error> others, String message, Duration retryAfter) {
     String field = error.getField();
     return switch (code) {
-      case ERROR_CODE_INVALID_ARGUMENT ->
-          new InvalidArgumentException(
-              message,
-              field,
-              error.hasViolation() ? Convert.violation(error.getViolation()) : null);
+      case ERROR_CODE_INVALID_ARGUMENT -> invalid(error, message, others);
       case ERROR_CODE_APPEND_ID_REUSED -> new AppendIdReusedException(message);
       case ERROR_CODE_FATE_UNKNOWN -> new FateUnknownException(message);
       case ERROR_CODE_OUT_OF_RANGE -> new OutOfRangeException(message, field);
