@@ -140,6 +140,7 @@ class Client {
   async signOut({ discardUnsent = false } = {}) {
     const { tab, appends, outbox } = this.parts;
     this.requireWritable();
+    if (!discardUnsent) await this.options.users?.checkFormerLogins();
     await appends.storing;
     const { pending, rejected } = outbox.counts;
     if (pending + rejected > 0 && !discardUnsent) throw unsentError(pending + rejected);

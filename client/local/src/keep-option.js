@@ -1,5 +1,6 @@
 // @ts-check
 import { invalid } from './errors.js';
+import { copyState } from './events/copies.js';
 import { name } from './events/event-body.js';
 /** @import { KeptReducer } from './events/reducer.js' */
 /** @import { LOG_LIMITS } from './limits.js' */
@@ -20,6 +21,8 @@ const checkedReducer = (entry, field, limits) => {
     throw invalid(`${field}.reduce`, `${field}.reduce must be a function (state, event) → state`);
   if (!('initial' in entry))
     throw invalid(`${field}.initial`, `${field}.initial must be the state of a source without events`);
+  if (Object(initial) === initial && copyState(initial) === initial)
+    throw invalid(`${field}.initial`, `${field}.initial must be plain data: a stored state loses its class`);
   name(cacheAs, `${field}.cacheAs`, limits);
   return { prefix, reduce, initial, cacheAs };
 };

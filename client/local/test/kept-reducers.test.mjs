@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { Scope } from '../src/events/scope.js';
+import { KeptStates } from '../src/store/kept-states.js';
 import { memoryStore } from '../target/varve-local.js';
 import { eventually, FAST } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
@@ -53,11 +55,15 @@ scenario('a sent event counts although the stream never brought its copy', async
   }
 });
 
-scenario('a reducer that changes its argument does not mix sources', async (gateway, open) => {
+scenario('a reducer that changes its argument neither mixes sources nor repeats own events', async (gateway, open) => {
   for (const event of [book('tea', 1), book('rice', 2)]) gateway.append(event);
   const varve = await open('a', { keep: [{ ...KEEP.keep[0], initial: [], reduce: (items, { data }) => items.push(data) && items }] });
   await online(varve);
   assert.deepEqual(await firstStates(varve, 'tea', 'rice', 'new'), ['1', '2', '']);
+  const tea = varve.source('shop/tea', ITEMS);
+  await tea.append({ type: 'Booked', data: 3 });
+  await eventually('its copy arrives', () => tea.position === 3);
+  assert.deepEqual(tea.state, [1, 3]);
 });
 
 for (const removal of ['erase', 'expire']) {
@@ -79,6 +85,66 @@ for (const removal of ['erase', 'expire']) {
     });
   }
 }
+
+scenario('a source that is written while it is read again is read once', async (gateway, open) => {
+  const erased = gateway.append(book('tea', 'secret'));
+  const store = memoryStore();
+  const overtaken = async (url, init) => {
+    const response = await fetch(url, init);
+    if (!url.includes('/events?source=shop')) return response;
+    const position = gateway.append(book('tea', 'meanwhile'));
+    await eventually('it is skipped', async () => (await new KeptStates(store, ITEMS).progress(new Scope('shop/', true))).position >= position);
+    return response;
+  };
+  const tea = (await open('a', { ...KEEP, store, fetch: overtaken })).source('shop/tea', ITEMS);
+  await shows(tea, 'secret');
+  gateway.erase(erased);
+  await shows(tea, 'meanwhile');
+});
+
+scenario('the states of a former name lose expired events, and go after a month', async (gateway, open) => {
+  const [expired] = [book('tea', 'secret'), book('rice', 'stays')].map((event) => gateway.append(event));
+  const store = memoryStore();
+  const records = () => store.transaction('read', (tx) => tx.scan('reducerData', '', undefined, 99));
+  const lacks = (text) => eventually(`the store lacks '${text}'`, async () => !JSON.stringify(await records()).includes(text));
+  const first = await open('a', { store, keep: [{ ...KEEP.keep[0], cacheAs: 'former' }] });
+  await online(first).then(first.close);
+  const second = await open('a', { store, ...KEEP, timing: { ...FAST, expiryCheckMs: 20 } });
+  await online(second);
+  gateway.expire(expired);
+  await lacks('secret');
+
+  const [key, record] = (await records()).find(([, { cacheAs }]) => cacheAs === 'former');
+  await store.transaction('cache', async (tx) => tx.put('reducerData', key, { ...record, writtenAt: 0 }));
+  await second.close();
+  const third = await open('a', { store, ...KEEP });
+  await lacks('former');
+  assert.deepEqual(await firstStates(third, 'rice'), ['stays']);
+});
+
+scenario('a view that starts from the state of an earlier view drops its expired events', async (gateway, open) => {
+  const [expired] = [1, 2].map((data) => gateway.append(book('tea', data)));
+  const earlier = await open('a');
+  await firstStates(earlier, 'tea').then(earlier.close);
+  gateway.expire(expired);
+  const varve = await open('a', KEEP);
+  varve.simulateOffline(true);
+  assert.deepEqual(await firstStates(varve, 'tea'), ['1,2']);
+  varve.simulateOffline(false);
+  await shows(varve.source('shop/tea', ITEMS), '2');
+});
+
+scenario('a state that JSON would change is reported, and not stored', async (gateway, open) => {
+  gateway.append(book('tea', 1));
+  const reducer = { reduce: (seen, { data }) => new Set(seen).add(data), initial: new Set(), cacheAs: 'seen' };
+  for (let start = 0; start < 2; start++) {
+    const errors = [];
+    const varve = await open('a', { keep: [{ prefix: 'shop/', ...reducer }], onError: ({ detail }) => errors.push(detail) });
+    const tea = varve.source('shop/tea', reducer);
+    await eventually('it shows, and is reported', () => tea.state.has(1) && /'seen'.*a Set/.test(errors[0]));
+    await varve.close();
+  }
+});
 
 scenario('a first sync skips erased and expired events without further requests', async (gateway, open) => {
   gateway.pageEvents = 1;
@@ -120,5 +186,6 @@ scenario('an incomplete entry is refused by field', async (gateway, open) => {
   for (const field of ['prefix', 'reduce', 'cacheAs', 'keyPrefix']) {
     await assert.rejects(open('a', { keep: [{ ...entry, [field]: undefined }] }), { field: `keep[0].${field}` });
   }
+  await assert.rejects(open('a', { keep: [{ ...entry, initial: new (class {})() }] }), { field: 'keep[0].initial' });
   await assert.rejects(open('a', { keep: [entry, { ...entry, prefix: 'shop/a/' }] }), { field: 'keep[1].cacheAs' });
 });

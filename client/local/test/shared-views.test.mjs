@@ -92,6 +92,18 @@ for (const where of ['leading', 'following']) {
   });
 }
 
+scenario('a list over shares is live in every tab on a full disk', async (gateway, open) => {
+  Object.assign(gateway, { granted: [] }).setShares('p/1/', 'p/2/');
+  const tab = browserOf(memoryStore());
+  const lists = [];
+  for (const options of [tab(), tab()]) {
+    options.store.replica.inLog = () => Promise.reject(new Error('full'));
+    lists.push((await open('a', { ...options, keep: ['p/'] })).list('p/'));
+    const size = gateway.append(set(`p/${lists.length}/a`, 1));
+    await eventually('all show it', () => lists.every(({ state }) => state.size === size));
+  }
+});
+
 scenario('a source follows its open list, and syncs for itself once that is denied', async (gateway, open) => {
   const varve = await open('a');
   await varve.list('p/').ready;

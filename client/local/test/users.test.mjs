@@ -117,7 +117,8 @@ onDevices('a named user with a new issuer gets a new buffer, and keeps the old o
   const moved = await reopenAt('new');
   await moved.append([{ source: 's', type: 'T', key: 'new' }]);
   await moved.drained();
-  await assert.rejects(moved.signOut(), { code: 'UNSENT' });
+  await assert.rejects(moved.signOut(), { code: 'UNSENT', detail: /former login/ });
+  assert.deepEqual(await keysOf(moved), ['new']);
   assert.deepEqual(await keysOf(await at(undefined, offline)), ['new']);
   assert.deepEqual(gateway.events.map(({ key }) => key), ['landed', 'new']);
 

@@ -22,8 +22,9 @@ function deepCopy(value, copies) {
     }
     return copy;
   }
-  if (type !== Array.prototype && type !== Object.prototype) return value;
+  if (type !== Array.prototype && type !== Object.prototype && type !== null) return value;
   const copy = type === Array.prototype ? value.slice() : { ...value };
+  if (type === null) Object.setPrototypeOf(copy, null);
   copies?.set(value, copy);
   for (const key of Object.keys(copy)) if (typeof copy[key] === 'object') copy[key] = deepCopy(copy[key], copies);
   return copy;
@@ -38,4 +39,18 @@ const copyEvent = (event) => seenEvent(deepCopy(event));
 /** @param {unknown} state of a reducer */
 const copyState = (state) => deepCopy(state, new Map());
 
-export { copyEvent, copyState };
+/**
+ * Whether a copy still equals its original.
+ * @type {(copy: any, original: any, seen?: Set<unknown>) => boolean}
+ */
+const isUnchanged = (copy, original, seen = new Set()) => {
+  if (Object.is(copy, original) || seen.has(copy)) return true;
+  if (Object(copy) !== copy || Object(original) !== original) return false;
+  seen.add(copy);
+  const [now, before] = [copy, original].map((value) =>
+    (value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value)).flat(),
+  );
+  return now.length === before.length && now.every((part, i) => isUnchanged(part, before[i], seen));
+};
+
+export { copyEvent, copyState, isUnchanged };

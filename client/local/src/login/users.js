@@ -1,6 +1,6 @@
 // @ts-check
 import { bytesOf, utf8Decoder } from '../encoding.js';
-import { ifFull, VarveError } from '../errors.js';
+import { VarveError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { uuid } from '../runtime.js';
 import { withTimeout } from '../waiting.js';
@@ -44,6 +44,8 @@ class Users {
   /** @type {Promise<string | undefined> | undefined} */
   #asking;
   #hangs = false;
+  /** @type {Promise<unknown> | undefined} */
+  #marking;
 
   /** Called when the store turns out to be somebody else's. @type {(error: VarveError) => void} */
   onOtherUser = () => {};
@@ -214,9 +216,11 @@ class Users {
     if (this.#user?.login === login) return;
     const label = this.#label;
     if (label !== undefined) {
-      await this.#inRoot((root) =>
+      // Once, or a later request would hold the store while the application opens it again.
+      this.#marking ??= this.#inRoot((root) =>
         root.setUsers((users) => users.map((user) => (user.label === label ? { ...user, isAmbiguous: true } : user))),
-      ).catch(ifFull(() => {}));
+      ).catch(() => {}); // the next mismatch tries again
+      await this.#marking;
     }
     throw this.#otherUser();
   }
@@ -230,18 +234,40 @@ class Users {
     return error;
   }
 
+  /** @param {User[]} known */
+  #formerSlots(known) {
+    return known.flatMap(({ slot, label }) =>
+      slot !== this.#slot && label !== undefined && label === this.#label ? slot : [],
+    );
+  }
+
+  /** @param {string} slot */
+  #storeOf(slot) {
+    return slot === '' ? this.#root.anew() : this.#root.other(slot);
+  }
+
+  /** Rejects with UNSENT if a former login of this user has left events. */
+  async checkFormerLogins() {
+    if (this.#label === undefined) return;
+    for (const slot of this.#formerSlots(await this.#inRoot((root) => root.users()))) {
+      const { entries } = await this.#opened((store) => store.load(), slot);
+      const unsent = entries.filter(({ state }) => state === 'pending' || state === 'rejected').length;
+      if (unsent > 0)
+        throw new VarveError(
+          'UNSENT',
+          `${unsent} events wait for a former login of this user: give them up with signOut({ discardUnsent: true })`,
+        );
+    }
+  }
+
   /**
    * Has the user's closed stores deleted, also those of former logins, and keeps the list of the others.
    *
    * @param {(store: Store) => Promise<void>} erase
    */
   async signOut(erase) {
-    const known = await this.#opened((root) => root.users());
-    const former = known.filter(
-      ({ slot, label }) => slot !== this.#slot && label !== undefined && label === this.#label,
-    );
-    for (const slot of [...former.map((user) => user.slot), this.#slot]) {
-      await erase(slot === '' ? this.#root : this.#root.other(slot));
+    for (const slot of [...this.#formerSlots(await this.#opened((root) => root.users())), this.#slot]) {
+      await erase(this.#storeOf(slot));
       if (slot === '') continue;
       await this.#opened((root) =>
         root.setUsers((users) => {
@@ -264,13 +290,13 @@ class Users {
    * @template T
    * @param {(root: Store) => Promise<T>} work
    */
-  async #opened(work) {
-    const root = this.#root.anew();
-    await root.open();
+  async #opened(work, slot = '') {
+    const store = this.#storeOf(slot);
+    await store.open();
     try {
-      return await work(root);
+      return await work(store);
     } finally {
-      await root.close();
+      await store.close();
     }
   }
 }

@@ -22,6 +22,8 @@ class OpenState extends OpenScope {
   loadedScopes = [];
   /** The state includes an event that is gone. It shows until it is replaced, but is never stored again. */
   isStale = false;
+  /** It is kept, but has started from what a view stored earlier, which may include expired events. */
+  isOfView = false;
   /** @type {{events: any[] | undefined} | undefined} all events in the state, while they are few */
   history;
 
@@ -86,6 +88,7 @@ class OpenState extends OpenScope {
       ...(stored.position < 0 ? await this.#ownInRows() : []),
     ];
     const install = () => {
+      this.isOfView = 'isOfView' in stored && stored.isOfView;
       if (!this.hasRead) this.wasStored = stored.position >= 0;
       // A kept state that was reduced again may be at any position.
       const isReplaced =

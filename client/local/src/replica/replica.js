@@ -151,7 +151,7 @@ class Replica {
   /** @param {Messages['reduced']} message */
   reduced({ id, cacheAs, to }) {
     for (const open of this.overlapping(Scope.of(id)).states)
-      if (open.kept?.cacheAs === cacheAs) open.reread(open.scope, to);
+      if (open.kept?.cacheAs === cacheAs) open.reread(open.scope, open.isOfView ? Infinity : to);
   }
 
   /** This tab may have missed what others have stored. */

@@ -66,11 +66,19 @@ class WriteQueue {
   }
 
   /**
-   * Runs a task after the writes that have started. Reports its failure instead of rejecting.
+   * Runs a task after the writes that have started, and before the next.
+   * @param {() => Promise<unknown>} task
+   */
+  exclusively(task) {
+    return this.#queue.run(task);
+  }
+
+  /**
+   * The same, but reports its failure instead of rejecting.
    * @param {() => Promise<unknown>} task
    */
   async run(task) {
-    await this.#queue.run(task).catch(this.#deps.reporter.storeFailed);
+    await this.exclusively(task).catch(this.#deps.reporter.storeFailed);
   }
 
   /** @type {(writer: Writer, change: Change) => void} */

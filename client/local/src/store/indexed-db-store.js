@@ -216,6 +216,6 @@ class IndexedDbBackend {
 export function indexedDbStore(name = 'default') {
   return new Store((suffix) => new IndexedDbBackend(`varve:${name}${suffix}`), {
     shared: true,
-    extractableKeys: false,
+    holdsOnlyJson: false,
   });
 }

@@ -6,8 +6,8 @@ import { isOwnType, NOTICE } from '../events/own-types.js';
 import { reduceEvents } from '../events/reducer.js';
 import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
-import { getReduced, reducerKey } from './stored-reducers.js';
-import { deleteRecords, forEachRecord } from './tables.js';
+import { checkStorable, getReduced, reducerKey, resetReducers } from './stored-reducers.js';
+import { deleteRecords, forEachRecord, recordsOf } from './tables.js';
 /** @import { VarveError } from '../errors.js' */
 /** @import { Expired } from '../events/own-types.js' */
 /** @import { KeptReducer } from '../events/reducer.js' */
@@ -19,6 +19,9 @@ import { deleteRecords, forEachRecord } from './tables.js';
 /** The lengths of all prefixes that have had a position, by which a source finds its own. */
 const KEPT_LENGTHS_KEY = '\0kept';
 
+/** A reducer that this page does not keep may be another page's, so its states stay for this long. */
+const UNUSED_REDUCER_MS = 30 * 86_400_000;
+
 /**
  * The stored states of one kept reducer. Each synced prefix has a position, which also holds for its sources that have had
  * no event since. A source without a record has the initial state. One whose record was reset is stale: it had an event that
@@ -27,27 +30,30 @@ const KEPT_LENGTHS_KEY = '\0kept';
 class KeptStates {
   #store;
   #reducer;
+  #inUse;
 
   /**
    * @param {Store} store
    * @param {KeptReducer} reducer
+   * @param {KeptReducer[]} inUse all entries of `keep`; it removes what other reducers have left
    */
-  constructor(store, reducer) {
+  constructor(store, reducer, inUse = []) {
+    this.#inUse = inUse.map(({ cacheAs }) => cacheAs);
     this.#store = store;
     this.#reducer = reducer;
   }
 
   /** @param {string} source */
-  #key(source) {
-    return reducerKey(new Scope(source), `_varve/kept/${this.#reducer.cacheAs}`);
+  #key(source, cacheAs = this.#reducer.cacheAs) {
+    return reducerKey(new Scope(source), `_varve/kept/${cacheAs}`);
   }
 
   /**
    * It lies under the prefix, so that a withdrawal deletes it with the states.
    * @param {string} prefix
    */
-  #positionKey(prefix) {
-    return `${prefix}\0\0kept:${encodeURIComponent(this.#reducer.cacheAs)}`;
+  #positionKey(prefix, cacheAs = this.#reducer.cacheAs) {
+    return `${prefix}\0\0kept:${encodeURIComponent(cacheAs)}`;
   }
 
   /** @type {(tx: StoreTransaction, prefix: string) => Promise<number>} */
@@ -76,16 +82,20 @@ class KeptStates {
         viewed.position > position
           ? viewed
           : { ...kept, position, state: kept.exists ? kept.state : copyState(initial) };
-      return { ...newer, logIdentity, sent: [...viewed.sent, ...kept.sent] };
+      return { ...newer, isOfView: newer === viewed, logIdentity, sent: [...viewed.sent, ...kept.sent] };
     });
   }
 
   /**
-   * A prefix's position, and its stale sources.
+   * A prefix's position, and its stale sources. Also deletes the states of reducers that are no longer used there.
    * @param {Scope} scope
    */
   progress({ name }) {
-    return this.#store.transaction('read', async (tx) => {
+    return this.#store.transaction('cache', async (tx) => {
+      for (const { cacheAs, writtenAt } of await recordsOf(tx, 'reducerData', this.#positionKey(name, ''))) {
+        if (!this.#inUse.includes(cacheAs) && Date.now() - writtenAt > UNUSED_REDUCER_MS)
+          await this.#delete(tx, name, cacheAs);
+      }
       /** @type {string[]} */
       const stale = [];
       await forEachRecord(tx, 'reducers', name, ({ position }, key) => {
@@ -109,7 +119,11 @@ class KeptStates {
       const before = await this.#positionOf(tx, scope.name);
       if (Math.max(before, 0) < from) return undefined;
       if (before < 0) await this.#register(tx, scope);
-      tx.put('reducerData', this.#positionKey(scope.name), { position: Math.max(before, to) });
+      tx.put('reducerData', this.#positionKey(scope.name), {
+        position: Math.max(before, to),
+        cacheAs: this.#reducer.cacheAs,
+        writtenAt: Date.now(),
+      });
       const bySource = groupBy(
         events.filter((event) => event.position > before && (event.type === NOTICE || !isOwnType(event))),
         ({ source }) => source,
@@ -155,7 +169,10 @@ class KeptStates {
       Promise.all(
         expired.map(async ({ source, upToVersion }) => {
           const firstVersion = (await tx.get('reducerData', this.#key(source)))?.firstVersion ?? Infinity;
-          return firstVersion <= upToVersion ? this.#reset(tx, source, 0) : [];
+          if (firstVersion > upToVersion) return [];
+          const keysInUse = this.#inUse.map((cacheAs) => this.#key(source, cacheAs));
+          await resetReducers(tx, source, Infinity, ({ key }) => keysInUse.includes(key));
+          return this.#reset(tx, source, 0);
         }),
       ),
     );
@@ -177,6 +194,16 @@ class KeptStates {
     });
   }
 
+  /** @type {(tx: StoreTransaction, prefix: string, cacheAs: string) => Promise<void>} */
+  async #delete(tx, prefix, cacheAs) {
+    const parts = [this.#key('', cacheAs), this.#positionKey('', cacheAs)];
+    for (const table of ['reducers', 'reducerData'])
+      await deleteRecords(tx, table, prefix, (_, key) => key.includes(parts[0]) || key.endsWith(parts[1]));
+    // The position of a wider prefix would say that these sources have their initial state.
+    for (const length of await tx.get('reducerData', KEPT_LENGTHS_KEY))
+      tx.delete('reducerData', this.#positionKey(prefix.slice(0, length), cacheAs));
+  }
+
   /** @type {(tx: StoreTransaction, scope: Scope) => Promise<void>} */
   async #register(tx, scope) {
     tx.put('reducerData', KEPT_LENGTHS_KEY, [
@@ -189,6 +216,7 @@ class KeptStates {
 
   /** @type {(tx: StoreTransaction, source: string, reduced: Reduced, readAt: number) => Promise<void>} */
   async #put(tx, source, { position, state, firstVersion }, readAt) {
+    checkStorable(this.#store, this.#reducer.cacheAs, state);
     const [key, viewedKey] = [this.#key(source), reducerKey(new Scope(source), this.#reducer.cacheAs)];
     tx.delete('reducerData', key);
     const [viewed] = await Promise.all([

@@ -83,7 +83,7 @@ class MemoryBackend {
 export function memoryStore() {
   /** @type {Map<string, MemoryBackend>} */
   const databases = new Map();
-  return new Store((name) => getOrCreate(databases, name, () => new MemoryBackend()), { extractableKeys: false });
+  return new Store((name) => getOrCreate(databases, name, () => new MemoryBackend()), { holdsOnlyJson: false });
 }
 
 export { MemoryBackend };

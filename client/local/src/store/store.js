@@ -12,7 +12,7 @@ import { TABLES } from './tables.js';
  * @typedef {object} Settings where a backend keeps the key pair, users and places, if not in the table `meta`
  * @property {(name: string) => Promise<any>} get
  * @property {(name: string, change: (value: any) => any) => Promise<any>} change
- * @typedef {{shared?: boolean, extractableKeys?: boolean}} StoreTraits
+ * @typedef {{shared?: boolean, holdsOnlyJson?: boolean}} StoreTraits
  * @typedef {{jwk: any, privateKey: any}} KeyPair
  *
  * @typedef {object} User somebody who has a store of their own on this device
@@ -42,15 +42,16 @@ class Store extends StoredOutbox {
 
   /**
    * @param {(name: string) => Backend | Promise<Backend>} connect
-   * @param {StoreTraits} traits `shared` by tabs; `extractableKeys` if the backend cannot hold a CryptoKey
+   * @param {StoreTraits} traits `shared` by tabs; `holdsOnlyJson`, and so no CryptoKey
    * @param {string} name of the database: empty, or parts that each begin with `~`
    */
-  constructor(connect, { shared = false, extractableKeys = true }, name = '') {
+  constructor(connect, { shared = false, holdsOnlyJson = true }, name = '') {
     super((mode, work) => this.transaction(mode, work));
     this.#connect = connect;
     this.#name = name;
     this.shared = shared;
-    this.extractableKeys = extractableKeys;
+    this.holdsOnlyJson = holdsOnlyJson;
+    this.extractableKeys = holdsOnlyJson;
   }
 
   async open() {

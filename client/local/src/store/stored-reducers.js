@@ -1,4 +1,5 @@
 // @ts-check
+import { invalid } from '../errors.js';
 import { copyState } from '../events/copies.js';
 import { committedAt } from '../events/entries.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
@@ -77,6 +78,22 @@ const getReduced = async (tx, key) => {
   };
 };
 
+/**
+ * Refuses a state that would come back from the store as another.
+ * @type {(store: Store, cacheAs: string, state: unknown) => void}
+ */
+const checkStorable = ({ holdsOnlyJson }, cacheAs, state) => {
+  if (!holdsOnlyJson) return;
+  JSON.stringify(state, (_, value) => {
+    const isNumber = typeof value === 'number';
+    if (isNumber ? Number.isFinite(value) : !(value instanceof Map || value instanceof Set)) return value;
+    throw invalid(
+      'cacheAs',
+      `the state of '${cacheAs}' is not stored: this store holds only JSON, and the state has ${isNumber ? value : `a ${value.constructor.name}`}`,
+    );
+  });
+};
+
 /** The states of reducers with `cacheAs`, each with the committed own events that it lacks. */
 class StoredReducers {
   #store;
@@ -104,6 +121,7 @@ class StoredReducers {
 
   /** @type {(logIdentity: string | null, scope: Scope, cacheAs: string, reduced: Reduced) => Promise<unknown>} */
   save(logIdentity, scope, cacheAs, reduced) {
+    checkStorable(this.#store, cacheAs, reduced.state);
     const state = copyState(reduced.state);
     return this.#store.replica.inLog(logIdentity, (tx) => putReduced(tx, scope, cacheAs, { ...reduced, state }));
   }
@@ -128,4 +146,4 @@ class StoredReducers {
   }
 }
 
-export { UNCACHED, reducerKey, getReduced, resetReducers, sentForReducers, StoredReducers };
+export { UNCACHED, checkStorable, reducerKey, getReduced, resetReducers, sentForReducers, StoredReducers };

@@ -50,13 +50,14 @@ class Keep {
     return this.isWaiting || this.#all.some(({ sink }) => sink instanceof KeptStateSink && sink.isRepairing);
   }
 
-  /** @returns {Pick<LeaderState, 'keep' | 'keptReducers' | 'serving'>} */
+  /** @returns {Pick<LeaderState, 'keep' | 'keptReducers' | 'serving' | 'unstored'>} */
   get report() {
     const serving = this.isWaiting ? undefined : this.#all.flatMap((kept) => (kept.isSyncedHere ? kept.id : []));
     return {
       keep: this.prefixes,
       keptReducers: this.#deps.reducers.map(({ prefix, cacheAs }) => [prefix, cacheAs]),
       serving,
+      unstored: this.#all.flatMap(({ id, sink }) => (sink?.isUnstored ? id : [])),
     };
   }
 
@@ -143,9 +144,10 @@ class Keep {
   }
 
   /** @param {KeptScope} kept */
-  #isLeftToLeader({ scope: { name }, reducer }) {
-    const { keep, keptReducers = [] } = this.#deps.tab.leader;
+  #isLeftToLeader({ id, scope: { name }, reducer }) {
+    const { keep, keptReducers = [], unstored = [] } = this.#deps.tab.leader;
     if (keep === undefined) return true;
+    if (unstored.includes(id)) return false;
     return reducer
       ? keptReducers.some(([prefix, cacheAs]) => cacheAs === reducer.cacheAs && name.startsWith(prefix))
       : isUnder(keep, name);

@@ -24,18 +24,20 @@ class KeptStateSink extends StoredSink {
   #stale = new Set();
   /** @type {Map<string, number>} by source, the version up to which expiry has been handled */
   #expired = new Map();
+  /** @type {{source: string, to: number, events: any[]} | undefined} what arrives while that source is read again */
+  #skipped;
   isRepairing = false;
   oldestPosition = 1;
 
   /**
-   * @param {SinkDeps} deps
+   * @param {SinkDeps & {reducers: KeptReducer[]}} deps
    * @param {Scope} scope
    * @param {KeptReducer} reducer
    */
   constructor(deps, scope, reducer) {
     super(deps, scope, true);
     this.#reducer = reducer;
-    this.#states = new KeptStates(deps.store, reducer);
+    this.#states = new KeptStates(deps.store, reducer, deps.reducers);
   }
 
   async startPosition() {
@@ -55,6 +57,10 @@ class KeptStateSink extends StoredSink {
   /** @param {Change} change */
   apply(change) {
     this.deps.writes.append(this, change);
+    const skipped = this.#skipped;
+    if (skipped?.to !== change.from) return;
+    skipped.to = change.to;
+    for (const event of change.events) if (event.source === skipped.source) skipped.events.push(event);
   }
 
   /** Also writes a page without events, whose position says that the other sources have their initial state. */
@@ -101,7 +107,7 @@ class KeptStateSink extends StoredSink {
 
   /** @param {string[]} stale */
   async #repair(stale) {
-    const { store, connection, reporter } = this.deps;
+    const { store, reporter } = this.deps;
     for (const source of stale) this.#stale.add(source);
     if (stale.length > 0) store.scrubSoon();
     if (this.isRepairing || this.#stale.size === 0) return;
@@ -110,51 +116,61 @@ class KeptStateSink extends StoredSink {
     try {
       while (this.#stale.size > 0 && !this.subscription.isClosed) {
         const [source] = this.#stale;
-        const { logIdentity } = connection;
-        this.#stale.delete(source);
-        const reduced = await this.#reduceAgain(source);
-        if (reduced && (await this.#states.replace(logIdentity, source, reduced)) !== false)
-          this.#publish(logIdentity, Infinity, source);
-        else this.#stale.add(source);
+        await this.#replace(source);
       }
     } catch (/** @type {any} */ error) {
       if (error.code !== 'ABORTED') this.subscription.error = plainError(error);
       this.restart();
     }
     this.isRepairing = false;
+    this.#skipped = undefined;
     reporter.changed();
   }
 
   /**
-   * Resolves with undefined if an earlier page may have had what was erased since.
+   * Reduces a source again. It stays stale if an event that was read has been erased since.
    * @param {string} source
    */
-  async #reduceAgain(source) {
-    const { connection, reporter } = this.deps;
+  async #replace(source) {
+    const { connection, subscriptions, writes, reporter } = this.deps;
+    const { logIdentity } = connection;
+    const skipped = (this.#skipped = { source, to: this.subscription.position, events: [] });
     const reduced = { position: 0, state: copyState(this.#reducer.initial), firstVersion: null };
-    for (let more = true, head = 0; more;) {
-      const atLeast = Math.max(head, this.subscription.position) || undefined;
-      const parameters = {
-        source,
-        after: reduced.position,
+    let head = 0;
+    /** @type {(all: any[], to: number) => boolean} */
+    const add = (all, to) => {
+      const events = all.filter((event) => event.position > reduced.position && !isOwnType(event));
+      reduced.state = reduceEvents(this.#reducer, reduced.state, events, reporter.notify);
+      reduced.firstVersion ??= events[0]?.version ?? null;
+      reduced.position = Math.max(reduced.position, to);
+      return !all.some(({ type, position }) => type === NOTICE && position > head);
+    };
+    for (let more = true; more;) {
+      const options = {
         missing: true,
         limit: LIMITS.pageEvents,
         consistency: 'local',
-        atLeast,
+        atLeast: Math.max(head, skipped.to) || undefined,
       };
-      /** @type {{events: any[], head: number, next: number, more: boolean}} */
-      const page = await connection.pull('/v1/events', parameters, connection.signal);
+      const page = await connection.pull(
+        '/v1/events',
+        { source, after: reduced.position, ...options },
+        connection.signal,
+      );
       head ||= page.head;
-      if (page.events.some(({ type, position }) => type === NOTICE && position > head)) return undefined;
-      const events = page.events.filter((event) => !isOwnType(event));
-      this.deps.subscriptions.observe(events);
-      reduced.state = reduceEvents(this.#reducer, reduced.state, events, reporter.notify);
-      reduced.firstVersion ??= events[0]?.version ?? null;
-      reduced.position = page.next;
+      subscriptions.observe(page.events);
+      if (!add(page.events, page.next)) return;
       more = page.more;
     }
-    await this.deps.writes.saveOwnMarks();
-    return reduced;
+    // Between two writes, each of which would skip more events of a busy source.
+    await writes.exclusively(async () => {
+      if (!add(skipped.events, skipped.to)) return;
+      await writes.saveOwnMarks();
+      if ((await this.#states.replace(logIdentity, source, reduced)) === false) return;
+      this.#stale.delete(source);
+      this.#expired.delete(source);
+      this.#publish(logIdentity, Infinity, source);
+    });
   }
 }
 

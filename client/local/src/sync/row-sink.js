@@ -146,6 +146,8 @@ class RowSink extends StoredSink {
     // A closed sink does not learn of restores and withdrawals.
     const holder = this.subscription.isClosed ? undefined : this.#holder;
     if (holder === undefined) return this.restart(error);
+    this.isUnstored ||= error !== undefined;
+    this.deps.reporter.changed();
     this.#save(holder.positionOf(this.scope), holder.rows(this.scope), error === undefined);
   }
 

@@ -8,7 +8,9 @@ class StoredSink {
   #backoff;
   /** @type {any} */
   #timer;
-  /** The store has refused its last write, so the views under it must sync for themselves. */
+  /** The store has refused its last write. */
+  isUnstored = false;
+  /** It cannot go on in memory either, so the views under it must sync for themselves. */
   isStalled = false;
 
   /**
@@ -50,7 +52,7 @@ class StoredSink {
     if (this.subscription.isClosed) return;
     this.subscription.pause();
     this.deps.writes.cancel((writer) => writer === this);
-    this.isStalled ||= error !== undefined;
+    if (error !== undefined) this.isStalled = this.isUnstored = true;
     this.deps.subscriptions.announce();
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.start(), this.#backoff.next());
@@ -59,8 +61,8 @@ class StoredSink {
   /** The store has taken a write. */
   recovered() {
     this.#backoff.reset();
-    if (this.isStalled) this.deps.reporter.changed();
-    this.isStalled = false;
+    if (this.isUnstored) this.deps.reporter.changed();
+    this.isStalled = this.isUnstored = false;
   }
 
   /** Kept events must not pile up in memory. */

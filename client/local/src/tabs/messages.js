@@ -15,6 +15,7 @@
  * @property {string[]} [keep] absent if the leader is of a release before 0.6
  * @property {[prefix: string, cacheAs: string][]} [keptReducers]
  * @property {string[] | undefined} [serving] the kept scopes that it can sync; absent while unknown, and before 0.7
+ * @property {string[]} [unstored] the kept scopes that it cannot store, so that each tab must sync them itself
  * @property {string[]} [leftOut] the scopes that its stream has no capacity for
  *
  * @typedef {{logIdentity: string | null, sources: string[], from: number, to: number, events: any[], caughtUp: boolean}} Chunk

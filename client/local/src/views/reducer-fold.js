@@ -1,6 +1,6 @@
 // @ts-check
 import { partitionPoint } from '../collections.js';
-import { copyState } from '../events/copies.js';
+import { copyState, isUnchanged } from '../events/copies.js';
 import { FIRST_DRAFT_ORDER, replaceInOrder } from '../events/own-event.js';
 import { reduceEvents } from '../events/reducer.js';
 /** @import { Own } from '../events/own-event.js' */
@@ -18,6 +18,8 @@ class ReducerFold {
   #own = [];
   /** @type {{count: number, state: unknown}[]} the states after the stored own events and after all, so that an append costs one step */
   #memos = [];
+  /** @type {Set<string> | undefined} the event types that have left their argument unchanged; undefined once one has not */
+  #pureTypes = new Set();
   isUpdating = false;
 
   /** @param {OpenState} open */
@@ -40,16 +42,25 @@ class ReducerFold {
     for (const count of [partitionPoint(this.#own, ({ order }) => order < FIRST_DRAFT_ORDER), this.#own.length]) {
       const last = this.#memos.at(-1) ?? { count: 0, state: this.#base };
       if (count <= last.count) continue;
-      const memo = {
-        count,
-        state: this.#open.reduce(
-          last.state,
-          this.#own.slice(last.count, count).map(({ event }) => event),
-        ),
-      };
+      const memo = { count, state: this.#reduceOwn(last.state, this.#own.slice(last.count, count)) };
       this.#memos = this.#own[count - 1].order < FIRST_DRAFT_ORDER ? [memo] : [...this.#memos.slice(0, 1), memo];
     }
     return this.#memos.length === 0 ? this.#base : this.#memos.at(-1)?.state;
+  }
+
+  /**
+   * Own events are reduced many times, so a reducer that changes its argument would count them many times. It gets a copy.
+   * @type {(state: unknown, own: Own[]) => unknown}
+   */
+  #reduceOwn(state, own) {
+    const events = own.map(({ event }) => event);
+    if (events.every(({ type }) => this.#pureTypes?.has(type))) return this.#open.reduce(state, events);
+    const copy = copyState(state);
+    const result = this.#open.reduce(copy, events);
+    if (!this.#pureTypes || !isUnchanged(copy, state)) this.#pureTypes = undefined;
+    else if (result === copy) return state;
+    else for (const { type } of events) this.#pureTypes.add(type);
+    return result;
   }
 
   /** @type {(before: Own | undefined, after: Own | undefined) => void} */
