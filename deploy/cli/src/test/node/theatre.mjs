@@ -40,6 +40,8 @@ try {
     await visitor.arrive();
     await visitor.sees(seat('C5', 'wished'));
     await visitor.sees('#wishes [data-state=pending]', 'Waiting');
+    await visitor.sees('#status', 'offline');
+    await visitor.sees('#problem[hidden]');
   }
   console.log('offline, both wishes outlast a reload and a kill');
 

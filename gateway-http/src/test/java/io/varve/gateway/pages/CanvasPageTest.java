@@ -165,6 +165,20 @@ class CanvasPageTest {
   }
 
   @Test
+  void unreachableGatewayShowsPlainStatus() {
+    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).keptForOffline();
+    site.stop();
+    try {
+      page.reload().awaitState("offline");
+
+      assertThat(page.element("state-text").getDomProperty("textContent"))
+          .endsWith("goes out once the gateway can be reached.");
+    } finally {
+      site.start();
+    }
+  }
+
+  @Test
   void aKilledBrowserHasLostNoCellThatWasShownAsSaved() {
     String picture;
     try (Browser killed = Browser.open(profiles.resolve("killed"), Browser.Look.desktop())) {

@@ -377,7 +377,7 @@ function words(state) {
   const [word, meaning] = WORDS[state === 'offline' && status?.simulatedOffline ? 'pretended' : state] ?? WORDS.starting;
   let detail = meaning;
   if (state === 'failed') detail = failure;
-  else if (status?.error?.detail && state !== 'rejected') detail = `${meaning} (${status.error.detail})`;
+  else if (status?.error?.detail && status.error.code !== 'NETWORK' && state !== 'rejected') detail = `${meaning} (${status.error.detail})`;
   if (state !== shownState || body.dataset.shown === undefined) {
     const icon = state === 'failed' ? 'rejected' : state;
     for (const use of document.querySelectorAll('.sign use')) use.setAttribute('href', `#s-${icon}`);
