@@ -1,17 +1,32 @@
 import { useState } from 'react';
-import { useIntents, usePrefixes, useRejected, useStatus } from 'varve-local/react';
-import { AddForm, Project, ProjectName } from './Project.tsx';
+import type { RejectedEvent, Varve } from 'varve-local';
+import { useIntents, useList, usePrefixes, useRejected, useStatus } from 'varve-local/react';
+import { AddForm, Project } from './Project.tsx';
+import type { Names } from './records.ts';
 import { type Session, signIn, signOut } from './session.ts';
 
-export function App(session: Session) {
-  const { varve } = session;
+/** The user's projects, ordered by name; undefined until the stored names are read. */
+function useProjects(varve: Varve) {
+  const { state, ready } = useList(varve, 'projects/', { keyPrefix: 'name' });
   const shared = usePrefixes(varve, 'projects/').map(({ prefix }) => prefix);
   const requested = useIntents(varve)
     .filter(({ type, state }) => type === 'CreateProject' && state === 'pending')
     .map(({ data }) => (data as { project: string }).project);
-  const projects = [...new Set([...shared, ...requested])].sort();
-  const [selected, select] = useState('');
-  const current = projects.includes(selected) ? selected : projects[0];
+  if (!ready) return undefined;
+  return [...new Set([...shared, ...requested])]
+    .map((prefix) => {
+      const info = state.get(`${prefix}info`)?.get('name')?.data as { name: string } | undefined;
+      return { prefix, name: String(info?.name ?? '…') };
+    })
+    .sort((a, b) => a.name.localeCompare(b.name, undefined, { numeric: true }));
+}
+
+export function App(session: Session) {
+  const { varve } = session;
+  const projects = useProjects(varve);
+  const [selected, select] = useState<string>();
+  if (!projects) return <Header {...session} />;
+  const current = projects.find(({ prefix }) => prefix === selected) ?? projects[0];
 
   async function create(name: string) {
     const project = `projects/${crypto.randomUUID()}/`;
@@ -25,17 +40,18 @@ export function App(session: Session) {
       <nav>
         <h3>Projects</h3>
         {projects.map((project) => (
-          <button key={project} aria-current={project === current} onClick={() => select(project)}>
-            <ProjectName varve={varve} project={project} />
+          <button key={project.prefix} aria-current={project === current} onClick={() => select(project.prefix)}>
+            {project.name}
           </button>
         ))}
         <AddForm label="New project" action="Create" onAdd={create} />
       </nav>
-      <main>
+      {/* A newly shared project may sort first, and must not replace the one being edited. */}
+      <main onFocus={() => select(current?.prefix)}>
         <Rejections {...session} />
         {current ? (
           <Project
-            key={current}
+            key={current.prefix}
             {...session}
             project={current}
             others={projects.filter((other) => other !== current)}
@@ -63,15 +79,21 @@ function Header({ varve, user }: Session) {
   );
 }
 
+function describe({ event, problem }: RejectedEvent) {
+  const { record, project } = (event.metadata ?? { record: 'A record', project: 'a project' }) as Names;
+  const reason = problem.code === 'PERMISSION_DENIED' ? 'no access to the project' : problem.detail;
+  return `${record} in ${project}, ${event.key}: ${JSON.stringify(event.data)} (${reason})`;
+}
+
 function Rejections({ varve }: Session) {
   const events = useRejected(varve);
   const intents = useIntents(varve).filter(({ state }) => state === 'refused');
   if (events.length + intents.length === 0) return null;
-  // Each keystroke is an event: show only the last one of each field.
+  // Shows only the last edit of each field.
   const fields = new Map(events.map((rejected) => [`${rejected.event.source} ${rejected.event.key}`, rejected]));
 
   async function discard() {
-    for (let next; (next = varve.rejected()[0]);) await varve.discard(next.clientSeq);
+    await varve.discard(events.map(({ clientSeq }) => clientSeq));
     for (const { id } of intents) await varve.forget(id);
   }
 
@@ -81,15 +103,12 @@ function Rejections({ varve }: Session) {
       <ul>
         {[...fields.values()]
           .filter(({ event }) => !event.tombstone)
-          .map(({ clientSeq, event, problem }) => (
-            <li key={clientSeq}>
-              {event.key}: {JSON.stringify(event.data)} (
-              {problem.code === 'PERMISSION_DENIED' ? 'no access to the project' : problem.detail})
-            </li>
+          .map((rejected) => (
+            <li key={rejected.clientSeq}>{describe(rejected)}</li>
           ))}
-        {intents.map(({ id, type, reason, problem }) => (
+        {intents.map(({ id, type, data, reason, problem }) => (
           <li key={id}>
-            {type}: {reason ?? problem?.detail}
+            {type} in {(data as { name?: string } | undefined)?.name ?? 'a project'}: {reason ?? problem?.detail}
           </li>
         ))}
       </ul>

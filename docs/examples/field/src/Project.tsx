@@ -1,42 +1,33 @@
-import type { Varve } from 'varve-local';
+import type { SeenEvent, Varve } from 'varve-local';
 import { useList, useSource } from 'varve-local/react';
-import { deleteRecord, type Fields, moveRecord, newRecord, setField } from './records.ts';
+import { saveDrafts, useDraft } from './drafts.ts';
+import { createRecord, deleteRecord, type Inspection, moveRecord, type ProjectInfo, setField } from './records.ts';
 import type { Session } from './session.ts';
 
-export function Project({ varve, user, project, others }: Session & { project: string; others: string[] }) {
-  const { state, ready } = useList(varve, `${project}records/`);
-  const records = [...state].filter(([, fields]) => !fields.has('deleted'));
+export function Project({ varve, user, project, others }: Session & { project: ProjectInfo; others: ProjectInfo[] }) {
+  const { state, ready } = useList(varve, `${project.prefix}records/`);
+  const records = [...state].filter(([, events]) => !events.has('deleted'));
   return (
     <>
-      <h2>
-        <ProjectName varve={varve} project={project} />
-      </h2>
+      <h2>{project.name}</h2>
       <Members varve={varve} user={user} project={project} />
       <h3>Records</h3>
-      <AddForm
-        label="New record"
-        action="Add"
-        onAdd={(title) => varve.append([setField(newRecord(project), 'title', title)])}
-      />
+      <AddForm label="New record" action="Add" onAdd={(title) => varve.append(createRecord(project, { title }))} />
       {ready && records.length === 0 && <p className="hint">No records.</p>}
       <div className="records">
-        {records.map(([source, fields]) => (
-          <Record key={source} varve={varve} source={source} fields={fields} others={others} />
+        {records.map(([source, events]) => (
+          <Record key={source} varve={varve} project={project} source={source} events={events} others={others} />
         ))}
       </div>
     </>
   );
 }
 
-export function ProjectName({ varve, project }: { varve: Varve; project: string }) {
-  const { state } = useSource(varve, `${project}info`);
-  return String((state.get('name')?.data as { name: string } | undefined)?.name ?? '…');
-}
-
-function Members({ varve, user, project }: Session & { project: string }) {
-  const source = `${project}members`;
+function Members({ varve, user, project: { prefix, name } }: Session & { project: ProjectInfo }) {
+  const source = `${prefix}members`;
   const { state } = useSource(varve, source);
-  const request = (type: string, user: string) => varve.intend({ type, data: { project, user }, source, key: user });
+  const request = (type: string, user: string) =>
+    varve.intend({ type, data: { project: prefix, name, user }, source, key: user });
   return (
     <div className="row">
       {[...state].map(([member, { pending }]) => (
@@ -54,18 +45,35 @@ function Members({ varve, user, project }: Session & { project: string }) {
   );
 }
 
-function Record({ varve, source, fields, others }: { varve: Varve; source: string; fields: Fields; others: string[] }) {
-  const bind = (name: string) => ({
-    name,
-    value: (fields.get(name)?.data ?? '') as string,
-    onChange: ({ target }: { target: { value: string } }) => void varve.append([setField(source, name, target.value)]),
-  });
+interface RecordProps {
+  varve: Varve;
+  project: ProjectInfo;
+  source: string;
+  events: ReadonlyMap<string, SeenEvent>;
+  others: ProjectInfo[];
+}
+
+function Record({ varve, project, source, events, others }: RecordProps) {
+  const fields = Object.fromEntries([...events].map(([key, { data }]) => [key, data as string]));
+  const set = (key: string, text: string) => varve.append([setField({ project, source, fields }, key, text)]);
+  const title = useDraft(`${source} title`, fields.title ?? '', (text) => set('title', text));
+  const notes = useDraft(`${source} notes`, fields.notes ?? '', (text) => set('notes', text));
+  const shown: Inspection = { project, source, fields: { ...fields, title: title.value, notes: notes.value } };
+
+  // A tap does not always blur the input, and its draft must precede the tombstones.
+  const remove = () => Promise.all([saveDrafts(), varve.append(deleteRecord(shown))]);
+  const move = (to: ProjectInfo) => Promise.all([saveDrafts(), varve.append(moveRecord(shown, to))]);
+
   return (
     <article className="card">
-      <input aria-label="Title" {...bind('title')} />
+      <input aria-label="Title" name="title" maxLength={80} {...title} />
       <label>
         Condition
-        <select {...bind('condition')}>
+        <select
+          name="condition"
+          value={fields.condition ?? ''}
+          onChange={({ target }) => void set('condition', target.value)}
+        >
           <option value="">Not inspected</option>
           <option>Good</option>
           <option>Needs repair</option>
@@ -74,24 +82,24 @@ function Record({ varve, source, fields, others }: { varve: Varve; source: strin
       </label>
       <label>
         Notes
-        <textarea rows={3} {...bind('notes')} />
+        <textarea rows={3} name="notes" {...notes} />
       </label>
       <div className="row">
         <select
           aria-label="Move to"
           value=""
           disabled={others.length === 0}
-          onChange={({ target }) => void varve.append(moveRecord(source, fields, target.value))}
+          onChange={({ target }) => void move(others.find(({ prefix }) => prefix === target.value)!)}
         >
           <option value="">Move to…</option>
-          {others.map((project) => (
-            <option key={project} value={project}>
-              <ProjectName varve={varve} project={project} />
+          {others.map(({ prefix, name }) => (
+            <option key={prefix} value={prefix}>
+              {name}
             </option>
           ))}
         </select>
-        <button onClick={() => void varve.append(deleteRecord(source, fields))}>Delete</button>
-        {[...fields.values()].some(({ pending }) => pending) && <span className="hint">Unsent</span>}
+        <button onClick={() => void remove()}>Delete</button>
+        {[...events.values()].some(({ pending }) => pending) && <span className="hint">Unsent</span>}
       </div>
     </article>
   );

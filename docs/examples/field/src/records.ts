@@ -1,19 +1,44 @@
 // A record is a source with one key per field, so concurrent edits of different fields merge.
-import type { SeenEvent } from 'varve-local';
+export interface ProjectInfo {
+  prefix: string;
+  name: string;
+}
 
-export type Fields = ReadonlyMap<string, SeenEvent>;
+export interface Inspection {
+  project: ProjectInfo;
+  source: string;
+  fields: Partial<Record<string, string>>;
+}
 
-export const newRecord = (project: string) => `${project}records/${Date.now()}-${crypto.randomUUID()}`;
+/** Each event's metadata. A device that loses access deletes the project, but must still describe rejected edits. */
+export interface Names {
+  project: string;
+  record: string;
+}
 
-export const setField = (source: string, key: string, data: unknown) => ({ source, type: 'FieldSet', key, data });
+function event({ project, source, fields }: Inspection, type: string, key: string) {
+  const metadata: Names = { project: project.name, record: fields.title ?? '' };
+  return { source, type, key, metadata };
+}
+
+export const setField = (record: Inspection, key: string, data: unknown) => ({
+  ...event(record, 'FieldSet', key),
+  data,
+});
+
+export function createRecord(project: ProjectInfo, fields: Inspection['fields']) {
+  const source = `${project.prefix}records/${Date.now()}-${crypto.randomUUID()}`;
+  return Object.entries(fields).map(([key, data]) => setField({ project, source, fields }, key, data));
+}
 
 /** With tombstones alone, an edit from an offline device would bring the record back. */
-export const deleteRecord = (source: string, fields: Fields) => [
-  { source, type: 'RecordDeleted', key: 'deleted', data: true },
-  ...[...fields.keys()].map((key) => ({ source, type: 'RecordDeleted', key, tombstone: true })),
+export const deleteRecord = (record: Inspection) => [
+  { ...event(record, 'RecordDeleted', 'deleted'), data: true },
+  ...Object.keys(record.fields).map((key) => ({ ...event(record, 'RecordDeleted', key), tombstone: true })),
 ];
 
-export function moveRecord(source: string, fields: Fields, project: string) {
-  const copy = newRecord(project);
-  return [...[...fields].map(([key, { data }]) => setField(copy, key, data)), ...deleteRecord(source, fields)];
-}
+/** The copy gets a new id. With the old one, the `deleted` key would hide a record that moves back. */
+export const moveRecord = (record: Inspection, to: ProjectInfo) => [
+  ...createRecord(to, record.fields),
+  ...deleteRecord(record),
+];

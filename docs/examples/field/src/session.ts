@@ -1,7 +1,10 @@
 import { UserManager, WebStorageStateStore } from 'oidc-client-ts';
 import { openVarve, type Varve } from 'varve-local';
+import { discardDrafts, saveDrafts } from './drafts.ts';
 
 declare const GATEWAY: string, ISSUER: string;
+
+const SEND_TIMEOUT_MS = 2000;
 
 export interface Session {
   varve: Varve;
@@ -24,6 +27,7 @@ async function token() {
 }
 
 async function leave() {
+  discardDrafts();
   await logins.removeUser();
   location.reload();
 }
@@ -54,8 +58,16 @@ export async function openSession(): Promise<Session | undefined> {
 export const signIn = () => logins.signinRedirect({ prompt: 'login' });
 
 export async function signOut(varve: Varve) {
-  const discardUnsent = varve.status.pending + varve.status.rejected > 0;
-  if (discardUnsent && !confirm('Some changes exist only on this device. Discard them?')) return;
-  await varve.signOut({ discardUnsent });
+  const sent = await new Promise<boolean>((resolve) => {
+    saveDrafts()
+      .then(() => varve.drained())
+      .then(
+        () => resolve(true),
+        () => resolve(false),
+      );
+    setTimeout(resolve, SEND_TIMEOUT_MS, false);
+  });
+  if (!sent && !confirm('Some changes exist only on this device. Discard them?')) return;
+  await varve.signOut({ discardUnsent: !sent });
   await leave();
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.cli.DocumentedCommands;
 import io.varve.gateway.pages.Browser;
 import io.varve.gateway.pages.InEachBrowser;
+import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
 import io.varve.testing.Programs;
@@ -13,14 +14,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Alert;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.NoAlertPresentException;
 import org.openqa.selenium.WebElement;
 
 /**
@@ -47,6 +51,12 @@ class FieldExampleTest {
     TypeScriptPackage.copy(clone);
     example = TypeScriptPackage.copyFieldExample(clone);
     new DocumentedCommands(clone); // Writes the launcher.
+    Path scripts = Checkout.file("deploy/cli/src/test/node");
+    Files.copy(scripts.resolve("field-data.mjs"), example.resolve("field-data.mjs"));
+    String probe =
+        "<script>{" + Files.readString(scripts.resolve("field-probe.mjs")) + "}</script>";
+    Path page = example.resolve("index.html");
+    Files.writeString(page, Files.readString(page).replace("</title>", "</title>" + probe));
   }
 
   @AfterEach
@@ -69,6 +79,95 @@ class FieldExampleTest {
       loseAccess(laptop, tablet);
       handOver(tablet);
     }
+  }
+
+  @InEachBrowser
+  void typedTextIsAppendedOnceAndNotLost(Browser.Engine engine) throws Exception {
+    startServers();
+    data("seed", "2", "2");
+    try (Device ada = new Device(engine, directory.resolve("laptop"))) {
+      ada.signIn("ada");
+      ada.click("Site 1");
+      ada.disablePauseTimer();
+      saveWithoutPause(ada);
+      typeDuringRemoteEdit(ada);
+      moveAndDeleteWithDraft(ada);
+      signOutWithDraft(ada);
+    }
+  }
+
+  private static void saveWithoutPause(Device ada) {
+    ada.typeNotes("Record 1.1", "blur" + Keys.TAB);
+    awaitLoggedNotes("blur");
+    ada.typeNotes("Record 1.2", "hide");
+    ada.browser.run("document.dispatchEvent(new Event('visibilitychange'))");
+    awaitLoggedNotes("blur,hide");
+    ada.typeNotes("Record 1.2", " close");
+    String asks = "return !dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    assertThat(ada.browser.run(asks)).isEqualTo(true);
+    ada.await(asks, "false"::equals);
+    ada.typeNotes("Record 1.2", " unmount");
+    ada.tap("//button[.='Site 2']");
+    awaitLoggedNotes("blur,hide,hide close,hide close unmount");
+  }
+
+  private static void typeDuringRemoteEdit(Device ada) {
+    ada.typeNotes("Record 2.1", "mine");
+    data("edit", "2", "1", "theirs", "Unsafe");
+    ada.seesRecords("Record 2.1|Unsafe|mine,Record 2.2|Good|");
+    ada.typeNotes("Record 2.1", " too" + Keys.TAB);
+    awaitLoggedNotes("theirs,mine too");
+    data("edit", "2", "1", "later", "Good");
+    ada.seesRecords("Record 2.1|Good|later,Record 2.2|Good|");
+  }
+
+  private static void moveAndDeleteWithDraft(Device ada) {
+    ada.typeNotes("Record 2.1", " deleted");
+    ada.tap("//button[.='Delete']");
+    awaitLoggedNotes("later,later deleted,(tombstone)");
+    ada.typeNotes("Record 2.2", "moved");
+    ada.browser.run(
+        "args[0].selectedIndex = 1; args[0].dispatchEvent(new Event('change', { bubbles: true }))",
+        ada.find("//select[@aria-label='Move to']"));
+    awaitLoggedNotes("(tombstone),moved,moved,(tombstone)");
+    ada.click("Site 1");
+    ada.click("Record 2.2", "Site 2");
+    ada.click("Site 2");
+    ada.seesRecords("Record 2.2|Good|moved");
+  }
+
+  private void signOutWithDraft(Device ada) {
+    ada.browser.run("probe.skipTimersIn.push('click')"); // Signing out waits without a timeout.
+    ada.typeNotes("Record 2.2", " back");
+    ada.tap("//button[.='Sign out']");
+    ada.sees(".welcome", "Sign in");
+    awaitLoggedNotes("moved back");
+
+    ada.signIn("ada");
+    ada.click("Site 2");
+    ada.seesRecords("Record 2.2|Good|moved back");
+    stopServers();
+    ada.disablePauseTimer();
+    ada.typeNotes("Record 2.2", " offline");
+    ada.tap("//button[.='Sign out']");
+    ada.dialog().dismiss();
+    ada.sees("[role=status]", "offline, 1 unsent");
+    ada.restart();
+    ada.click("Site 2");
+    ada.seesRecords("Record 2.2|Good|moved back offline");
+  }
+
+  private static String data(String... arguments) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "node", example.resolve("field-data.mjs").toString(), "127.0.0.1:" + (PORT + 3)));
+    command.addAll(List.of(arguments));
+    return Programs.run(command).strip();
+  }
+
+  private static void awaitLoggedNotes(String last) {
+    Eventually.value(() -> data("notes"), notes -> notes.endsWith(last));
   }
 
   private static void shareProject(Device ada, Device bob) {
@@ -99,11 +198,12 @@ class FieldExampleTest {
     ada.close();
 
     bob.click("Pier 3", "Needs repair");
-    bob.typeNotes("Railing", "loose bolts");
+    bob.disablePauseTimer();
+    bob.typeNotes("Railing", "loose bolts" + Keys.TAB);
     bob.awaitStored("loose bolts");
     bob.restart();
     bob.seesRecords("Pier 3|Needs repair|,Railing||loose bolts,Pump||");
-    bob.sees("[role=status]", "offline, 12 unsent");
+    bob.sees("[role=status]", "offline, 2 unsent");
     bob.screenshot("offline");
     bob.close();
   }
@@ -124,7 +224,8 @@ class FieldExampleTest {
 
   private void loseAccess(Device ada, Device bob) throws IOException {
     bob.click("Pier 3", "Unsafe");
-    bob.awaitStored("Unsafe");
+    bob.typeNotes("Pier 3", ", growing");
+    bob.awaitStored("growing");
     bob.close();
     startServers();
     ada.browser.driver().navigate().refresh();
@@ -134,18 +235,24 @@ class FieldExampleTest {
 
     bob.open();
     bob.sees("main", "No projects");
-    bob.sees("aside", "condition: \"Unsafe\" (no access to the project)");
+    bob.sees("aside", "Pier 3 in Harbour bridge, condition: \"Unsafe\" (no access to the project)");
+    bob.sees("aside", "Pier 3 in Harbour bridge, notes:");
     bob.screenshot("withdrawn");
+    bob.click("Discard");
+    bob.await("return document.querySelectorAll('aside').length", "0"::equals);
     Eventually.value(bob::stored, text -> !text.matches(".*(Harbour bridge|Pier 3).*"));
   }
 
-  private static void handOver(Device tablet) {
+  private void handOver(Device tablet) throws IOException {
+    stopServers();
+    tablet.submit("New project", "Unsent");
     tablet.click("Sign out");
-    tablet.browser.driver().switchTo().alert().accept();
+    tablet.dialog().accept();
     tablet.sees(".welcome", "Sign in");
     assertThat(tablet.stored()).doesNotContain("projects/", "\"bob\"");
     assertThat(tablet.browser.run("return localStorage.length")).isEqualTo(0L);
 
+    startServers();
     tablet.signIn("ada");
     tablet.click("Depot");
     tablet.seesRecords("Pump||");
@@ -240,6 +347,29 @@ class FieldExampleTest {
 
     void click(String record, String text) {
       find("//article[input/@value='" + record + "']//*[text()='" + text + "']").click();
+    }
+
+    /** Clicks without moving the focus, as a touch screen may. */
+    void tap(String xpath) {
+      browser.run("args[0].click()", find(xpath));
+    }
+
+    void disablePauseTimer() {
+      browser.run("probe.skipTimersIn.push('input')");
+    }
+
+    Alert dialog() {
+      Eventually.holds(
+          "a dialog",
+          () -> {
+            try {
+              browser.driver().switchTo().alert();
+              return true;
+            } catch (NoAlertPresentException e) {
+              return false;
+            }
+          });
+      return browser.driver().switchTo().alert();
     }
 
     void sees(String selector, String expected) {
