@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +157,37 @@ class FieldExampleTest {
     ada.restart();
     ada.click("Site 2");
     ada.seesRecords("Record 2.2|Good|moved back offline");
+  }
+
+  @InEachBrowser
+  void twoThousandRecordsOpenScrollAndEditWithoutFailedRequest(Browser.Engine engine)
+      throws Exception {
+    startServers();
+    data("seed", "20", "100");
+    try (Device ada = new Device(engine, directory.resolve("laptop"))) {
+      ada.signIn("ada");
+      List<String> names = IntStream.rangeClosed(1, 20).mapToObj(site -> "Site " + site).toList();
+      ada.sees("nav", String.join("", names));
+      ada.checkRequests("first sync");
+
+      for (int site = 1; site <= names.size(); site++) {
+        ada.click("Site " + site);
+        String last = "Record " + site + ".100";
+        ada.browser.run("args[0].scrollIntoView()", ada.find("//input[@value='" + last + "']"));
+        ada.await("return document.querySelectorAll('article').length", "100"::equals);
+        ada.typeNotes(last, "seen " + site + Keys.TAB);
+      }
+      awaitLoggedNotes("seen 20");
+      ada.checkRequests("20 projects opened and edited");
+
+      for (int reload = 1; reload <= 5; reload++) {
+        ada.browser.driver().navigate().refresh();
+        Object millis = ada.browser.run("return probe.firstRender");
+        ada.await(RECORDS, records -> records.endsWith("Record 1.100|Good|seen 1"));
+        ada.checkRequests("reload, first render after " + millis + " ms");
+      }
+      ada.screenshot("large");
+    }
   }
 
   private static String data(String... arguments) {
@@ -370,6 +403,17 @@ class FieldExampleTest {
             }
           });
       return browser.driver().switchTo().alert();
+    }
+
+    /** Prints the requests since the last call, and checks that none failed. */
+    void checkRequests(String step) {
+      sees("[role=status]", "online");
+      Map<?, ?> requests =
+          (Map<?, ?>)
+              browser.run("const { requests } = probe; probe.requests = {}; return requests");
+      System.out.println("field example in " + engine + ", " + step + ": " + requests);
+      assertThat(requests).isNotEmpty();
+      assertThat((List<?>) browser.run("return probe.failures")).as(step).isEmpty();
     }
 
     void sees(String selector, String expected) {
