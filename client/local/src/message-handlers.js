@@ -99,10 +99,7 @@ function messageHandlers(parts, { users, heardLeader, closeWith }) {
     refused: ({ sources }) => subscriptions.catchUp(subscriptions.of(sources)),
     reconnected: () => subscriptions.all.forEach(({ expiry }) => expiry.checkNow()),
     stored: inThisLog((message) => replica.stored(message)),
-    reduced: inThisLog((message) => {
-      keep.reduced(message);
-      replica.reduced(message);
-    }),
+    reduced: inThisLog((message) => replica.reduced(message)),
     withdrawn({ scopes: ids, readable }) {
       const scopes = ids.map(Scope.of);
       writes.run(retirement.withdraw(readable));

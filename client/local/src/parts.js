@@ -162,7 +162,7 @@ class Parts {
     const forSinks = { ...common, connection, intents, writes, replica, grants, subscriptions };
     const keep = (this.keep = new Keep({ ...forSinks, prefixes, reducers, onChange }));
     const feeds = (this.feeds = new Feeds({ ...forSinks, keep }));
-    this.retirement = new Retirement({ ...common, outbox, replica, grants, subscriptions, keep, maxSentBytes });
+    this.retirement = new Retirement({ ...common, outbox, replica, grants, subscriptions, maxSentBytes });
 
     /** @type {() => [PushLoop, StreamLoop]} */
     const createLoops = () => {

@@ -146,6 +146,36 @@ scenario('a state that JSON would change is reported, and not stored', async (ga
   }
 });
 
+scenario('an event that a page without the entry has sent counts offline', async (gateway, open) => {
+  const keeping = await open('a', KEEP);
+  await online(keeping).then(keeping.close);
+  const other = await open('a');
+  await other.append([book('tea', 1)]).then(other.drained).then(other.close);
+  assert.deepEqual(await firstStates(await open('a', { ...KEEP, ...OFFLINE }), 'tea'), ['1']);
+});
+
+scenario('a state with an expired event stays until it has been read again', async (gateway, open) => {
+  const [expired] = [1, 2].map((data) => gateway.append(book('tea', data)));
+  const varve = await open('a', { ...KEEP, timing: { ...FAST, expiryCheckMs: 20 } });
+  await online(varve);
+  gateway.fault = ({ parameters }) => parameters.source === 'shop/tea' && 'cut-before';
+  gateway.expire(expired);
+  await eventually('the read fails', () => readsBySource(gateway).length > 0);
+  assert.deepEqual(await firstStates(varve, 'tea'), ['1,2']);
+  gateway.fault = () => null;
+  await shows(varve.source('shop/tea', ITEMS), '2');
+});
+
+scenario('an erasure that a snapshot hides leaves the state of a former name', async (gateway, open, root) => {
+  const [erased] = ['secret', 'stays'].map((data) => gateway.append(book('tea', data)));
+  const former = await open('a', { keep: [{ ...KEEP.keep[0], cacheAs: 'former' }] });
+  await online(former).then(former.close);
+  gateway.expire(gateway.append(book('rice', 'missed')));
+  gateway.erase(erased);
+  await open('a', KEEP);
+  await stored(root, /^(?!.*secret).*stays/s);
+});
+
 scenario('a first sync skips erased and expired events without further requests', async (gateway, open) => {
   gateway.pageEvents = 1;
   gateway.expire(gateway.append(book('tea', 1)));

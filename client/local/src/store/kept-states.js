@@ -6,7 +6,16 @@ import { isOwnType, NOTICE } from '../events/own-types.js';
 import { reduceEvents } from '../events/reducer.js';
 import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
-import { checkStorable, getReduced, reducerKey, resetReducers } from './stored-reducers.js';
+import {
+  checkStorable,
+  getReduced,
+  KEPT_LENGTHS_KEY,
+  keptKey,
+  keptPositionKey,
+  keptPositions,
+  reducerKey,
+  resetReducers,
+} from './stored-reducers.js';
 import { deleteRecords, forEachRecord, recordsOf } from './tables.js';
 /** @import { VarveError } from '../errors.js' */
 /** @import { Expired } from '../events/own-types.js' */
@@ -15,9 +24,6 @@ import { deleteRecords, forEachRecord, recordsOf } from './tables.js';
 /** @import { Store } from './store.js' */
 /** @import { Reduced } from './stored-reducers.js' */
 /** @import { Change } from './stored-replica.js' */
-
-/** The lengths of all prefixes that have had a position, by which a source finds its own. */
-const KEPT_LENGTHS_KEY = '\0kept';
 
 /** A reducer that this page does not keep may be another page's, so its states stay for this long. */
 const UNUSED_REDUCER_MS = 30 * 86_400_000;
@@ -45,15 +51,12 @@ class KeptStates {
 
   /** @param {string} source */
   #key(source, cacheAs = this.#reducer.cacheAs) {
-    return reducerKey(new Scope(source), `_varve/kept/${cacheAs}`);
+    return keptKey(source, cacheAs);
   }
 
-  /**
-   * It lies under the prefix, so that a withdrawal deletes it with the states.
-   * @param {string} prefix
-   */
+  /** @param {string} prefix */
   #positionKey(prefix, cacheAs = this.#reducer.cacheAs) {
-    return `${prefix}\0\0kept:${encodeURIComponent(cacheAs)}`;
+    return keptPositionKey(prefix, cacheAs);
   }
 
   /** @type {(tx: StoreTransaction, prefix: string) => Promise<number>} */
@@ -68,15 +71,13 @@ class KeptStates {
   read(scope) {
     const { cacheAs, initial } = this.#reducer;
     return this.#store.transaction('read', async (tx) => {
-      const [{ logIdentity }, lengths = [], kept, viewed] = await Promise.all([
+      const [{ logIdentity }, prefixes, kept, viewed] = await Promise.all([
         tx.get('meta', 'buffer'),
-        tx.get('reducerData', KEPT_LENGTHS_KEY),
+        keptPositions(tx, scope.name),
         getReduced(tx, this.#key(scope.name)),
         getReduced(tx, reducerKey(scope, cacheAs)),
       ]);
-      const ofPrefixes = await Promise.all(
-        lengths.map((/** @type {number} */ length) => this.#positionOf(tx, scope.name.slice(0, length))),
-      );
+      const ofPrefixes = prefixes.flatMap((prefix) => (prefix.cacheAs === cacheAs ? prefix.position : []));
       const position = kept.exists && kept.position < 0 ? NOT_LOADED : Math.max(kept.position, ...ofPrefixes);
       const newer =
         viewed.position > position
@@ -131,6 +132,8 @@ class KeptStates {
       const stale = await Promise.all(
         Array.from(bySource, async ([source, all]) => {
           const key = this.#key(source);
+          const notice = all.findLast(({ type }) => type === NOTICE);
+          if (notice) await this.#resetOthers(tx, source, notice.position);
           const [record = { position: 0, readAt }, data] = await Promise.all([
             tx.get('reducers', key),
             tx.get('reducerData', key),
@@ -161,7 +164,8 @@ class KeptStates {
   }
 
   /**
-   * Resolves with the sources that have become stale.
+   * Resolves with the sources whose states have an expired event. Those stay until they are replaced,
+   * in case the network fails first.
    * @type {(logIdentity: string | null, expired: Expired[]) => Promise<string[]>}
    */
   async dropExpired(logIdentity, expired) {
@@ -170,9 +174,8 @@ class KeptStates {
         expired.map(async ({ source, upToVersion }) => {
           const firstVersion = (await tx.get('reducerData', this.#key(source)))?.firstVersion ?? Infinity;
           if (firstVersion > upToVersion) return [];
-          const keysInUse = this.#inUse.map((cacheAs) => this.#key(source, cacheAs));
-          await resetReducers(tx, source, Infinity, ({ key }) => keysInUse.includes(key));
-          return this.#reset(tx, source, 0);
+          await this.#resetOthers(tx, source, Infinity);
+          return source;
         }),
       ),
     );
@@ -180,14 +183,14 @@ class KeptStates {
   }
 
   /**
-   * Replaces a stale state. Resolves with false if it lacks events that have been reduced or skipped.
+   * Replaces a state. Resolves with false if it lacks events that have been reduced or skipped.
    * @type {(logIdentity: string | null, source: string, reduced: Reduced) => Promise<boolean | undefined>}
    */
   replace(logIdentity, source, reduced) {
     return this.#store.replica.inLog(logIdentity, async (tx) => {
       const record = await tx.get('reducers', this.#key(source));
-      // Another tab may have replaced or withdrawn it.
-      if (!(record?.position < 0)) return true;
+      // It may have been withdrawn.
+      if (record === undefined) return true;
       if (record.needs > reduced.position) return false;
       await this.#put(tx, source, reduced, reduced.position);
       return true;
@@ -229,6 +232,21 @@ class KeptStates {
     if (!(viewed?.position <= position)) return;
     tx.delete('reducers', viewedKey);
     await deleteRecords(tx, 'reducerData', viewedKey, () => true);
+  }
+
+  /**
+   * Resets the other reducers of a source, which may never learn that an event is gone. An expiry has no position, and
+   * spares the states of views, which may be newer.
+   * @type {(tx: StoreTransaction, source: string, position: number) => Promise<unknown>}
+   */
+  #resetOthers(tx, source, position) {
+    return resetReducers(
+      tx,
+      source,
+      position,
+      ({ key, isKept }) =>
+        (position === Infinity && !isKept) || this.#inUse.some((cacheAs) => key === this.#key(source, cacheAs)),
+    );
   }
 
   /** @type {(tx: StoreTransaction, source: string, skippedTo: number) => Promise<string[]>} */

@@ -2,11 +2,11 @@
 import { invalid } from '../errors.js';
 import { copyState } from '../events/copies.js';
 import { committedAt } from '../events/entries.js';
+import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
 import { deleteRecords, recordsOf, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
-/** @import { Scope } from '../events/scope.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { SentRecord } from './sent-sizes.js' */
 /** @import { Store } from './store.js' */
@@ -38,31 +38,60 @@ const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion })
  * @type {(tx: StoreTransaction, source: string, position: number, isSpared?: (reducer: any) => boolean) => Promise<boolean>}
  */
 const resetReducers = async (tx, source, position, isSpared) => {
-  let any = false;
-  for (const reducer of await recordsOf(tx, 'reducers', `${source}\0`)) {
-    if (reducer.position >= position || isSpared?.(reducer)) continue;
-    any =
-      (await deleteRecords(
-        tx,
-        'reducerData',
-        reducer.key,
-        (record, key) => key === reducer.key || committedAt(record) < position,
-      )) || any;
-    tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
-  }
-  return any;
+  const reducers = await recordsOf(tx, 'reducers', `${source}\0`);
+  const spared = reducers.filter((reducer) => reducer.position >= position || isSpared?.(reducer));
+  const reset = reducers.filter((reducer) => !spared.includes(reducer));
+  for (const reducer of reset) tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
+  return deleteRecords(tx, 'reducerData', `${source}\0`, (record, key) =>
+    record.body === undefined
+      ? reset.some((reducer) => reducer.key === key)
+      : committedAt(record) < position && !spared.some((reducer) => key.startsWith(reducer.key)),
+  );
+};
+
+/** The lengths of all prefixes that kept reducers have synced, by which a source finds its own. */
+const KEPT_LENGTHS_KEY = '\0kept';
+
+/** @type {(source: string, cacheAs: string) => string} */
+const keptKey = (source, cacheAs) => reducerKey(new Scope(source), `_varve/kept/${cacheAs}`);
+
+/**
+ * It lies under the prefix, so that a withdrawal deletes it with the states.
+ * @type {(prefix: string, cacheAs: string) => string}
+ */
+const keptPositionKey = (prefix, cacheAs) => `${prefix}\0\0kept:${encodeURIComponent(cacheAs)}`;
+
+/**
+ * The positions of all kept reducers whose prefixes cover a source.
+ * @type {(tx: StoreTransaction, source: string) => Promise<{cacheAs: string, position: number}[]>}
+ */
+const keptPositions = async (tx, source) => {
+  /** @type {number[]} */
+  const lengths = (await tx.get('reducerData', KEPT_LENGTHS_KEY)) ?? [];
+  return (
+    await Promise.all(
+      lengths.map((length) => recordsOf(tx, 'reducerData', keptPositionKey(source.slice(0, length), ''))),
+    )
+  ).flat();
 };
 
 /**
  * A source's committed own events, for each reducer whose state lacks them.
  * @type {(tx: StoreTransaction, source: string, committed: OwnEntry[]) => Promise<SentRecord[]>}
  */
-const sentForReducers = async (tx, source, committed) =>
-  (await recordsOf(tx, 'reducers', `${source}\0`)).flatMap((reducer) =>
+const sentForReducers = async (tx, source, committed) => {
+  const [stored, kept] = await Promise.all([recordsOf(tx, 'reducers', `${source}\0`), keptPositions(tx, source)]);
+  // A kept reducer has no record of a source without events.
+  const all = [
+    ...kept.map(({ cacheAs, position }) => ({ key: keptKey(source, cacheAs), keyPrefix: '', position })),
+    ...stored,
+  ];
+  return [...new Map(all.map((reducer) => [reducer.key, reducer])).values()].flatMap((reducer) =>
     committed
       .filter(({ at, event: { key = '' } }) => at > reducer.position && key.startsWith(reducer.keyPrefix))
       .map(({ at, entry }) => ({ table: 'reducerData', key: reducer.key + seqKey(at) + seqKey(entry.seq), entry })),
   );
+};
 
 /** @type {(tx: StoreTransaction, key: string) => Promise<Reduced & {sent: Entry[], exists: boolean}>} */
 const getReduced = async (tx, key) => {
@@ -146,4 +175,16 @@ class StoredReducers {
   }
 }
 
-export { UNCACHED, checkStorable, reducerKey, getReduced, resetReducers, sentForReducers, StoredReducers };
+export {
+  UNCACHED,
+  KEPT_LENGTHS_KEY,
+  keptKey,
+  keptPositionKey,
+  keptPositions,
+  checkStorable,
+  reducerKey,
+  getReduced,
+  resetReducers,
+  sentForReducers,
+  StoredReducers,
+};

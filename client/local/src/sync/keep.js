@@ -3,14 +3,12 @@ import { closeUnwanted, getOrCreate } from '../collections.js';
 import { invalid } from '../errors.js';
 import { isUnder, outermost, Scope } from '../events/scope.js';
 import { LIMITS } from '../limits.js';
-import { NOT_LOADED } from '../store/coverage.js';
 import { keptId, KeptScope } from './kept-scope.js';
 import { KeptStateSink } from './kept-state-sink.js';
 import { RowSink } from './row-sink.js';
 /** @import { VarveError } from '../errors.js' */
-/** @import { Own } from '../events/own-event.js' */
 /** @import { KeptReducer } from '../events/reducer.js' */
-/** @import { Chunk, LeaderState, Messages } from '../tabs/messages.js' */
+/** @import { Chunk, LeaderState } from '../tabs/messages.js' */
 /** @import { Grants } from './grants.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
 
@@ -83,17 +81,6 @@ class Keep {
     if (readable === undefined) return this.isWaiting;
     return (
       !isUnder(readable, name) && (this.prefixes.includes(name) || readable.some((prefix) => prefix.startsWith(name)))
-    );
-  }
-
-  /**
-   * Whether a kept reducer has yet to store the log's copy of an own event.
-   * @param {Own} own
-   */
-  awaits({ event: { source }, at }) {
-    return this.#deps.reducers.some(
-      ({ prefix, cacheAs }) =>
-        source.startsWith(prefix) && (this.isWaiting || Number(this.serving(source, cacheAs)?.reducedAt) < at),
     );
   }
 
@@ -175,16 +162,9 @@ class Keep {
     subscriptions.catchUp(this.#all.flatMap(({ sink }) => sink?.subscription ?? []));
   }
 
-  /** @param {Messages['reduced']} message */
-  reduced({ id, cacheAs, to }) {
-    const kept = this.#kept.get(keptId(id, cacheAs));
-    if (kept) kept.reducedAt = Math.max(kept.reducedAt, to);
-    this.#deps.writes.flushSoon();
-  }
-
   /** The log has been replaced. */
   rebase() {
-    for (const kept of this.#kept.values()) Object.assign(kept, { reducedAt: NOT_LOADED, hasSynced: false });
+    for (const kept of this.#kept.values()) kept.hasSynced = false;
   }
 
   /** @param {Scope[]} scopes */

@@ -1,6 +1,5 @@
 // @ts-check
 import { refusesSource } from '../errors.js';
-import { NOT_LOADED } from '../store/coverage.js';
 /** @import { KeptReducer } from '../events/reducer.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { Feed } from '../replica/open-scope.js' */
@@ -19,8 +18,6 @@ class KeptScope {
   sink;
   /** The leading tab has been idle since it began to sync this. */
   hasSynced = false;
-  /** Up to where a reducer's states are known to be stored. */
-  reducedAt = NOT_LOADED;
 
   /**
    * @param {Scope} scope

@@ -45,6 +45,7 @@ class KeptStateSink extends StoredSink {
     await this.deps.writes.settled(this.scope);
     const { position, stale } = await this.#states.progress(this.scope);
     this.#stale = new Set(stale);
+    this.#expired.clear();
     if (position >= 0) this.#publish(logIdentity, position);
     return { position: Math.max(position, 0), viaStream: position >= 0 && stale.length === 0 };
   }
@@ -73,6 +74,7 @@ class KeptStateSink extends StoredSink {
   async write(logIdentity, change) {
     const stale = await this.#states.apply(logIdentity, change, this.subscription.firstHead, this.deps.reporter.notify);
     if (stale === undefined) return false;
+    if (change.events.some(({ type }) => type === NOTICE)) this.deps.store.scrubSoon();
     this.recovered();
     this.#publish(logIdentity, change.to);
     this.#repair(stale);
@@ -107,9 +109,8 @@ class KeptStateSink extends StoredSink {
 
   /** @param {string[]} stale */
   async #repair(stale) {
-    const { store, reporter } = this.deps;
+    const { reporter } = this.deps;
     for (const source of stale) this.#stale.add(source);
-    if (stale.length > 0) store.scrubSoon();
     if (this.isRepairing || this.#stale.size === 0) return;
     this.isRepairing = true;
     reporter.changed();
@@ -167,6 +168,7 @@ class KeptStateSink extends StoredSink {
       if (!add(skipped.events, skipped.to)) return;
       await writes.saveOwnMarks();
       if ((await this.#states.replace(logIdentity, source, reduced)) === false) return;
+      this.deps.store.scrubSoon();
       this.#stale.delete(source);
       this.#expired.delete(source);
       this.#publish(logIdentity, Infinity, source);

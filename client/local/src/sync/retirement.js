@@ -7,7 +7,6 @@ import { isUnder } from '../events/scope.js';
 /** @import { Store } from '../store/store.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
 /** @import { Grants } from './grants.js' */
-/** @import { Keep } from './keep.js' */
 /** @import { Subscriptions } from './subscriptions.js' */
 
 /** Moves committed own events from the outbox to the replica. */
@@ -22,7 +21,6 @@ class Retirement {
    * @param {Replica} deps.replica
    * @param {Grants} deps.grants
    * @param {Subscriptions} deps.subscriptions
-   * @param {Keep} deps.keep
    * @param {number | undefined} deps.maxSentBytes
    */
   constructor(deps) {
@@ -36,11 +34,9 @@ class Retirement {
 
   /** An entry whose copy is about to arrive stays in the outbox, from where it can be resent after a restore. */
   begin() {
-    const { subscriptions, keep, grants } = this.#deps;
+    const { subscriptions, grants } = this.#deps;
     const { readable = [''] } = grants;
-    const due = this.#committed.filter(
-      (own) => !((subscriptions.awaits(own) || keep.awaits(own)) && isUnder(readable, own.entry.source)),
-    );
+    const due = this.#committed.filter((own) => !(subscriptions.awaits(own) && isUnder(readable, own.entry.source)));
     return async () => (due.length > 0 ? this.#retire(due) : undefined);
   }
 
