@@ -101,7 +101,8 @@ class Client {
     tab.post({ t: 'awake', atMostEveryMs });
     tab.post({ t: 'hi' });
     outbox.reload();
-    if (!tab.isAlone && keep.prefixes.length > 0) replica.reread();
+    // A tab that may only have been busy has missed no message, and reading everything would keep it busy.
+    if (atMostEveryMs < LIMITS.renewSlowMs && keep.prefixes.length > 0) replica.reread();
     // A kept prefix notices a gap in the stream by itself, without a request for each.
     subscriptions.catchUp(subscriptions.all.filter(({ isKept }) => !isKept));
   }

@@ -104,6 +104,26 @@ scenario('a list over shares is live in every tab on a full disk', async (gatewa
   }
 });
 
+scenario('a list over shares is not caught up until a failed read has been repeated', async (gateway, open) => {
+  Object.assign(gateway, { granted: [] }).setShares('p/1/');
+  gateway.append(set('p/1/a', 1));
+  const store = memoryStore();
+  const varve = await open('a', { store, keep: ['p/'] });
+  await online(varve);
+  store.replica.read = () => delete store.replica.read && Promise.reject(new Error('busy'));
+  const list = varve.list('p/');
+  await caughtUp([list]);
+  assert.equal(list.state.size, 1);
+});
+
+scenario('different reducers do not share a state, even under one name', async (gateway, open) => {
+  gateway.append(set('p/1', 20));
+  const varve = await open('a');
+  const views = [(count) => count + 1, (sum, { data }) => sum + data].map((reduce) => varve.source('p/1', { reduce, initial: 0, cacheAs: 'n' }));
+  await caughtUp(views);
+  assert.deepEqual(views.map(({ state }) => state), [1, 20]);
+});
+
 scenario('a source follows its open list, and syncs for itself once that is denied', async (gateway, open) => {
   const varve = await open('a');
   await varve.list('p/').ready;

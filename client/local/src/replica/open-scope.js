@@ -1,5 +1,6 @@
 // @ts-check
-import { LIMITS } from '../limits.js';
+import { DEFAULT_TIMING, LIMITS } from '../limits.js';
+import { Backoff } from '../waiting.js';
 /** @import { Own } from '../events/own-event.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { Outbox } from '../outbox/outbox.js' */
@@ -30,6 +31,7 @@ import { LIMITS } from '../limits.js';
  * @property {{logIdentity: string | null}} log
  * @property {Outbox} outbox
  * @property {Reporter} reporter
+ * @property {AbortSignal} signal
  * @property {(open: OpenScope) => void} onRead
  */
 
@@ -44,6 +46,9 @@ class OpenScope {
   #deferred = new Map();
   /** Incremented whenever the read in flight becomes obsolete. */
   #epoch = 0;
+  /** @type {any} */
+  #retryTimer;
+  #backoff = new Backoff(DEFAULT_TIMING);
   /** @type {Promise<void> | undefined} */
   reading;
   hasRead = false;
@@ -103,7 +108,7 @@ class OpenScope {
 
   /** Whether the device has events that are not in memory yet. */
   get isBehind() {
-    if (!this.hasRead || this.reading) return true;
+    if (!this.hasRead || this.reading || (this.#retryTimer && this.position < 0)) return true;
     for (const { events } of this.#deferred.values()) if (events.length > 0) return true;
     return false;
   }
@@ -141,12 +146,22 @@ class OpenScope {
     for (const [id, { part, position }] of this.#toRead) {
       if (this.readers.size === 0) break;
       this.#toRead.delete(id);
-      if (this.positionOf(part) < position) await this.#read(part).catch(this.deps.reporter.storeFailed);
+      if (this.positionOf(part) < position) await this.#read(part).catch((error) => this.#retryRead(error));
       this.hasRead ||= this.#toRead.get(id)?.position !== Infinity;
     }
     this.reading = undefined;
     this.notify({ sent: this.sent });
     this.deps.onRead(this);
+  }
+
+  /** @param {unknown} error */
+  #retryRead(error) {
+    this.deps.reporter.storeFailed(error);
+    this.#retryTimer ??= setTimeout(() => {
+      this.#retryTimer = undefined;
+      if (!this.deps.signal.aborted) this.reread();
+    }, this.#backoff.next());
+    this.#retryTimer.unref?.();
   }
 
   /** @param {Scope} part */

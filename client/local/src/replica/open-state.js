@@ -13,7 +13,7 @@ import { OpenScope } from './open-scope.js';
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { ScopeDeps } from './open-scope.js' */
 
-/** A reducer's state of the log's events in one source. All views with the same `cacheAs` share it. */
+/** A reducer's state of the log's events in one source. All views with the same reducer and `cacheAs` share it. */
 class OpenState extends OpenScope {
   #position = NOT_LOADED;
   /** @type {number | null} of the oldest event in the state */

@@ -44,8 +44,9 @@ class Replica {
   openState(scope, reducer, reader) {
     const { cacheAs } = reducer;
     const siblings = [...this.states].filter((open) => open.scope.id === scope.id && open.reducer.cacheAs === cacheAs);
+    // By their text, because each render creates an inline reducer again.
     const shared = siblings.find(
-      (open) => cacheAs !== undefined && (open.readers.size > 0 || open.reducer.reduce === reducer.reduce),
+      (open) => cacheAs !== undefined && (open.kept || String(open.reducer.reduce) === String(reducer.reduce)),
     );
     if (shared) return this.#addReader(shared, reader);
     const kept = this.#deps.keptReducers.find(

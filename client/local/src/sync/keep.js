@@ -24,7 +24,7 @@ class Keep {
   #lengths = new Set();
   /** @type {Set<string> | undefined} */
   #servedByLeader;
-  #stalled = '';
+  #progress = '';
   #backlog = 0;
   /** @type {VarveError | undefined} */
   error;
@@ -140,11 +140,11 @@ class Keep {
       : isUnder(keep, name);
   }
 
-  /** Reports sinks that have stalled or recovered since the last call. */
-  checkStalled() {
-    const stalled = this.#all.flatMap(({ id, sink }) => (sink?.isStalled ? id : [])).join();
-    if (stalled !== this.#stalled) this.#deps.onChange();
-    this.#stalled = stalled;
+  /** Reports what the feeds depend on and no message announces: stalled sinks, and states being reduced again. */
+  checkProgress() {
+    const progress = [this.isBusy, ...this.#all.flatMap(({ id, sink }) => (sink?.isStalled ? id : []))].join();
+    if (progress !== this.#progress) this.#deps.onChange();
+    this.#progress = progress;
   }
 
   /** @param {Chunk} chunk that this tab's subscriptions have taken */

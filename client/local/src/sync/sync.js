@@ -102,7 +102,7 @@ class Sync {
   /** Recomputes and broadcasts the state, if this tab leads. */
   refresh() {
     const { tab, keep, subscriptions } = this.#deps;
-    keep.checkStalled();
+    keep.checkProgress();
     if (this.stream === undefined) return;
     const { isOpen, isIdle, leftOut, grantsTag } = this.stream;
     const error = this.#errors.push ?? this.#errors.stream;
