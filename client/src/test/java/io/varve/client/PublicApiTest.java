@@ -117,6 +117,9 @@ class PublicApiTest {
                   if (parameter == java.util.Optional.class) {
                     return java.util.Optional.empty();
                   }
+                  if (parameter == List.class) {
+                    return List.of();
+                  }
                   if (parameter == AppendResult.Conflict.class) {
                     return new AppendResult.Conflict(List.of());
                   }
