@@ -59,9 +59,11 @@ final class Streams {
   private volatile int behind;
   private volatile int followedLogs;
 
+  /** Set before {@code closing}, or a periodic check in between would cut every stream. */
+  private volatile long closingNanos;
+
   // Confined to the stream thread.
   private final Set<ClientStream> open = new LinkedHashSet<>();
-  private long closingNanos;
 
   Streams(
       ServedLogs logs,
@@ -297,12 +299,12 @@ final class Streams {
 
   /** Asks all clients to reconnect, then closes. */
   CompletableFuture<Void> shutdown() {
+    closingNanos = System.nanoTime();
     closing = true;
     context
         .thread()
         .execute(
             () -> {
-              closingNanos = System.nanoTime();
               List.copyOf(open).forEach(stream -> stream.end(handOver()));
               closeIfOver();
             });
