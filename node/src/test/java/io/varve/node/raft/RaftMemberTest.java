@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -114,11 +115,18 @@ class RaftMemberTest extends WithOwnCluster {
 
     cluster.stop(cluster.othersThan(id).get(0));
 
-    Eventually.holds("the leader to step down", () -> !leader.leads());
+    Eventually.holds(
+        "the leader to step down", () -> leader.role() == MemberRole.MEMBER_ROLE_FOLLOWER);
+    // A candidacy without a reachable voter is too short to poll for, but restarts the role's
+    // clock.
+    AtomicLong inRole = new AtomicLong();
     Eventually.holds(
         "an election, sooner than Ratis's default of 10 s",
         Duration.ofSeconds(7),
-        () -> leader.role() == MemberRole.MEMBER_ROLE_CANDIDATE);
+        () -> {
+          long millis = leader.division().getInfo().getRoleInfoProto().getRoleElapsedTimeMs();
+          return inRole.getAndSet(millis) > millis;
+        });
   }
 
   @Test

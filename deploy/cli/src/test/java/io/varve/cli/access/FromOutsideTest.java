@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with a {@code clientDomain}, and a command line that knows none of its names. */
@@ -42,6 +43,7 @@ class FromOutsideTest {
   }
 
   @Test
+  @Timeout(400) // Its four command lines take 150 s beside the other tests.
   void longNamesAreToldOnceTheCertificateHasThemAndEveryCommandCopesWithoutThem() throws Exception {
     try (SecuredNodes cluster = new SecuredNodes(directory, FromOutsideTest::byName);
         VarveClient client = cluster.client(cluster.administrator).learnAddresses(false).build()) {
