@@ -1,6 +1,7 @@
 package io.varve.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.node.cluster.WithOwnCluster;
 import io.varve.proto.v1.MemberRole;
@@ -17,10 +18,14 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.TimeDuration;
@@ -94,6 +99,43 @@ class RaftMemberTest extends WithOwnCluster {
 
       assertThat(draw.invoke(division)).isEqualTo(RaftProps.millis(timeout.multipliedBy(4)));
     }
+  }
+
+  @Test
+  void snapshotTransferFailsOnceAnotherHasStarted() throws IOException {
+    cluster = TestCluster.raftOnly(directory, 2, TestCluster.STEADY).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    RaftServer.Division follower = member(cluster.othersThan(leader).get(0)).division();
+    long term = follower.getInfo().getCurrentTerm();
+    sendChunk(follower, leader, term, "running", 0);
+    sendChunk(follower, leader, term, "delayed", 0);
+
+    assertThatThrownBy(() -> sendChunk(follower, leader, term, "running", 1))
+        .hasMessage("snapshot transfer running was superseded");
+
+    sendChunk(follower, leader, term, "retry", 0);
+    assertThat(sendChunk(follower, leader, term - 1, "deposed", 0))
+        .isEqualTo(InstallSnapshotResult.NOT_LEADER);
+    assertThat(sendChunk(follower, leader, term, "retry", 1))
+        .isEqualTo(InstallSnapshotResult.SUCCESS);
+  }
+
+  private static InstallSnapshotResult sendChunk(
+      RaftServer.Division to, String leader, long term, String transfer, int index)
+      throws IOException {
+    InstallSnapshotRequestProto.Builder request =
+        InstallSnapshotRequestProto.newBuilder().setLeaderTerm(term);
+    request
+        .getServerRequestBuilder()
+        .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(to.getGroup().getGroupId().toByteString());
+    request
+        .getSnapshotChunkBuilder()
+        .setRequestId(transfer)
+        .setRequestIndex(index)
+        .setTermIndex(TermIndex.valueOf(term, 1_000_000).toProto());
+    return to.getRaftServer().installSnapshot(request.build()).getResult();
   }
 
   @Test

@@ -5,6 +5,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -14,11 +16,13 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.statemachine.StateMachine;
 
 /**
- * A Ratis division whose timeouts can change while it runs. Ratis keeps them in a final field of a
- * package-private class, so this subclass has to be in Ratis's package. Thread-safe.
+ * A Ratis division whose timeouts can change while it runs, and which receives one snapshot at a
+ * time. The superclass is package-private, so this class has to be in Ratis's package. Thread-safe.
  */
 public final class VarveDivision extends RaftServerImpl {
   private final DivisionProperties timeouts;
+  private final Object transferLock = new Object();
+  private String latestTransfer = "";
 
   private VarveDivision(
       RaftGroup group,
@@ -66,5 +70,27 @@ public final class VarveDivision extends RaftServerImpl {
   @Override
   public DivisionProperties properties() {
     return timeouts;
+  }
+
+  /**
+   * Rejects the chunks of a transfer once another has started, so that the leader starts again.
+   * Ratis checks only a chunk's index, but only the latest transfer's files are kept: a delayed
+   * first chunk of a cancelled transfer would otherwise leave the installed snapshot incomplete.
+   */
+  @Override
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    synchronized (transferLock) {
+      // Ratis rejects a deposed leader's chunks without writing them.
+      if (request.getLeaderTerm() >= getInfo().getCurrentTerm()) {
+        String transfer = request.getSnapshotChunk().getRequestId();
+        if (request.getSnapshotChunk().getRequestIndex() == 0) {
+          latestTransfer = transfer;
+        } else if (!transfer.equals(latestTransfer)) {
+          throw new IOException("snapshot transfer " + transfer + " was superseded");
+        }
+      }
+      return super.installSnapshot(request);
+    }
   }
 }
