@@ -12,9 +12,6 @@ import com.linecorp.armeria.server.RequestTimeoutException;
 import com.linecorp.armeria.server.ServerErrorHandler;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Renders errors raised by the server itself, outside any route, as problem details. */
@@ -91,16 +88,6 @@ final class ErrorResponses implements ServerErrorHandler {
           default ->
               description.isEmpty() || status.code() >= 500 ? status.reasonPhrase() : description;
         };
-    return new Problem(
-        status,
-        code,
-        detail,
-        status.code() == 413 ? "body" : "",
-        Optional.empty(),
-        OptionalLong.empty(),
-        OptionalLong.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of());
+    return Problem.of(status, code, detail, status.code() == 413 ? "body" : "");
   }
 }

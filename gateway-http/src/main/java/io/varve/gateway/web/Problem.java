@@ -75,8 +75,12 @@ public record Problem(
 
   /** Returns a problem with a specific field. */
   public static Problem of(ProblemCode code, String detail, String field) {
+    return of(code.status(), code, detail, field);
+  }
+
+  static Problem of(HttpStatus status, ProblemCode code, String detail, String field) {
     return new Problem(
-        code.status(),
+        status,
         code,
         detail,
         field,
