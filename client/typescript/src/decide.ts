@@ -84,7 +84,7 @@ class Attempt implements Decision {
             : `events up to position ${gone.position} have expired`;
         const narrow =
           selection.source === undefined && gone.type === OwnType.MISSING
-            ? '. A filter by tag alone may have matched any expired event: add its event types, source type or source. So may a filter by field, unless its index names event types'
+            ? '. An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active. To narrow the filter, add its event types, source type or source'
             : '';
         throw new VarveError(
           'EVENTS_GONE',

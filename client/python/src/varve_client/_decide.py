@@ -86,8 +86,9 @@ class AsyncDecision:
             advice = "pass include_gone=True to decide anyway"
             if filter and gone[0].is_missing:
                 advice += (
-                    ". A filter by tag alone may have matched any expired event: add its types, source type or source"
-                    ". So may a filter by field, unless its index names event types"
+                    ". An expired event may have matched the filter: it had a tag of the same name or a value in the "
+                    "index, or it expired before the index was ready or format level 8 was active"
+                    ". To narrow the filter, add its types, source type or source"
                 )
             raise EventsGoneError(f"the decision reads position {gone[0].position}, which {how}; {advice}")
         return events

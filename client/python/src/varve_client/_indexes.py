@@ -73,7 +73,7 @@ class IndexStatus:
     unindexable_events: int
     #: The newest ten of those, newest first.
     unindexable_positions: Sequence[int]
-    #: An upper bound of the expired positions of the index's types; 0 if there is none.
+    #: An upper bound of the expired positions that may have had a value; 0 if there is none.
     newest_expired: int
 
 

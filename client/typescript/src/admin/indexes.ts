@@ -54,7 +54,7 @@ export interface IndexStatus {
   unindexableEvents: bigint;
   /** The newest ten of those, newest first. */
   unindexablePositions: bigint[];
-  /** An upper bound of the expired positions of the index's types; `0n` if there is none. */
+  /** An upper bound of the expired positions that may have had a value; `0n` if there is none. */
   newestExpired: bigint;
 }
 

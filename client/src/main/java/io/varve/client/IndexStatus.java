@@ -12,7 +12,7 @@ import java.util.List;
  * @param unindexableEvents the events that may have a value that is not indexed: they are not JSON,
  *     have another kind of value, or exceed a limit
  * @param unindexablePositions the newest ten of those, newest first
- * @param newestExpired an upper bound of the expired positions of the index's types; 0 = none
+ * @param newestExpired an upper bound of the expired positions that may have had a value; 0 = none
  */
 public record IndexStatus(
     Index definition,

@@ -44,6 +44,10 @@ public final class FieldIndex {
     return !isDropped() && stored.getListedAfter() > 0;
   }
 
+  public boolean isReady() {
+    return !isDropped() && !isBuilding();
+  }
+
   /** How many positions its build or drop has yet to pass. */
   public long remaining() {
     return isDropped()

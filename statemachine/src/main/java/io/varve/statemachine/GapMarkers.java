@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 public final class GapMarkers {
   private static final ByteString NO_SALT = ByteString.copyFrom(new byte[StoredEvent.SALT_BYTES]);
 
+  private static final String PERHAPS = ",\"perhaps\":true}";
   private static final Pattern FIRST_POSITION = Pattern.compile("\"firstPosition\":(\\d+)");
 
   private GapMarkers() {}
@@ -29,7 +30,12 @@ public final class GapMarkers {
 
   /** A marker for a range with expired events that may have matched a filter. */
   public static StoredEvent perhaps(long position, long first, long last) {
-    return missing(position, 0, "", "{" + range("Position", first, last) + ",\"perhaps\":true}");
+    return missing(position, 0, "", "{" + range("Position", first, last) + PERHAPS);
+  }
+
+  /** Whether a marker was created by {@link #perhaps}. */
+  public static boolean isUncertain(StoredEvent missing) {
+    return missing.data().toStringUtf8().endsWith(PERHAPS);
   }
 
   /** A marker for an inclusive range of a source's expired versions. */

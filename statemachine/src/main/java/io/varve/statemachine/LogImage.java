@@ -1,6 +1,7 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.ImageSummary;
 import io.varve.proto.v1.Reaction;
 import java.util.List;
@@ -42,16 +43,8 @@ public interface LogImage {
   /** The number of event records that the head and the totals imply. */
   long events();
 
-  /** Whether the log has had timers. */
-  boolean hasTimers();
-
-  boolean timersPaused();
-
-  /** Whether the log has had shares. */
-  boolean hasShares();
-
-  /** Whether the log has had field indexes. */
-  boolean hasIndexes();
+  /** What a cluster must support to hold these rows, highest level first. */
+  List<Capability> capabilities();
 
   /** One mark of each group and consumed log that this log has reactions of. */
   List<Reaction> reactions();

@@ -37,8 +37,8 @@ final class LogDecision implements Decision {
           "The command {} has read an event of the unregistered type '{}', which it cannot decode: add its class to the builder's eventTypes, or declare the type with EventTypes.ignoring");
 
   private static final String NARROW =
-      ". A filter by tag alone may have matched any expired event: add its event types, source type or source"
-          + ". So may a filter by field, unless its index names event types";
+      ". An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active"
+          + ". To narrow the filter, add its event types, source type or source";
 
   private final Class<?> command;
   private final VarveClient client;

@@ -375,13 +375,17 @@ class GoneEventsTest {
   }
 
   @Test
-  void decisionByTagAloneIsToldHowToNarrowItsFilter(VarveClient client) {
+  void decisionByTagFailsOnlyAfterATagOfItsNameHasExpired(VarveClient client) {
     move(client, "presence", "here");
     client.rules().trim("presence", 1);
     EventSourceId ada = EventSourceId.of("ada");
+    assertThat(Commands.of(client).execute(new SignUp(ada, false)))
+        .isInstanceOf(CommandResult.Appended.class);
 
+    client.append(NewEvent.builder("presence", "Seen").tag("mail:bob").build()).orThrow();
+    client.rules().trim("presence", 2);
     assertThatThrownBy(() -> Commands.of(client).execute(new SignUp(ada, false)))
-        .hasMessageContaining("add its event types");
+        .hasMessageContainingAll("a tag of the same name", "add its event types");
     assertThat(Commands.of(client).execute(new SignUp(ada, true)))
         .isInstanceOf(CommandResult.Appended.class);
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.restore.Restoration;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.replicated.v1.ImageRecords;
 import io.varve.proto.v1.ImageChunk;
@@ -106,7 +107,8 @@ public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry lo
         bytes += record.map(NewEvent::getSerializedSize).orElse(0);
       }
     }
-    if (to.getKey().isEmpty() && logs.readImage(log, LogImage::hasShares)) {
+    if (to.getKey().isEmpty()
+        && logs.readImage(log, LogImage::capabilities).contains(Capability.SHARES)) {
       to.setKey(firstWithdrawal());
     }
     return records.build().toByteString();

@@ -7,7 +7,6 @@ import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
-import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.ImageGroup;
 import io.varve.proto.replicated.v1.ImageRecords;
 import io.varve.proto.replicated.v1.MoveLog;
@@ -116,18 +115,7 @@ public final class ImageTransfer {
     } else if (leader.logs().readImage(log, LogImage::events) != chunk.getTo().getEvents()) {
       throw damaged("events are missing from the image");
     } else {
-      if (leader.logs().readImage(log, LogImage::hasTimers)) {
-        leader.requireLevel(Capability.TIMERS);
-      }
-      if (leader.logs().readImage(log, LogImage::hasShares)) {
-        leader.requireLevel(Capability.SHARES);
-      }
-      if (leader.logs().readImage(log, LogImage::hasIndexes)) {
-        leader.requireLevel(Capability.INDEXES);
-      }
-      if (leader.logs().readImage(log, LogImage::timersPaused)) {
-        leader.requireLevel(Capability.PAUSED_TIMERS);
-      }
+      leader.logs().readImage(log, LogImage::capabilities).forEach(leader::requireLevel);
       step.getNextBuilder()
           .setImage(
               leader.logs().readImage(log, LogImage::summary).toBuilder()

@@ -10,6 +10,7 @@ import io.varve.node.metrics.Samples;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.removal.RelatedLogs;
 import io.varve.node.schemas.SchemaChanges;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.DescribeMoveRequest;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.GetErasureStatusResponse;
@@ -22,7 +23,6 @@ import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogImage;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredGroups;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,15 +138,18 @@ public final class MoveStatus {
                         .orElse(0L));
     log.ifPresent(entry -> response.setMove(entry.move()).setDropped(entry.dropped()));
     if (request.getWithContext()) {
+      List<Capability> used =
+          log.filter(CatalogEntry::isReadable)
+              .map(entry -> leader.logs().readImage(entry, LogImage::capabilities))
+              .orElse(List.of());
       response
           .getContextBuilder()
           .setFormatLevel(leader.defaultLog().formatLevel())
-          .setHasShares(
-              leader.readable(name).filter(reader -> reader.sharesFrom().isPresent()).isPresent())
-          .setHasIndexes(
-              leader.readable(name).filter(reader -> reader.indexes().wereCreated()).isPresent())
-          .setTimersPaused(leader.readable(name).filter(LogReader::timersPaused).isPresent())
-          .setHasTimers(leader.readable(name).flatMap(LogReader::timerState).isPresent())
+          .setHasLabelExpiryMarks(used.contains(Capability.LABEL_EXPIRY_MARKS))
+          .setHasShares(used.contains(Capability.SHARES))
+          .setHasIndexes(used.contains(Capability.INDEXES))
+          .setTimersPaused(used.contains(Capability.PAUSED_TIMERS))
+          .setHasTimers(used.contains(Capability.TIMERS))
           .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
           .setHasFormerFilters(
               GroupImages.hasFormerFilters(leader.defaultLog(), leader.logs(), name))

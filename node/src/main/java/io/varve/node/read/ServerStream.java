@@ -4,6 +4,7 @@ import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
@@ -197,6 +198,9 @@ abstract class ServerStream<T> extends SerialTask {
     private final int maxEvents;
     private final int maxBytes;
     private final boolean takesMissing;
+    private static final String UNCERTAIN_GAP =
+        ". A filter may have matched each expired event with its sources, types, tag names and indexed fields. Tags and fields are unknown for events that expired before format level 8 was active, or before the index was ready";
+
     private final List<StoredEvent> events = new ArrayList<>();
     private int bytes;
 
@@ -213,6 +217,7 @@ abstract class ServerStream<T> extends SerialTask {
             ErrorCode.ERROR_CODE_EVENTS_MISSING,
             "OUT_OF_RANGE: requested events have expired, "
                 + event.data().toStringUtf8()
+                + (GapMarkers.isUncertain(event) ? UNCERTAIN_GAP : "")
                 + ". Start after them, read only source prefixes that have lost no events, or ask for gaps to be reported");
       }
       events.add(event);

@@ -40,7 +40,10 @@ public enum Capability {
   /** Expiry marks tell the notices of system sources from the application's. */
   SYSTEM_EXPIRY_MARKS(7, "expiry marks for system sources"),
   GROUP_FILTERS(7, "group filter changes"),
-  INDEXES(7, "field indexes");
+  INDEXES(7, "field indexes"),
+
+  /** An expired event is a gap only for the tag names, stream labels and indexes that it had. */
+  LABEL_EXPIRY_MARKS(8, "expiry marks for tags and indexes");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;

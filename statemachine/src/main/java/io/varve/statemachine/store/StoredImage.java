@@ -2,6 +2,7 @@ package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.varve.proto.features.Capability;
 import io.varve.proto.v1.ImageSummary;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.Intents;
@@ -122,23 +123,24 @@ public final class StoredImage implements LogImage {
   }
 
   @Override
-  public boolean hasShares() {
-    return log.meta().sharesFrom().isPresent();
-  }
-
-  @Override
-  public boolean hasIndexes() {
-    return log.fieldIndexes().wereCreated();
-  }
-
-  @Override
-  public boolean timersPaused() {
-    return log.timers().isPaused();
-  }
-
-  @Override
-  public boolean hasTimers() {
-    return log.timers().state().isPresent();
+  public List<Capability> capabilities() {
+    List<Capability> used = new ArrayList<>();
+    if (log.gone().hasLabelMarks(log.store().listReads())) {
+      used.add(Capability.LABEL_EXPIRY_MARKS);
+    }
+    if (log.meta().sharesFrom().isPresent()) {
+      used.add(Capability.SHARES);
+    }
+    if (log.fieldIndexes().wereCreated()) {
+      used.add(Capability.INDEXES);
+    }
+    if (log.timers().isPaused()) {
+      used.add(Capability.PAUSED_TIMERS);
+    }
+    if (log.timers().state().isPresent()) {
+      used.add(Capability.TIMERS);
+    }
+    return used;
   }
 
   @Override

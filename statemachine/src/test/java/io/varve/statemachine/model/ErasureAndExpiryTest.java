@@ -3,7 +3,6 @@ package io.varve.statemachine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.statemachine.LogReader;
@@ -48,11 +47,7 @@ class ErasureAndExpiryTest {
     TimerCommands timers = new TimerCommands(world.random, UnaryOperator.identity());
     for (Plan.Entry entry : plan.entries()) {
       if (early-- == 0) {
-        world.apply(
-            Command.newBuilder()
-                .setFormat(level)
-                .setActivation(Activation.getDefaultInstance())
-                .build());
+        world.apply(Planner.activation(level));
       }
       if (entry instanceof Plan.Appends) {
         world.apply(planner.command(entry, world.model).orElseThrow());
@@ -92,7 +87,7 @@ class ErasureAndExpiryTest {
               .isEqualTo(world.expected.chainHash(position));
         }
       }
-      Reads.FILTERS.forEach(world::requireToldOfMissing);
+      Reads.FILTERS.forEach(filter -> world.checkGaps(world.calm.reader(), filter));
       assertThat(world.shaken.state(true)).isEqualTo(world.calm.state(true));
     }
   }

@@ -122,6 +122,7 @@ final class IndexCommands {
   }
 
   NewEvent.Builder withValues(NewEvent.Builder event) {
+    event.addAllTags(pick(List.of(List.of(), List.of(), List.of("x:1"), List.of("x:2", "y:1:2"))));
     return event.setData(json()).setMetadata(json()).setId(pick(List.of("", "a", "A", "7")));
   }
 

@@ -22,14 +22,21 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.TestLog;
 import io.varve.statemachine.core.TestMoves;
+import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.column.ExpiryMark;
+import io.varve.statemachine.store.column.ExpiryMark.Owner;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
+import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.testing.seeds.Seeds;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Indexes are built and dropped in small steps among appends, timers, erasures and expiry. */
 @Tag("integration")
@@ -79,7 +86,11 @@ class IndexModelTest {
     IndexCommands indexes = new IndexCommands(world.random);
     TimerCommands timers = new TimerCommands(world.random, indexes::withValues);
     world.bootstrap(plan, 7);
+    int untilActivation = world.random.nextInt(plan.entries().size() + 1);
     for (Plan.Entry entry : plan.entries()) {
+      if (untilActivation-- == 0) {
+        world.apply(Planner.activation(8));
+      }
       world.apply(indexes.next(world.model));
       if (entry instanceof Plan.Appends appends) {
         Command command = planner.command(indexes.withFields(appends), world.model).orElseThrow();
@@ -93,6 +104,7 @@ class IndexModelTest {
       Filter filter = indexes.withFields(indexes.pick(Reads.FILTERS));
       checkScopes(world, filter);
       checkReads(world, filter);
+      checkGaps(world, world.reader(world.calm));
     }
   }
 
@@ -138,7 +150,63 @@ class IndexModelTest {
             retained(world.expected.filter(filter, from, Direction.FORWARD)).stream()
                 .filter(event -> event.source().startsWith("a"))
                 .toList());
-    world.requireToldOfMissing(filter);
+    world.checkGaps(reader, filter);
+  }
+
+  private static void checkGaps(ModelWorld world, LogReader reader) {
+    List<Filter> filters = new ArrayList<>(Reads.FILTERS);
+    for (String tag : List.of("x:1", "y:1:2", "z:1")) {
+      filters.add(TestLog.filter(TestLog.tags(tag)));
+    }
+    for (IndexStatus index : world.expected.indexStatuses(false)) {
+      for (String value : IndexCommands.VALUES) {
+        filters.add(
+            TestLog.filter(IndexCommands.field(index.getDefinition().getName(), value).build()));
+      }
+    }
+    filters.stream()
+        .filter(world.model.indexes()::areReady)
+        .forEach(filter -> world.checkGaps(reader, filter));
+  }
+
+  /** Sets one kind of mark to 0 or to the head, as an expiry with that bug would have left it. */
+  @ParameterizedTest
+  @CsvSource({
+    "floor, missed gap",
+    "labels, missed gap",
+    "indexes, missed gap",
+    "labels, false gap"
+  })
+  void gapCheckFindsSeededBug(String kind, String finding) {
+    Random random = new Random(20270102);
+    assertThatThrownBy(
+            () -> {
+              for (int seed = 0; seed < 40; seed++) {
+                try (ModelWorld world = new ModelWorld(seed)) {
+                  live(world, HISTORIES.next(random));
+                  List<ExpiryMark> marks =
+                      switch (kind) {
+                        case "floor" -> List.of(Owner.APPLICATION.floor());
+                        case "labels" -> Owner.APPLICATION.labels("", "", List.of("x:1"));
+                        default ->
+                            world.calm.reader().indexes().all().stream()
+                                .map(ExpiryMark::index)
+                                .toList();
+                      };
+                  long position = finding.equals("missed gap") ? 0 : world.model.head();
+                  Path copy = world.calm.checkpoint();
+                  try (LogStore store = LogStore.open(copy, CoreReplica.SMALL)) {
+                    Batch batch = new Batch();
+                    marks.forEach(mark -> store.defaultLog().gone().putMark(batch, mark, position));
+                    store.write(batch);
+                  }
+                  try (TestLog damaged = TestLog.open(copy, CoreReplica.SMALL)) {
+                    checkGaps(world, damaged.reader());
+                  }
+                }
+              }
+            })
+        .hasMessageContaining(finding);
   }
 
   private static void checkRewind(ModelWorld world) {
@@ -169,6 +237,7 @@ class IndexModelTest {
   /** Appends to a copy of the log until its builds and drops have ended. */
   private static void finishAndCompareWithScans(ModelWorld world, TestLog store, String log) {
     LogReader reader = reader(store, log);
+    checkGaps(world, reader);
     do {
       AppendBatch.Builder batch = AppendBatch.newBuilder().addLogs(log).setSaltSeed(Planner.id(1));
       batch

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -111,6 +113,10 @@ class LogModel {
   private final List<StoredEvent> originals = new ArrayList<>();
 
   private final NavigableSet<Long> expired = new TreeSet<>();
+
+  /** The positions that expired below level 8, which kept no marks of their labels. */
+  private final Set<Long> expiredUnmarked = new HashSet<>();
+
   private final ModelIndexes indexes = new ModelIndexes(this);
   private ModelChain chain = new ModelChain();
   private int formatLevel = 1;
@@ -126,6 +132,7 @@ class LogModel {
     events.addAll(other.events);
     originals.addAll(other.originals);
     expired.addAll(other.expired);
+    expiredUnmarked.addAll(other.expiredUnmarked);
     indexes.copyFrom(other.indexes);
     chain = new ModelChain(other.chain);
     formatLevel = other.formatLevel;
@@ -157,7 +164,7 @@ class LogModel {
           .getExpire()
           .getStretchesList()
           .forEach(
-              one -> LongStream.rangeClosed(one.getFirst(), one.getLast()).forEach(expired::add));
+              one -> LongStream.rangeClosed(one.getFirst(), one.getLast()).forEach(this::expire));
     } else {
       AppendBatch batch = command.getAppendBatch();
       saltSeed = batch.getSaltSeed();
@@ -305,6 +312,20 @@ class LogModel {
               Append.newBuilder().addEvents(notice).build(),
               recordedTime(erase.getStamped().getRecordedMicros()));
         });
+  }
+
+  private void expire(long position) {
+    if (expired.add(position)) {
+      if (formatLevel < 8) {
+        expiredUnmarked.add(position);
+      } else {
+        indexes.markExpired(position);
+      }
+    }
+  }
+
+  final boolean hasExpiredUnmarked(long position) {
+    return expiredUnmarked.contains(position);
   }
 
   final boolean hasExpired(long position) {

@@ -1,5 +1,7 @@
 package io.varve.statemachine.model;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.ChangeIndexes;
 import io.varve.proto.v1.ConcurrencyScope;
@@ -33,12 +35,37 @@ final class ModelIndexes {
   private final LogModel log;
   private final List<Index> all = new ArrayList<>();
 
+  /** By name, the positions that expired at level 8 while the current index was ready. */
+  private final SetMultimap<String, Long> marked = HashMultimap.create();
+
   ModelIndexes(LogModel log) {
     this.log = log;
   }
 
   void copyFrom(ModelIndexes other) {
     all.addAll(other.all);
+    marked.putAll(other.marked);
+  }
+
+  void markExpired(long position) {
+    all.stream()
+        .filter(index -> !index.dropped && index.cursor == 0)
+        .forEach(index -> marked.put(index.definition.getName(), position));
+  }
+
+  /** Whether an expired event is a gap for reads through an index. */
+  boolean isGap(String name, StoredEvent expired) {
+    return isGap(named(name).orElseThrow(), expired);
+  }
+
+  private boolean isGap(Index index, StoredEvent expired) {
+    if (!index.dropped && marked.containsEntry(index.definition.getName(), expired.position())) {
+      ModelValues found = ModelValues.of(index.definition, expired);
+      return !found.values().isEmpty() || found.unindexable();
+    }
+    return !expired.source().startsWith(ModelTimers.SOURCES)
+        && index.definition.getFieldsList().stream()
+            .anyMatch(field -> ModelValues.applies(field, expired.type()));
   }
 
   /** Returns the event that records a drop. */
@@ -64,6 +91,7 @@ final class ModelIndexes {
   }
 
   private NewEvent drop(Index index, int maxEvents) {
+    marked.removeAll(index.definition.getName());
     int at = all.indexOf(index);
     all.set(at, new Index(index.definition, true, log.head(), index.cursor));
     step(at, maxEvents);
@@ -136,9 +164,7 @@ final class ModelIndexes {
     for (StoredEvent event : log.events()) {
       long position = event.position();
       if (log.hasExpired(position)) {
-        if (!event.source().startsWith(ModelTimers.SOURCES)
-            && index.definition.getFieldsList().stream()
-                .anyMatch(field -> ModelValues.applies(field, event.type()))) {
+        if (isGap(index, event)) {
           newestExpired = position;
         }
       } else if (position > index.cursor && (!index.dropped || position <= index.total)) {

@@ -10,9 +10,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Rule;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ExpiryPass;
@@ -22,8 +20,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.LongStream;
 
@@ -227,33 +223,8 @@ final class ModelWorld implements AutoCloseable {
                 && expected.newestOfKey(event.source(), event.key()) > event.position()));
   }
 
-  /** A reader of a filter hears of expired matches before it has passed the first, in order. */
-  void requireToldOfMissing(Filter filter) {
-    for (Direction direction : Direction.values()) {
-      long sign = direction == Direction.FORWARD ? 1 : -1;
-      long from = random.nextLong(1, model.head() + 2);
-      OptionalLong firstLost =
-          model.events().stream()
-              .filter(
-                  event ->
-                      filter.getAnyOfList().stream().anyMatch(item -> model.matches(item, event))
-                          && model.hasExpired(event.position()))
-              .mapToLong(event -> sign * event.position())
-              .filter(at -> at >= sign * from)
-              .min();
-      List<Long> met = new ArrayList<>();
-      boolean told = false;
-      try (EventCursor cursor = reader(calm).filter(filter, from, direction)) {
-        for (Optional<StoredEvent> next = cursor.next(); next.isPresent(); next = cursor.next()) {
-          told |= next.get().isMissing();
-          met.add(sign * next.get().position());
-          assertThat(told || sign * next.get().position() < firstLost.orElse(Long.MAX_VALUE))
-              .isTrue();
-        }
-      }
-      assertThat(met).isSorted().doesNotHaveDuplicates();
-      assertThat(told || firstLost.isEmpty()).isTrue();
-    }
+  void checkGaps(LogReader reader, Filter filter) {
+    new GapCheck(model, reader).check(filter, random.nextLong(1, reader.head() + 2));
   }
 
   @Override

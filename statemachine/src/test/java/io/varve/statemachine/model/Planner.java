@@ -2,6 +2,7 @@ package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.features.Capability;
+import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
@@ -319,6 +320,13 @@ final class Planner {
                     Stamped.newBuilder()
                         .setRecordedMicros(recordedMicros)
                         .setSaltSeed(id(log.head()))))
+        .build();
+  }
+
+  static Command activation(int level) {
+    return Command.newBuilder()
+        .setFormat(level)
+        .setActivation(Activation.getDefaultInstance())
         .build();
   }
 

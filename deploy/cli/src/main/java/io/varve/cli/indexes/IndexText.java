@@ -59,9 +59,9 @@ public final class IndexText {
     }
     if (status.newestExpired() > 0) {
       warnings.add(
-          "Warning: events of these types have expired, so reads by this index report a gap up to position "
+          "Warning: expired events may have had a value, so reads by this index report a gap up to position "
               + status.newestExpired()
-              + ".");
+              + ", and decisions fail. An index of only the types that never expire (--type) has no gap.");
     }
     return warnings;
   }

@@ -7,12 +7,19 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.indexes.IndexText;
 import io.varve.cli.text.Counts;
+import io.varve.client.IndexStatus;
+import io.varve.client.PermissionDeniedException;
 import io.varve.client.Rule;
+import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.json.RuleJson;
+import io.varve.client.text.Printable;
+import io.varve.proto.features.Capability;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -115,9 +122,30 @@ public final class RuleSetCommand extends EventsCommand {
               + Counts.of(due, "event")
               + " would expire now. "
               + RuleText.INVARIANTS
-              + "\nOnce any event has expired, decisions that read by tag alone fail: give their filters event types."
+              + (keep ? "" : "\n" + gaps(client))
               + "\nNothing was done: add --yes.");
     }
     return ExitCode.DONE;
+  }
+
+  /** Says which filtered reads an expired event will fail. */
+  private static String gaps(VarveClient client) {
+    String rule =
+        Capability.LABEL_EXPIRY_MARKS.isIn(client.describe().formatLevel())
+            ? "An expired event fails the decisions that could have matched it: by a tag if it had a tag of that name (the part before ':'), by a stream type or id if it had one, and by an index if it had a value there, was unindexable (as data that is not JSON is), or expired before the index was ready."
+            : "Once any event has expired, decisions that read by tag alone or by an index without types fail for good. To avoid that, first upgrade all nodes and run 'varve cluster activate'.";
+    try {
+      return rule
+          + client.indexes().list().stream()
+              .filter(index -> index.state() != IndexStatus.State.DROPPING)
+              .map(
+                  index ->
+                      "\n  index "
+                          + Printable.line(
+                              index.name() + ": " + IndexText.fields(index.definition())))
+              .collect(Collectors.joining());
+    } catch (PermissionDeniedException | UnimplementedException e) {
+      return rule + "\nThe log's indexes cannot be listed: " + e.getMessage();
+    }
   }
 }

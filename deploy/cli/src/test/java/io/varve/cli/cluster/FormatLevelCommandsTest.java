@@ -39,8 +39,8 @@ class FormatLevelCommandsTest {
     assertThat(described.get("formatLevel").asInt()).isEqualTo(7);
     assertThat(described.get("newestFormatLevel").asInt()).isEqualTo(7);
     assertThat(described.get("activationWaitsFor")).isEmpty();
-    assertThat(cli.run("cluster", "describe").lines()).contains("format level 7");
-    assertThat(cli.run("cluster", "activate").out()).isEqualTo("format level 7 is active\n");
+    assertThat(cli.run("cluster", "describe").lines()).contains("format level 8");
+    assertThat(cli.run("cluster", "activate").out()).isEqualTo("format level 8 is active\n");
     assertThat(cli.run("cluster", "activate", "--json").onlyJson().get("formatLevel").asInt())
         .isEqualTo(7);
 

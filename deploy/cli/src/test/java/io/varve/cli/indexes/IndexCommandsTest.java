@@ -168,6 +168,44 @@ class IndexCommandsTest {
   }
 
   @Test
+  void rulePreviewStatesTheGapRuleAndListsIndexes() {
+    createLogWithMail("previewed");
+
+    assertThat(run("rule set --prefix presence/ --max-age 1h --log previewed").out())
+        .contains(
+            "if it had a tag of that name", "\n  index to: data /cc, data /to, ignoring case\n");
+  }
+
+  @Test
+  void logWithLabelExpiryMarksIsRefusedByLevel7() {
+    createLogWithMail("marked");
+    done("append --source presence --type Seen --data {} --log marked");
+    done("trim presence --up-to-version 1 --yes --log marked");
+    Path backups = directory.resolve("marked-backups");
+    done("backup " + backups);
+
+    try (TestCluster older = startAtLevel(7)) {
+      for (String words :
+          List.of(
+              "log move marked --yes --force --to ",
+              "log restore " + backups + " --from marked --as copy --exact --target ")) {
+        assertThat(run(words + older.target()).err()).contains("the target needs format level 8");
+      }
+      assertThat(run("rule set --prefix presence/ --max-age 1h --target " + older.target()).out())
+          .contains("by tag alone", "varve cluster activate");
+    }
+  }
+
+  private TestCluster startAtLevel(int level) {
+    return TestCluster.whole(
+            directory.resolve("level-" + level),
+            1,
+            config -> config.withRaft(raft -> raft.withStore(raft.store().withFormatLevel(level))))
+        .start()
+        .awaitReady();
+  }
+
+  @Test
   void copiesKeepIndexesAndOlderClustersRefuseThem() {
     createLogWithMail("original");
     Path backups = directory.resolve("backups");
@@ -179,13 +217,7 @@ class IndexCommandsTest {
       assertThat(positions("read --where to=ada --log " + copy)).containsExactly(1L, 2L, 3L);
     }
 
-    try (TestCluster older =
-        TestCluster.whole(
-                directory.resolve("older"),
-                1,
-                config -> config.withRaft(raft -> raft.withStore(raft.store().withFormatLevel(6))))
-            .start()
-            .awaitReady()) {
+    try (TestCluster older = startAtLevel(6)) {
       for (String words :
           List.of("log move original --yes --force --to ", restore + "exact --exact --target ")) {
         assertThat(run(words + older.target()).err()).contains("the target needs format level 7");

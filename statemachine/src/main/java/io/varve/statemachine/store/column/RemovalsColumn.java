@@ -3,7 +3,6 @@ package io.varve.statemachine.store.column;
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.RemovalTotals;
-import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
@@ -14,20 +13,18 @@ import io.varve.statemachine.store.rocksdb.PrefixScan;
 import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 
 /**
- * In {@code meta}: a log's holes, its totals of erased and expired events, and its expiry marks
- * (the newest expired position per source, source type and event type).
+ * In {@code meta}: a log's holes, its totals of erased and expired events, and its {@linkplain
+ * ExpiryMark expiry marks}.
  */
 public final class RemovalsColumn extends Column {
   private static final byte HOLE = 8;
   private static final byte MARK = 9;
   private static final byte TOTALS = 10;
-
-  /** The kind of a source's expiry mark. The other kinds are {@link LabelKind} codes. */
-  public static final int SOURCE = 6;
 
   public RemovalsColumn(Family meta, int log) {
     super(meta, KeyRange.prefixed(log));
@@ -42,7 +39,7 @@ public final class RemovalsColumn extends Column {
     return switch (key[0]) {
       case HOLE ->
           key.length == 1 + Long.BYTES && value.length == 2 * Long.BYTES + 2 * ChainHasher.BYTES;
-      case MARK -> key.length > 1 && value.length == Long.BYTES;
+      case MARK -> value.length == Long.BYTES;
       case TOTALS -> key.length == 1 && value.length == 5 * Long.BYTES;
       default -> false;
     };
@@ -134,14 +131,29 @@ public final class RemovalsColumn extends Column {
     }
   }
 
-  /** The newest expired position of a source, a source type or an event type; 0 = none. */
-  public long mark(int kind, String name, ReadOptions options) {
-    byte[] value = get(options, markKey(kind, name));
-    return value == null ? 0 : Keys.first(value);
+  /** A mark's position; 0 = none. */
+  public long mark(ExpiryMark mark, ReadOptions options) {
+    return findMark(mark, options).orElse(0);
   }
 
-  public void putMark(Batch batch, int kind, String name, long position) {
-    putLong(batch, markKey(kind, name), position);
+  public OptionalLong findMark(ExpiryMark mark, ReadOptions options) {
+    byte[] value = get(options, markKey(mark));
+    return value == null ? OptionalLong.empty() : OptionalLong.of(Keys.first(value));
+  }
+
+  /**
+   * Whether the log marks tags and stream labels, which it does from its first expiry at level 8.
+   */
+  public boolean hasLabelMarks(ReadOptions options) {
+    return findMark(ExpiryMark.Owner.APPLICATION.floor(), options).isPresent();
+  }
+
+  public void putMark(Batch batch, ExpiryMark mark, long position) {
+    putLong(batch, markKey(mark), position);
+  }
+
+  public void deleteMark(Batch batch, ExpiryMark mark) {
+    delete(batch, markKey(mark));
   }
 
   /** Caps all marks at a position. A mark above the head would report new events as missing. */
@@ -159,14 +171,15 @@ public final class RemovalsColumn extends Column {
 
   /** Selects the marks of the sources of a prefix, after a name. */
   public static PrefixScan sourceMarks(String prefix, String afterSource) {
-    return new PrefixScan(markKey(SOURCE, prefix), markKey(SOURCE, afterSource));
+    return new PrefixScan(
+        markKey(ExpiryMark.source(prefix)), markKey(ExpiryMark.source(afterSource)));
   }
 
   public static String markName(byte[] key) {
     return new String(key, 2, key.length - 2, StandardCharsets.UTF_8);
   }
 
-  public static byte[] markKey(int kind, String name) {
-    return ("" + (char) MARK + (char) kind + name).getBytes(StandardCharsets.UTF_8);
+  public static byte[] markKey(ExpiryMark mark) {
+    return ((char) MARK + mark.key()).getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -10,8 +10,9 @@ import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.FieldIndexes;
-import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.column.ExpiryMark;
+import io.varve.statemachine.store.column.ExpiryMark.Owner;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.PrefixScan;
@@ -26,8 +27,10 @@ import org.rocksdb.ReadOptions;
  * Finds the newest expired position that a read may have selected, or 0, from a log's expiry marks.
  * Events of system sources and projections' leases count only for reads that name them, so that
  * their retention fails no other.
+ *
+ * <p>Apply stores the results of the public methods as floors, so they are part of the format.
  */
-final class ExpiryBounds {
+public final class ExpiryBounds {
   private static final List<String> BOOKKEEPING = List.of(SystemSource.PREFIX, SystemSource.LEASES);
 
   private static final List<String> NOT_INDEXED =
@@ -37,7 +40,6 @@ final class ExpiryBounds {
   private static final int MAX_SOURCES = 1_000;
 
   private static final String NOTICE = SystemType.NOTICE.type();
-  private static final int TYPE = LabelKind.EVENT_TYPE.code();
 
   private final RemovalsColumn marks;
   private final Supplier<FieldIndexes> indexes;
@@ -47,28 +49,36 @@ final class ExpiryBounds {
   /** Negative until it is needed. */
   private long ofApplication = -1;
 
-  ExpiryBounds(LogColumns log, ReadOptions reads) {
+  public ExpiryBounds(LogColumns log, ReadOptions reads) {
     this.marks = log.gone();
     this.indexes = Suppliers.memoize(() -> log.indexes().read(reads));
     this.reads = reads;
     this.ofLog = marks.totals(reads).newestExpired();
   }
 
-  long ofApplication() {
+  public long ofApplication() {
     if (ofApplication < 0) {
       ofApplication = ofSources("", BOOKKEEPING).orElseGet(this::ofTypes);
     }
     return ofApplication;
   }
 
-  /** Values expire with their events, so any expired event of an index's types may have matched. */
-  long ofIndex(FieldIndex index) {
+  public long ofSystem() {
+    return BOOKKEEPING.stream().mapToLong(this::under).max().orElseThrow();
+  }
+
+  public long ofIndex(FieldIndex index) {
+    long mark = marks.findMark(ExpiryMark.index(index), reads).orElse(ofLog);
+    return mark == 0 ? 0 : Math.min(mark, ofTypesOf(index));
+  }
+
+  private long ofTypesOf(FieldIndex index) {
     List<IndexField> fields = index.definition().getFieldsList();
     return fields.stream().anyMatch(field -> field.getTypesCount() == 0)
         ? ofSources("", NOT_INDEXED).orElseGet(this::ofTypes)
         : fields.stream()
             .flatMap(field -> field.getTypesList().stream())
-            .mapToLong(type -> marks.mark(TYPE, type, reads))
+            .mapToLong(type -> marks.mark(ExpiryMark.eventType(type), reads))
             .max()
             .orElse(0);
   }
@@ -92,17 +102,22 @@ final class ExpiryBounds {
   }
 
   private long of(FilterItem item, boolean namesBookkeeping) {
-    long bound = ofLog;
+    boolean hasReservedTag = item.getTagsList().stream().anyMatch(SystemSource::isReserved);
+    boolean namesKind =
+        item.getTypesCount() > 0 || item.getFieldsCount() > 0 || !item.getSourceType().isEmpty();
+    long bound = ofLabels(item, Owner.APPLICATION);
+    if (namesBookkeeping || (item.getSource().isEmpty() && (namesKind || hasReservedTag))) {
+      bound = Math.max(bound, ofLabels(item, Owner.SYSTEM));
+    }
     for (FieldMatch field : item.getFieldsList()) {
       bound =
           Math.min(bound, indexes.get().find(field.getIndex()).map(this::ofIndex).orElse(ofLog));
     }
     if (!item.getSource().isEmpty()) {
-      bound = Math.min(bound, marks.mark(RemovalsColumn.SOURCE, item.getSource(), reads));
+      bound = Math.min(bound, marks.mark(ExpiryMark.source(item.getSource()), reads));
     }
     if (!item.getSourceType().isEmpty()) {
-      bound =
-          Math.min(bound, marks.mark(LabelKind.SOURCE_TYPE.code(), item.getSourceType(), reads));
+      bound = Math.min(bound, marks.mark(ExpiryMark.sourceType(item.getSourceType()), reads));
     }
     if (item.getTypesCount() > 0) {
       return Math.min(
@@ -112,20 +127,32 @@ final class ExpiryBounds {
                   type ->
                       type.equals(NOTICE)
                           ? ofNotices(item, namesBookkeeping)
-                          : marks.mark(TYPE, type, reads))
+                          : marks.mark(ExpiryMark.eventType(type), reads))
               .max()
               .orElseThrow());
     }
-    if (namesBookkeeping
-        || item.getFieldsCount() > 0
-        || !item.getSource().isEmpty()
-        || !item.getSourceType().isEmpty()) {
+    if (bound == 0 || namesBookkeeping || namesKind || !item.getSource().isEmpty()) {
       return bound;
     }
     // Intents and verdicts have their user's tag.
-    return item.getTagsList().stream().anyMatch(SystemSource::isReserved)
-        ? ofSources("", List.of(TimerRecords.SOURCES, SystemSource.LEASES)).orElseGet(this::ofTypes)
-        : ofApplication();
+    return Math.min(
+        bound,
+        hasReservedTag
+            ? ofSources("", List.of(TimerRecords.SOURCES, SystemSource.LEASES))
+                .orElseGet(this::ofTypes)
+            : ofApplication());
+  }
+
+  /** The bound of an item's tags and stream labels, among one owner's events. */
+  private long ofLabels(FilterItem item, Owner owner) {
+    long bound = ofLog;
+    for (ExpiryMark mark :
+        owner.labels(item.getStreamType(), item.getStreamId(), item.getTagsList())) {
+      bound = Math.min(bound, marks.mark(mark, reads));
+    }
+    return bound == ofLog
+        ? bound
+        : Math.max(bound, marks.findMark(owner.floor(), reads).orElse(ofLog));
   }
 
   /**
@@ -136,7 +163,7 @@ final class ExpiryBounds {
     if (namesBookkeeping) {
       return ofLog;
     }
-    long mark = marks.mark(TYPE, NOTICE, reads);
+    long mark = marks.mark(ExpiryMark.eventType(NOTICE), reads);
     return mark == 0 || !item.getSource().isEmpty() ? mark : Math.min(mark, ofApplication());
   }
 
@@ -150,7 +177,7 @@ final class ExpiryBounds {
         Optional<String> skipped =
             excluded.stream().filter(RemovalsColumn.markName(rows.key())::startsWith).findAny();
         if (skipped.isPresent()) {
-          byte[] end = RemovalsColumn.markKey(RemovalsColumn.SOURCE, skipped.get());
+          byte[] end = RemovalsColumn.markKey(ExpiryMark.source(skipped.get()));
           end[end.length - 1]++;
           rows.seek(end);
         } else if (++sources > MAX_SOURCES) {
@@ -166,7 +193,7 @@ final class ExpiryBounds {
 
   /** Covers all but timer records, and stubs, whose notices follow them. */
   private long ofTypes() {
-    byte[] first = RemovalsColumn.markKey(TYPE, "");
+    byte[] first = RemovalsColumn.markKey(ExpiryMark.eventType(""));
     PrefixScan scan = new PrefixScan(first, first);
     long newest = 0;
     try (RowIterator rows = marks.rows(reads)) {

@@ -11,6 +11,7 @@ import io.varve.statemachine.store.LabelReads;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
 import io.varve.statemachine.store.column.ByOriginColumn;
+import io.varve.statemachine.store.column.ExpiryMark;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.LatestColumn;
@@ -229,8 +230,7 @@ final class Rewind {
     if (TimerRecords.TYPES.stream()
         .anyMatch(
             type ->
-                log.gone().mark(LabelKind.EVENT_TYPE.code(), type, log.store().listReads())
-                    >= position)) {
+                log.gone().mark(ExpiryMark.eventType(type), log.store().listReads()) >= position)) {
       // A timer that finished after the cut may have left no record at all.
       lackingKeys.add(TimerRecords.SOURCES);
     }

@@ -1,20 +1,26 @@
 package io.varve.statemachine.store.write;
 
+import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.fields.FieldValues;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.LongList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Removes the labels, keys and digests of the events that one entry erases or expires. */
 final class DerivedRows {
   private final StagedLog staged;
   private final LogColumns log;
+  private final BiConsumer<FieldIndex, StoredEvent> onUnlisted;
   private final LongList positions = new LongList();
   private final Map<Label, LongList> labels = new HashMap<>();
 
-  DerivedRows(StagedLog staged) {
+  /** Calls {@code onUnlisted} for each index that has listed a removed event. */
+  DerivedRows(StagedLog staged, BiConsumer<FieldIndex, StoredEvent> onUnlisted) {
+    this.onUnlisted = onUnlisted;
     this.staged = staged;
     this.log = staged.columns();
   }
@@ -22,7 +28,7 @@ final class DerivedRows {
   /** Registers an event that is being removed. Must be called in log order. */
   void add(StoredEvent event) {
     positions.add(event.position());
-    Label.allOf(event, staged.indexes(), index -> staged.fields().count(index, event, -1))
+    Label.allOf(event, staged.indexes(), index -> unlist(index, event))
         .forEach(
             label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
     if (!event.key().isEmpty()) {
@@ -32,6 +38,14 @@ final class DerivedRows {
         staged.timers().removed(event);
       }
     }
+  }
+
+  private FieldValues unlist(FieldIndex index, StoredEvent event) {
+    FieldValues values = staged.fields().count(index, event, -1);
+    if (!values.values().isEmpty() || values.isUnindexable()) {
+      onUnlisted.accept(index, event);
+    }
+    return values;
   }
 
   /** The number of the origin that sent an event; 0 if none did. */

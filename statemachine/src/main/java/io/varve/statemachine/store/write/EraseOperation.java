@@ -41,7 +41,7 @@ public final class EraseOperation {
   private EraseOperation(StagedLog staged) {
     this.staged = staged;
     this.log = staged.columns();
-    this.derived = new DerivedRows(staged);
+    this.derived = new DerivedRows(staged, (index, event) -> {});
   }
 
   /** Whether an event is erasable and not yet erased. */

@@ -1,19 +1,14 @@
 package io.varve.statemachine.store.write;
 
-import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
-import io.varve.sources.SystemSource;
-import io.varve.sources.SystemType;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
-import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Hole;
-import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.Landing;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.index.LongList;
@@ -25,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
@@ -41,7 +35,6 @@ public final class ExpireOperation {
   private static final class Loss {
     final LongList versions = new LongList();
     final SourceEntry source;
-    long newestPosition;
 
     Loss(SourceEntry source) {
       this.source = source;
@@ -56,8 +49,7 @@ public final class ExpireOperation {
   private final RemovalTotals before;
   private final Map<String, Loss> bySource = new HashMap<>();
 
-  /** The new expiry marks of labels. */
-  private final Map<Label, Long> marks = new HashMap<>();
+  private final StagedExpiryMarks marks;
 
   private long count;
   private long bytes;
@@ -71,7 +63,8 @@ public final class ExpireOperation {
     this.log = staged.columns();
     this.batch = staged.batch();
     this.reads = log.store().listReads();
-    this.derived = new DerivedRows(staged);
+    this.marks = new StagedExpiryMarks(staged);
+    this.derived = new DerivedRows(staged, marks::addIndexed);
     this.before = log.totals();
   }
 
@@ -122,27 +115,15 @@ public final class ExpireOperation {
     closeHole();
     derived.remove();
     removeFromSources();
-    marks.forEach((label, position) -> raiseMark(label.kind().code(), label.value(), position));
+    marks.write();
     log.gone().put(batch, before.and(new RemovalTotals(count, newest, 0, 0, 0)));
   }
 
-  /** Visits each column family in key order, in which RocksDB seeks and inserts fastest. */
+  /** Visits the lists in key order, in which RocksDB seeks and inserts fastest. */
   private void removeFromSources() {
     List<Loss> losses = new ArrayList<>(bySource.values());
     losses.sort(Comparator.comparingLong(loss -> loss.source.number()));
     losses.forEach(loss -> staged.sources().remove(loss.source, loss.versions, batch));
-    new TreeMap<>(bySource)
-        .forEach((source, loss) -> raiseMark(RemovalsColumn.SOURCE, source, loss.newestPosition));
-  }
-
-  private void raiseMark(int kind, String name, long position) {
-    // A restore by a release of level 4 can leave marks above the newest expired position.
-    boolean surely =
-        Capability.BOUNDED_EXPIRY_MARKS.isIn(staged.formatLevel())
-            && position > before.newestExpired();
-    if (surely || position > log.gone().mark(kind, name, reads)) {
-      log.gone().putMark(batch, kind, name, position);
-    }
   }
 
   private void remove(Stretch stretch, RowIterator events, RemovalsColumn.Holes holes) {
@@ -208,11 +189,10 @@ public final class ExpireOperation {
 
   private void take(StoredEvent event) {
     derived.add(event);
-    markTypes(event);
+    marks.add(event);
     Loss loss =
         bySource.computeIfAbsent(event.source(), name -> new Loss(staged.sources().find(name)));
     loss.versions.add(event.version());
-    loss.newestPosition = event.position();
     long origin = event.isErased() ? Stub.of(event).origin() : derived.origin(event);
     if (origin != 0) {
       long sequence = event.isErased() ? Stub.of(event).sequence() : event.clientSequence();
@@ -221,19 +201,6 @@ public final class ExpireOperation {
     count++;
     bytes += event.size();
     newest = event.position();
-  }
-
-  private void markTypes(StoredEvent event) {
-    if (event.isErased()
-        || (event.type().equals(SystemType.NOTICE.type())
-            && SystemSource.isReserved(event.source())
-            && Capability.SYSTEM_EXPIRY_MARKS.isIn(staged.formatLevel()))) {
-      return;
-    }
-    marks.put(new Label(LabelKind.EVENT_TYPE, event.type()), event.position());
-    if (!event.sourceType().isEmpty()) {
-      marks.put(new Label(LabelKind.SOURCE_TYPE, event.sourceType()), event.position());
-    }
   }
 
   private void closeHole() {

@@ -15,6 +15,7 @@ import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.fields.FieldValues;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.codec.EncodedEvents;
+import io.varve.statemachine.store.column.ExpiryMark;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.LongList;
 import io.varve.statemachine.store.read.CommittedLog;
@@ -83,6 +84,7 @@ public final class IndexOperation {
    */
   private void drop(FieldIndex index, EncodedEvents encoded) {
     clear(index, staged.head() + 1);
+    staged.columns().gone().deleteMark(staged.batch(), ExpiryMark.index(index));
     NewEvent record =
         NewEvent.newBuilder()
             .setSource(SystemSource.INDEXES.source())

@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import io.varve.cli.Cli;
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.client.PendingTimer;
 import io.varve.client.ReadOptions;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Compares the cluster with the model. */
 final class Checks {
@@ -105,6 +107,23 @@ final class Checks {
               .toList());
     }
     IndexOperations.check(client, log);
+    for (String tag : List.of("name0:1", "name1:1", "unused:1")) {
+      gaps(client, log, Filter.tags(tag), event -> event.tags().contains(tag));
+    }
+    gaps(client, log, Filter.streamType("Notes"), event -> !event.streamType().isEmpty());
+  }
+
+  /** A label that has only one value has a gap if and only if one of its events has expired. */
+  private static void gaps(
+      VarveClient client, ExpectedLog log, Filter filter, Predicate<NewEvent> matches) {
+    List<Written> expired = log.expired.stream().filter(one -> matches.test(one.event())).toList();
+    List<Event> read = World.read(client, ReadOptions.builder().filter(filter));
+    // An event that was also erased, or cut by a restore, may have left a mark.
+    if (expired.stream().anyMatch(one -> log.written.contains(one) && !log.erased.contains(one))) {
+      assertThat(read).as("missed gap of %s in %s", filter, log.name).anyMatch(Event::isMissing);
+    } else if (expired.isEmpty()) {
+      assertThat(read).as("false gap of %s in %s", filter, log.name).noneMatch(Event::isMissing);
+    }
   }
 
   private static void source(VarveClient client, String source, List<Event> inLog) {

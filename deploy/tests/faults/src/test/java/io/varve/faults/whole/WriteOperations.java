@@ -314,6 +314,7 @@ final class WriteOperations {
               .sourceType(world.pick(List.of("", "Person")))
               .streamType(world.pick(List.of("", "Notes")))
               .tag("user:" + world.random.nextInt(5))
+              .tag("name" + marker.charAt(2) % 16 + ":1")
               .build());
     }
     return request;
