@@ -12,8 +12,9 @@ import io.varve.cli.command.SinceFlag;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.IndexStatus;
+import io.varve.client.ListSharesOptions;
 import io.varve.client.Paged;
-import io.varve.client.PendingTimer;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,7 +101,7 @@ public final class ExportCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    warnOfTimers(client, output);
+    warnOfOmissions(client, output);
     if (file.equals("-")) {
       new Run(output, line -> {}, true).export(client, firstPosition(client), "");
       return ExitCode.DONE;
@@ -121,16 +123,42 @@ public final class ExportCommand extends EventsCommand {
     return ExitCode.DONE;
   }
 
-  private void warnOfTimers(VarveClient client, Output output) {
-    try (Paged<PendingTimer> timers = client.listTimers(selection.source().orElse(""))) {
-      if (timers.iterator().hasNext()) {
-        output.remark(
-            "Warning: an export leaves timers out; carry the pending ones over with 'varve timer list --json' and 'varve timer import'.");
+  private void warnOfOmissions(VarveClient client, Output output) {
+    warnOf(
+        "timers",
+        () -> hasAny(client.listTimers(selection.source().orElse(""))),
+        "carry the pending ones over with 'varve timer list --json' and 'varve timer import'",
+        output);
+    warnOf(
+        "shares",
+        () -> hasAny(client.listShares(ListSharesOptions.all())),
+        "after an import, give those of 'varve share list' again with 'varve share add'",
+        output);
+    warnOf(
+        "indexes",
+        () ->
+            client.indexes().list().stream()
+                .anyMatch(index -> index.state() != IndexStatus.State.DROPPING),
+        "after an import, create those of 'varve index list' again with 'varve index create'",
+        output);
+  }
+
+  private static boolean hasAny(Paged<?> listing) {
+    try (listing) {
+      return listing.iterator().hasNext();
+    }
+  }
+
+  private static void warnOf(String omitted, BooleanSupplier exist, String remedy, Output output) {
+    String warning = "Warning: an export leaves " + omitted + " out";
+    try {
+      if (exist.getAsBoolean()) {
+        output.remark(warning + "; " + remedy + ".");
       }
     } catch (PermissionDeniedException e) {
-      output.remark("Warning: an export leaves timers out, and this token cannot list them.");
+      output.remark(warning + ", and this token cannot list them.");
     } catch (UnimplementedException e) {
-      // A node that predates timers has none.
+      // A node that predates them has none.
     }
   }
 

@@ -168,6 +168,19 @@ class IndexCommandsTest {
   }
 
   @Test
+  void exportWarnsOfTheIndexesAndSharesThatTheLogHas() {
+    createLogWithMail("exported");
+    assertThat(run("export").err()).contains("leaves indexes out").doesNotContain("shares");
+
+    done("index drop to");
+    done("share add a/ --user ada");
+    assertThat(run("export").err()).contains("leaves shares out").doesNotContain("indexes");
+
+    done("share remove a/ --user ada");
+    assertThat(run("export").err()).isEmpty();
+  }
+
+  @Test
   void copiesKeepIndexesAndOlderClustersRefuseThem() {
     createLogWithMail("original");
     Path backups = directory.resolve("backups");
