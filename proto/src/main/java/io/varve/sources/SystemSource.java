@@ -6,46 +6,46 @@ import java.util.stream.Stream;
 /** The system sources and their policies. */
 public enum SystemSource {
   /** Cluster membership. */
-  MEMBERS("members", Writer.CLUSTER, false, false),
+  MEMBERS("members", Writer.CLUSTER, false, false, OnRestore.NOTHING),
   /** The history of restores from backups. */
-  RESTORES("restores", Writer.CLUSTER, false, false),
+  RESTORES("restores", Writer.CLUSTER, false, false, OnRestore.NOTHING),
   /** Erasures and dropped logs. */
-  ERASURES("erasures", Writer.CLUSTER, false, false),
+  ERASURES("erasures", Writer.CLUSTER, false, false, OnRestore.ERASE),
   /** Requests to purge erased data from the nodes' files. */
-  PURGES("purges", Writer.CLUSTER, false, false),
+  PURGES("purges", Writer.CLUSTER, false, false, OnRestore.NOTHING),
   /** The retention rules of all logs. */
-  RULES("rules", Writer.CLUSTER, false, false),
+  RULES("rules", Writer.CLUSTER, false, false, OnRestore.NOTHING),
   /** The schemas and schema modes of all logs. */
-  SCHEMAS("schemas", Writer.CLUSTER, false, false),
+  SCHEMAS("schemas", Writer.CLUSTER, false, false, OnRestore.NOTHING),
   /** The move state of each log that has moved, or was about to. */
-  MOVES("moves", Writer.CLUSTER, false, false),
+  MOVES("moves", Writer.CLUSTER, false, false, OnRestore.MOVE),
   /** The audit log. */
-  ADMINISTRATION("administration", Writer.NODE, false, false),
+  ADMINISTRATION("administration", Writer.NODE, false, false, OnRestore.NOTHING),
   /** Services' access tokens. */
-  ACCESS("access", Writer.ADMINISTRATOR, false, false),
+  ACCESS("access", Writer.ADMINISTRATOR, false, false, OnRestore.REVOKE),
   /** Per-log quotas. */
-  LIMITS("limits", Writer.ADMINISTRATOR, false, false),
+  LIMITS("limits", Writer.ADMINISTRATOR, false, false, OnRestore.NOTHING),
   /** When the cluster was last backed up. */
-  BACKUPS("backups", Writer.ADMINISTRATOR, true, false),
+  BACKUPS("backups", Writer.ADMINISTRATOR, true, false, OnRestore.NOTHING),
   /** Gateways' clients and revocations. */
-  IDENTITY("identity", Writer.GATEWAY, true, false),
+  IDENTITY("identity", Writer.GATEWAY, true, false, OnRestore.REVOKE),
   /** One event for each token that a gateway has issued. */
-  TOKENS("tokens", Writer.GATEWAY, true, true),
+  TOKENS("tokens", Writer.GATEWAY, true, true, OnRestore.NOTHING),
   /** Intents: one source per client, in any log. Only those with a verdict expire. */
-  INTENTS("intents/", Writer.GATEWAY, false, true),
+  INTENTS("intents/", Writer.GATEWAY, false, true, OnRestore.NOTHING),
   /** The verdicts on intents. */
-  VERDICTS("verdicts/", Writer.HANDLER, false, true),
+  VERDICTS("verdicts/", Writer.HANDLER, false, true, OnRestore.NOTHING),
   /**
    * The records of timers: one source per owning source, in any log. Pending ones do not expire.
    */
-  TIMERS("timers/", Writer.CLUSTER, false, true),
+  TIMERS("timers/", Writer.CLUSTER, false, true, OnRestore.NOTHING),
   /** The records of shares: one source per holder, in any log. */
-  SHARES("shares/", Writer.CLUSTER, false, false),
+  SHARES("shares/", Writer.CLUSTER, false, false, OnRestore.NOTHING),
   /** The positions of replaced and withdrawn shares of all logs, for restores. */
-  WITHDRAWALS("withdrawals", Writer.CLUSTER, false, false),
+  WITHDRAWALS("withdrawals", Writer.CLUSTER, false, false, OnRestore.WITHDRAW),
 
   /** One event for each dropped field index, keyed by its name, in any log. */
-  INDEXES("indexes", Writer.CLUSTER, false, false);
+  INDEXES("indexes", Writer.CLUSTER, false, false, OnRestore.NOTHING);
 
   /** The prefix of all system sources. Other names with it are reserved for administrators. */
   public static final String PREFIX = "_varve/";
@@ -69,21 +69,47 @@ public enum SystemSource {
     HANDLER
   }
 
+  /** What a restore repeats for a source's later records, which backups therefore store apart. */
+  public enum OnRestore {
+    NOTHING,
+    /** Only for the {@link RevocationTypes}. */
+    REVOKE,
+    /** Erases events, or drops a log. */
+    ERASE,
+    MOVE,
+    WITHDRAW;
+
+    /** Whether the restore of a single log needs these records too. */
+    public boolean changesLogs() {
+      return this != NOTHING && this != REVOKE;
+    }
+  }
+
   private final String source;
   private final Writer writer;
   private final boolean moves;
   private final boolean mayExpire;
+  private final OnRestore onRestore;
 
-  SystemSource(String name, Writer writer, boolean moves, boolean mayExpire) {
+  SystemSource(String name, Writer writer, boolean moves, boolean mayExpire, OnRestore onRestore) {
     this.source = PREFIX + name;
     this.writer = writer;
     this.moves = moves;
     this.mayExpire = mayExpire;
+    this.onRestore = onRestore;
   }
 
   /** The source name, or the prefix of per-client sources. */
   public String source() {
     return source;
+  }
+
+  public OnRestore onRestore() {
+    return onRestore;
+  }
+
+  public static OnRestore onRestore(String source) {
+    return named(source).map(own -> own.onRestore).orElse(OnRestore.NOTHING);
   }
 
   /** Whether its events can expire without affecting anyone's permissions. */

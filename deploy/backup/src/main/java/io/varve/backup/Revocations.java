@@ -5,9 +5,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.restore.Restoration;
-import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
-import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
@@ -30,21 +28,7 @@ import java.util.function.Consumer;
  */
 public final class Revocations {
 
-  static final Filter REVOKING =
-      Filter.newBuilder()
-          .addAnyOf(
-              FilterItem.newBuilder()
-                  .setSource(SystemSource.IDENTITY.source())
-                  .addTypes(RevocationTypes.CLIENT_REVOKED)
-                  .addTypes(RevocationTypes.TOKEN_REVOKED))
-          .addAnyOf(
-              FilterItem.newBuilder()
-                  .setSource(SystemSource.ACCESS.source())
-                  .addTypes(AccessToken.REVOKED))
-          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.ERASURES.source()))
-          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.MOVES.source()))
-          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.WITHDRAWALS.source()))
-          .build();
+  static final Filter REVOKING = revoking();
 
   /** About 600,000 of the smallest records, whose hashes take 60 MiB. */
   private static final long BYTES_PER_PASS = 128 << 20;
@@ -59,6 +43,18 @@ public final class Revocations {
   Revocations(BackupTarget target, long bytesPerPass) {
     this.target = target;
     this.bytesPerPass = bytesPerPass;
+  }
+
+  private static Filter revoking() {
+    Filter.Builder filter = Filter.newBuilder();
+    for (SystemSource source : SystemSource.values()) {
+      if (source.onRestore().changesLogs()) {
+        filter.addAnyOfBuilder().setSource(source.source());
+      } else if (source.onRestore() == SystemSource.OnRestore.REVOKE) {
+        filter.addAnyOfBuilder().setSource(source.source()).addAllTypes(RevocationTypes.ALL);
+      }
+    }
+    return filter.build();
   }
 
   /**

@@ -32,6 +32,7 @@ import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -210,7 +211,9 @@ public final class MoveSteps {
         isAt(MOVE_STATE_UNSPECIFIED, request, move) && !move.getMovedTo().isEmpty(), request, move);
     leader.replicate(
         CommandFactory.drop(
-            request.getLog(), ErasureRecord.ofDrop(request.getLog()), leader.now()));
+            request.getLog(),
+            ErasureRecord.ofDrop(request.getLog(), Optional.empty()),
+            leader.now()));
   }
 
   private static void abort(AdvanceMoveRequest request, LogMove.Builder move) {

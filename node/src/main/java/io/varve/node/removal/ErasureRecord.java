@@ -48,7 +48,8 @@ import java.util.stream.Stream;
  * @param newestOfKeys the erased positions that were the newest of their keys, in a log with
  *     expired events
  * @param restores by position, when the log's restores were recorded; only with {@code sources}
- * @param lineage the log's {@linkplain RestoreRecords#lineage lineage}; empty before version 0.5
+ * @param lineage the log's {@linkplain RestoreRecords#lineage lineage}; empty before version 0.5,
+ *     and for a drop before 0.7
  */
 public record ErasureRecord(
     String log,
@@ -74,7 +75,7 @@ public record ErasureRecord(
   /**
    * The tag of those among them that a restore has replayed, without finding the expired events.
    */
-  static final String TO_REPEAT = "to-repeat";
+  public static final String TO_REPEAT = "to-repeat";
 
   private static final String ERASED = "EventsErased";
   private static final String DROPPED = "LogDropped";
@@ -95,23 +96,14 @@ public record ErasureRecord(
                   : Optional.empty());
 
   /** The event that records a drop. */
-  public static NewEvent ofDrop(String log) {
+  public static NewEvent ofDrop(String log, Optional<UUID> lineage) {
     return new ErasureRecord(
-            log,
-            true,
-            new TreeMap<>(),
-            Map.of(),
-            0,
-            List.of(),
-            "",
-            List.of(),
-            Map.of(),
-            Optional.empty())
+            log, true, new TreeMap<>(), Map.of(), 0, List.of(), "", List.of(), Map.of(), lineage)
         .event();
   }
 
   /** A record that only lists erased events, and the buffers that sent them. */
-  static NewEvent ofEvents(String log, SortedMap<Long, Long> events, List<Origin> origins) {
+  public static NewEvent ofEvents(String log, SortedMap<Long, Long> events, List<Origin> origins) {
     return new ErasureRecord(
             log, false, events, Map.of(), 0, origins, "", List.of(), Map.of(), Optional.empty())
         .event();
@@ -126,7 +118,7 @@ public record ErasureRecord(
 
   /** The event that has a move's deleted copy purged. A restore erases nothing for it. */
   public static NewEvent ofDeletedCopy(String log) {
-    return ofDrop(log).toBuilder().setType(COPY_DELETED).build();
+    return ofDrop(log, Optional.empty()).toBuilder().setType(COPY_DELETED).build();
   }
 
   /**
@@ -154,11 +146,6 @@ public record ErasureRecord(
                     .build());
   }
 
-  /** Decodes a record; empty for an event that a client wrote before the source was reserved. */
-  public static Optional<ErasureRecord> parse(String type, ByteString data) {
-    return ALL.decode(type, "", data);
-  }
-
   private static Optional<ErasureRecord> decode(RawRecord event) throws IOException {
     String type = event.type();
     if (!type.equals(ERASED) && !type.equals(DROPPED) && !type.equals(COPY_DELETED)) {
@@ -182,7 +169,13 @@ public record ErasureRecord(
             json.path("repeatReason").asText(),
             json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList(),
             times(json.path("restores")),
-            Optional.ofNullable(json.get("lineage")).map(id -> UUID.fromString(id.asText()))));
+            Optional.ofNullable(json.get(lineageField(type.equals(DROPPED))))
+                .map(id -> UUID.fromString(id.asText()))));
+  }
+
+  /** Before 0.7, "lineage" in a drop would make {@code log restore} refuse that log's copies. */
+  private static String lineageField(boolean dropped) {
+    return dropped ? "droppedLineage" : "lineage";
   }
 
   /** Records written by version 0.3 have only the highest sequence number. */
@@ -208,7 +201,7 @@ public record ErasureRecord(
 
   NewEvent event() {
     ObjectNode json = RecordJson.object().put("log", log);
-    lineage.ifPresent(id -> json.put("lineage", id.toString()));
+    lineage.ifPresent(id -> json.put(lineageField(dropped), id.toString()));
     if (!events.isEmpty()) {
       json.putPOJO("events", events);
     }
@@ -249,7 +242,7 @@ public record ErasureRecord(
    * Up to which position {@link #sources} can mean the events of a restored log. Its history and
    * the erasing log's fork at the first restore that only one of them has.
    */
-  long sharedUpTo(LogReader restored) {
+  public long sharedUpTo(LogReader restored) {
     // Forks may each have created a log of this name.
     if (restores.isEmpty()
         && lineage.filter(id -> !id.equals(RestoreRecords.lineage(restored))).isPresent()) {
@@ -261,7 +254,7 @@ public record ErasureRecord(
   }
 
   /** Those of the positions whose events a log has, and not other events in their place. */
-  Stream<StoredEvent> eventsIn(LogReader log, Collection<Long> positions) {
+  public Stream<StoredEvent> eventsIn(LogReader log, Collection<Long> positions) {
     return positions.stream()
         .flatMap(
             position ->

@@ -121,7 +121,10 @@ public final class LogChanges {
             .orElseThrow(() -> new ErrorException(Errors.noLog(request.getName())));
     if (!log.dropped()) {
       leader.replicate(
-          CommandFactory.drop(log.name(), ErasureRecord.ofDrop(log.name()), leader.now()));
+          CommandFactory.drop(
+              log.name(),
+              ErasureRecord.ofDrop(log.name(), RelatedLogs.lineage(logs, log)),
+              leader.now()));
     }
     dropped.accept(log.name());
     return DropLogResponse.getDefaultInstance();

@@ -10,6 +10,7 @@ import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogGoneException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,16 +48,24 @@ public final class RelatedLogs {
   }
 
   /** The names of all readable logs but the default one, which has no copies. */
-  static ListMultimap<UUID, String> byLineage(LogCatalog logs) {
+  public static ListMultimap<UUID, String> byLineage(LogCatalog logs) {
     ListMultimap<UUID, String> names = ArrayListMultimap.create();
     for (CatalogEntry log : logs.list("", "", Integer.MAX_VALUE)) {
-      try {
-        names.put(RestoreRecords.lineage(logs.reader(log)), log.name());
-      } catch (LogGoneException e) {
-        // It was dropped or has moved meanwhile.
-      }
+      lineage(logs, log).ifPresent(lineage -> names.put(lineage, log.name()));
     }
     return names;
+  }
+
+  static Optional<UUID> lineage(LogCatalog logs, CatalogEntry log) {
+    try {
+      return Optional.of(log)
+          .filter(CatalogEntry::isReadable)
+          .map(logs::reader)
+          .map(RestoreRecords::lineage);
+    } catch (LogGoneException e) {
+      // It was dropped or has moved meanwhile.
+      return Optional.empty();
+    }
   }
 
   /** Each set of two or more related logs, served here or moved away, of which one is served. */

@@ -2,7 +2,6 @@ package io.varve.node.restore;
 
 import io.varve.node.records.MoveRecord;
 import io.varve.node.removal.ErasureRecord;
-import io.varve.node.removal.OfflineCommands;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.MoveLog;
@@ -25,7 +24,7 @@ import java.util.TreeSet;
  * Decides which logs of a restored store have moved away. The highest move number wins. Not
  * thread-safe.
  */
-public final class MoveReplay {
+final class MoveReplay {
   /** The order of the states within one move. */
   private static final List<MoveState> ORDER =
       List.of(
@@ -47,21 +46,16 @@ public final class MoveReplay {
    * Starts with the store's own records. Its moves must have been {@linkplain
    * RestoredStore#endMoves ended}.
    */
-  public MoveReplay(StoreCore core) {
+  MoveReplay(StoreCore core) {
     this.core = core;
-    MoveRecord.ALL.all(core.reader(), "").forEach(this::add);
+    MoveRecord.ALL.all(core.reader(), "").forEach(this::keepNewest);
   }
 
-  /** Adds a record that the store lacks; ignores other events. */
-  public void add(NewEvent event) {
-    boolean inFork = event.getTagsList().contains(ErasureRecord.OTHER_BRANCH);
-    MoveRecord.ALL
-        .decode(event.getType(), event.getKey(), event.getData())
-        .ifPresent(inFork ? this::noteFork : this::add);
-  }
-
-  private void noteFork(MoveRecord record) {
-    if (!record.move().getMovedTo().isEmpty()) {
+  /** Adds a record that the store lacks. */
+  void add(NewEvent event, MoveRecord record) {
+    if (!event.getTagsList().contains(ErasureRecord.OTHER_BRANCH)) {
+      keepNewest(record);
+    } else if (!record.move().getMovedTo().isEmpty()) {
       movedInFork.add(record.log());
     }
   }
@@ -75,7 +69,7 @@ public final class MoveReplay {
         .toList();
   }
 
-  private void add(MoveRecord record) {
+  private void keepNewest(MoveRecord record) {
     newest.merge(
         record.log(),
         record.move(),
@@ -83,7 +77,7 @@ public final class MoveReplay {
   }
 
   /** The cluster to which a log has moved, or may have, since a seal's outcome is unknown. */
-  public Optional<String> movedTo(String log) {
+  Optional<String> movedTo(String log) {
     return Optional.ofNullable(newest.get(log))
         .map(
             move ->

@@ -1,6 +1,5 @@
 package io.varve.node.restore;
 
-import com.google.common.collect.Maps;
 import io.varve.files.PrivateFiles;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.DataLayout;
@@ -14,11 +13,7 @@ import io.varve.node.membership.RosterRecords;
 import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
-import io.varve.node.records.RestoreRecords;
-import io.varve.node.records.RestoreRecords.Restored;
 import io.varve.node.removal.ErasureRecord;
-import io.varve.node.removal.ErasureReplay;
-import io.varve.node.removal.OfflineCommands;
 import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
@@ -109,37 +104,27 @@ public final class Restoration {
    * @param clusterId the new cluster's id
    * @param logIdentity the log's new identity
    * @param logs the restored part of each log, by name
-   * @param appendIdsAfter append ids at or below this position are no longer known
    * @param head the new head, including the restore's own records
    * @param revokedAgain the number of later revocations that were replayed
    * @param members the ids of the cluster's members
-   * @param erasedAgain the number of restored events that were erased again
-   * @param droppedAgain the restored logs that were dropped again
-   * @param droppedInFork the logs that were kept although a fork of this history has dropped them
    * @param movedInFork the logs that are served although a fork of this history has moved them
-   * @param toRepeat the erasures that only the operator can repeat
    * @param moved the restored logs that are not served, because they have moved or were sealed
-   * @param withdrawnAgain the number of restored shares that were withdrawn or reduced again
    * @param pausedBefore the logs whose timers were already paused in the backup
+   * @param lackingIndexes the indexes that were dropped after the restore point, as "LOG NAME"
    */
   public record Result(
       UUID clusterId,
       UUID logIdentity,
       Map<String, RestoreResult> logs,
-      long appendIdsAfter,
       long head,
       int revokedAgain,
       List<String> members,
-      long erasedAgain,
-      List<String> droppedAgain,
-      List<String> droppedInFork,
+      Replay.Result replayed,
       List<String> movedInFork,
-      List<ErasureReplay.ToRepeat> toRepeat,
       List<String> moved,
       RestoredTimers timers,
-      long withdrawnAgain,
-      List<String> sharesToReview,
-      List<String> pausedBefore) {
+      List<String> pausedBefore,
+      List<String> lackingIndexes) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -225,55 +210,19 @@ public final class Restoration {
     Files.createDirectories(store);
     copy.into(store);
     FileTrees.delete(DataLayout.purgedFile(store));
-    Map<String, UUID> lineages = lineages(store);
+    Map<String, UncutLog> uncut = readUncut(store);
     Map<String, RestoreResult> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
-    RestoreResult taken = logs.get(LogNames.DEFAULT);
-    List<NewEvent> laterMoves = new ArrayList<>();
-    List<NewEvent> revoked = new ArrayList<>();
-    revocations.read(
-        taken.position(),
-        event -> {
-          if (event.getSource().equals(SystemSource.MOVES.source())) {
-            laterMoves.add(repeated(event));
-          } else if (!event.getSource().equals(SystemSource.ERASURES.source())
-              && !event.getSource().equals(SystemSource.WITHDRAWALS.source())) {
-            revoked.add(repeated(event));
-          }
-        });
-    ErasureReplay replay;
-    List<String> moved;
-    List<String> pausedBefore;
-    List<String> movedInFork;
-    long head;
-    RestoredTimers timers = RestoredTimers.NONE;
+    for (String name : spared) {
+      if (LogNames.isDefault(name) || !logs.containsKey(name)) {
+        throw new RestoreException(
+            "it has no log named " + name + " to spare; an earlier backup may");
+      }
+    }
+    Result result;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
-      note(core, logs, lineages, revoked);
-      pausedBefore =
-          logs.keySet().stream()
-              .filter(
-                  name ->
-                      LeaderContext.find(name, core.reader(), core.logs())
-                          .filter(LogReader::timersPaused)
-                          .isPresent())
-              .toList();
-      if (pauseTimers) {
-        logs.keySet().forEach(new OfflineCommands(core)::pauseTimers);
-      }
-      replay = replayErasures(core, logs, revocations);
-      MoveReplay moves = new MoveReplay(core);
-      laterMoves.forEach(moves::add);
-      moved = moves.finish();
-      movedInFork = moves.movedInFork();
-      for (Map.Entry<String, RestoreResult> log : logs.entrySet()) {
-        timers =
-            LeaderContext.find(log.getKey(), core.reader(), core.logs())
-                .map(reader -> RestoredTimers.of(reader, log.getValue().cut() > 0))
-                .orElse(RestoredTimers.NONE)
-                .plus(timers);
-      }
+      result = replay(core, logs, uncut, revocations);
       purge(core, logs.values());
-      head = core.reader().head();
       beginRaftLog(core);
     }
     FileTrees.sync(config.storeDirectory());
@@ -282,62 +231,84 @@ public final class Restoration {
             config.nodeId(), clusterId, Stage.VOTER, List.of(config.nodeId()), Optional.empty())
         .store(config.identityFile());
     FileTrees.delete(config.restoringFile());
+    return result;
+  }
+
+  private Map<String, UncutLog> readUncut(Path store) {
+    RestoredStore.endMoves(store);
+    Map<String, UncutLog> logs = new HashMap<>();
+    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
+      if (!core.reader().logIdentity().isEmpty()) {
+        logs.put(LogNames.DEFAULT, UncutLog.of(core.reader()));
+      }
+      core.logs()
+          .list("", "", Integer.MAX_VALUE)
+          .forEach(log -> logs.put(log.name(), UncutLog.of(core.logs().reader(log))));
+    }
+    return logs;
+  }
+
+  private Result replay(
+      StoreCore core,
+      Map<String, RestoreResult> logs,
+      Map<String, UncutLog> uncut,
+      LaterRecords later)
+      throws IOException {
+    long position = logs.get(LogNames.DEFAULT).position();
+    List<NewEvent> revoked = new ArrayList<>();
+    later.read(
+        position,
+        event -> {
+          if (SystemSource.onRestore(event.getSource()) == SystemSource.OnRestore.REVOKE) {
+            revoked.add(repeated(event));
+          }
+        });
+    note(core, logs, uncut, revoked);
+    List<String> pausedBefore =
+        logs.keySet().stream()
+            .filter(name -> find(core, name).orElseThrow().timersPaused())
+            .toList();
+    OfflineCommands commands = new OfflineCommands(core);
+    if (pauseTimers) {
+      logs.keySet().forEach(commands::pauseTimers);
+    }
+
+    Replay replay = new Replay(core, name -> true);
+    replay.cutBack(logs);
+    later.read(position, event -> replay.add(repeated(event), spared::contains));
+    Replay.Result replayed = replay.finish();
+    RestoredGroups.forgetDropped(core, commands::apply);
+    List<String> moved = replay.moves().finish();
+
+    RestoredTimers timers = RestoredTimers.NONE;
+    List<String> lackingIndexes = new ArrayList<>();
+    for (String name : logs.keySet()) {
+      Optional<LogReader> served = find(core, name);
+      if (served.isPresent()) {
+        timers = timers.plus(RestoredTimers.of(served.get(), logs.get(name).cut() > 0));
+        uncut
+            .get(name)
+            .indexesDroppedAfter(logs.get(name).position())
+            .forEach(index -> lackingIndexes.add(name + " " + index));
+      }
+    }
     return new Result(
         clusterId,
         logIdentity,
         logs,
-        restored(taken).appendIdsAfter(),
-        head,
+        core.reader().head(),
         revoked.size(),
         config.memberIds(),
-        replay.erased(),
-        replay.dropped(),
-        replay.droppedInFork(),
-        movedInFork,
-        replay.toRepeat(),
+        replayed,
+        replay.moves().movedInFork(),
         moved,
         timers,
-        replay.withdrawn(),
-        replay.sharesToReview(),
-        pausedBefore);
+        pausedBefore,
+        lackingIndexes);
   }
 
-  /** Read before the logs are cut and get new identities. */
-  private Map<String, UUID> lineages(Path store) {
-    RestoredStore.endMoves(store);
-    Map<String, UUID> lineages = new HashMap<>();
-    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
-      if (!core.reader().logIdentity().isEmpty()) {
-        lineages.put(LogNames.DEFAULT, RestoreRecords.lineage(core.reader()));
-      }
-      core.logs()
-          .list("", "", Integer.MAX_VALUE)
-          .forEach(
-              log -> lineages.put(log.name(), RestoreRecords.lineage(core.logs().reader(log))));
-    }
-    return lineages;
-  }
-
-  private ErasureReplay replayErasures(
-      StoreCore core, Map<String, RestoreResult> logs, LaterRecords records) throws IOException {
-    for (String name : spared) {
-      if (LogNames.isDefault(name) || !logs.containsKey(name)) {
-        throw new RestoreException(
-            "it has no log named " + name + " to spare; an earlier backup may");
-      }
-    }
-    ErasureReplay replay = new ErasureReplay(core);
-    OfflineCommands commands = new OfflineCommands(core);
-    RestoredGroups.cutBack(
-        core, Maps.transformValues(logs, RestoreResult::position), commands::apply);
-    logs.forEach(
-        (name, log) -> replay.replaceCutNotices(name, log.firstUnnoticed(), log.position()));
-    records.read(
-        logs.get(LogNames.DEFAULT).position(),
-        record -> replay.repeat(repeated(record), spared::contains));
-    replay.finish();
-    RestoredGroups.forgetDropped(core, commands::apply);
-    return replay;
+  private static Optional<LogReader> find(StoreCore core, String name) {
+    return LeaderContext.find(name, core.reader(), core.logs());
   }
 
   /**
@@ -380,37 +351,13 @@ public final class Restoration {
         .build();
   }
 
-  /**
-   * Records the restore in a log that {@link RestoredStore#beginLog} has cut, and adjusts its
-   * groups and notices.
-   */
-  public static void noteInLog(
-      StoreCore core, String name, RestoreResult log, UUID lineage, ErasureReplay replay) {
-    OfflineCommands commands = new OfflineCommands(core);
-    commands.apply(
-        CommandFactory.append(
-            name,
-            Append.newBuilder().addEvents(RestoreRecords.event(restored(log), lineage)),
-            Instant.now()));
-    RestoredGroups.cutBack(core, Map.of(name, log.position()), commands::apply);
-    replay.replaceCutNotices(name, log.firstUnnoticed(), log.position());
-  }
-
-  private static Restored restored(RestoreResult log) {
-    return new Restored(
-        NodeIdentity.uuid(log.logIdentity()),
-        log.position(),
-        Math.min(log.position(), log.idsForgottenUpTo()));
-  }
-
   /** Applies the new cluster's first entry, which records the restore in each log. */
   private void note(
       StoreCore core,
       Map<String, RestoreResult> logs,
-      Map<String, UUID> lineages,
+      Map<String, UncutLog> uncut,
       List<NewEvent> revocations) {
-    Function<String, NewEvent> record =
-        name -> RestoreRecords.event(restored(logs.get(name)), lineages.get(name));
+    Function<String, NewEvent> record = name -> uncut.get(name).restoreRecord(logs.get(name));
     Append.Builder append =
         Append.newBuilder().addEvents(record.apply(LogNames.DEFAULT)).addAllEvents(revocations);
     membership(RosterRecords.read(core.reader()), append);

@@ -1,4 +1,4 @@
-/** Restores a backup into a new cluster, and blocks appends until a majority has it. */
+/** Restores a backup as a new cluster or one of its logs, and repeats later removals there. */
 @NullMarked
 package io.varve.node.restore;
 

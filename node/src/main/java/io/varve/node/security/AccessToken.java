@@ -10,6 +10,7 @@ import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
+import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -28,9 +29,6 @@ import java.util.stream.Collectors;
  * @param revoked whether the token was revoked
  */
 public record AccessToken(Grant grant, String hash, Optional<Instant> expires, boolean revoked) {
-
-  /** The event type of a revocation. */
-  public static final String REVOKED = "AccessRevoked";
 
   private static final String GRANTED = "AccessGranted";
   private static final int SECRET_BYTES = 32;
@@ -95,7 +93,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
 
   /** Returns the event type. */
   public String type() {
-    return revoked ? REVOKED : GRANTED;
+    return revoked ? RevocationTypes.ACCESS_REVOKED : GRANTED;
   }
 
   /** Returns the event's JSON payload. */

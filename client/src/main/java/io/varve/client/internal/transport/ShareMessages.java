@@ -84,7 +84,7 @@ public final class ShareMessages {
     };
   }
 
-  private static Share share(io.varve.proto.v1.Share share) {
+  public static Share share(io.varve.proto.v1.Share share) {
     ShareHolder holder = share.getHolder();
     return new Share(
         holder.hasUser() ? Share.with(holder.getUser()) : Share.withClient(holder.getClient()),

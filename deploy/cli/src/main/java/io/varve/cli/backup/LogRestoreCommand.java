@@ -1,11 +1,9 @@
 package io.varve.cli.backup;
 
-import com.google.protobuf.ByteString;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
-import io.varve.backup.Lineage;
-import io.varve.backup.Revocations;
+import io.varve.backup.LiveRevocations;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
@@ -17,48 +15,29 @@ import io.varve.cli.indexes.IndexText;
 import io.varve.cli.moves.MoveSide;
 import io.varve.cli.text.Counts;
 import io.varve.cli.transfer.LogCopy;
-import io.varve.client.EventStream;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.Index;
 import io.varve.client.IndexStatus;
 import io.varve.client.PermissionDeniedException;
-import io.varve.client.ReadOptions;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.IndexMessages;
-import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.node.groups.GroupImages;
-import io.varve.node.records.CommandFactory;
-import io.varve.node.records.RestoreRecords;
-import io.varve.node.removal.ErasureRecord;
-import io.varve.node.removal.ErasureReplay;
-import io.varve.node.removal.OfflineCommands;
-import io.varve.node.restore.MoveReplay;
-import io.varve.node.restore.Restoration;
+import io.varve.node.restore.LogRestoration;
 import io.varve.node.restore.RestoredTimers;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Group;
-import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
-import io.varve.sources.SystemSource;
-import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
-import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.store.restore.RestoreCut;
 import io.varve.statemachine.store.restore.RestoreException;
-import io.varve.statemachine.store.restore.RestoredStore;
-import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -174,14 +153,20 @@ public final class LogRestoreCommand extends ClientCommand {
         copy.orElseThrow().requireLevel(Capability.PAUSED_TIMERS);
       }
       prefixGroups = announceGroups(client, output);
-      try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output)) {
-        RestoredStore.endMoves(scratch.store());
+      try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output);
+          LogRestoration source =
+              new LogRestoration(
+                  scratch.store(), from, as, new LiveRevocations(target, backup, client), spare)) {
+        requireLog(source, backup);
+        LogRestoration.Result result =
+            exact
+                ? source.prepareImage(until.point(), pauseTimers)
+                : source.prepareEvents(until.point());
+        requireNotMovedOrDropped(result);
         if (copy.isPresent()) {
-          restoreRows(scratch.store(), copy.get(), backup, target, client, output);
+          sendImage(source, result, copy.get(), backup, output);
         } else {
-          try (StoreCore store = open(scratch.store())) {
-            restoreEvents(store, backup, target, client, output);
-          }
+          sendEvents(source, result, backup, client, output);
         }
       } catch (RestoreException | StoreException e) {
         throw CommandException.refused("cannot restore " + backup.name() + ": " + e.getMessage());
@@ -218,66 +203,70 @@ public final class LogRestoreCommand extends ClientCommand {
     return groups.map(group -> group.getName().getName()).toList();
   }
 
-  private static StoreCore open(Path store) {
-    return StoreCore.open(store, StoreOptions.defaults());
+  private void requireLog(LogRestoration source, Backup backup) {
+    Optional<LogReader> log = source.log();
+    if (log.isEmpty()) {
+      throw CommandException.invalid(
+          "backup %s has no log named %s; --backup names an earlier one"
+              .formatted(backup.name(), from),
+          "--from");
+    }
+    if (until.point().recordedMicros() != Long.MAX_VALUE) {
+      RestorePointOptions.requireClock(
+          backup,
+          RestoreReport.instant(log.get().recordedMicros()),
+          "the newest event of " + from,
+          "Use --until-position");
+    }
   }
 
-  private void restoreRows(
-      Path directory,
+  private void requireNotMovedOrDropped(LogRestoration.Result result) {
+    if (result.movedTo().isPresent() && !force) {
+      throw CommandException.invalid(
+          "the log "
+              + from
+              + " has moved to the cluster "
+              + result.movedTo().get()
+              + ", whose erasures cannot be repeated. Use that cluster's backups, or --force",
+          "--from");
+    }
+    if (!result.replayed().dropped().isEmpty()) {
+      throw CommandException.invalid(
+          "the log " + from + " was dropped after that backup; --spare restores it anyway",
+          "--from");
+    }
+  }
+
+  private void sendImage(
+      LogRestoration source,
+      LogRestoration.Result result,
       ExactCopy copy,
       Backup backup,
-      BackupTarget target,
-      VarveClient client,
-      Output output)
-      throws IOException {
-    UUID lineage;
-    try (StoreCore store = open(directory)) {
-      lineage = RestoreRecords.lineage(reader(store, backup));
-      long newest = reader(store, backup).recordedMicros();
-      if (until.point().recordedMicros() != Long.MAX_VALUE) {
-        RestorePointOptions.requireClock(
-            backup,
-            RestoreReport.instant(newest),
-            "the newest event of " + from,
-            "Use --until-position");
-      }
+      Output output) {
+    if (!result.replayed().sharesToReview().isEmpty()) {
+      output.remark(RestoreReport.reviewShares(result.replayed().sharesToReview()));
     }
-    RestoreResult cut =
-        RestoredStore.beginLog(directory, from, as, until.point(), CommandFactory.seed());
-    List<ErasureReplay.ToRepeat> toRepeat;
-    try (StoreCore store = open(directory)) {
-      ErasureReplay replay = new ErasureReplay(store);
-      Restoration.noteInLog(store, from, cut, lineage, replay);
-      if (pauseTimers) {
-        new OfflineCommands(store).pauseTimers(from);
-      }
-      toRepeat = replayErasures(store, replay, backup, target, client);
-      if (replay.sharesToReview().contains(from)) {
-        output.remark(RestoreReport.reviewShares(List.of(as)));
-      }
+    StoreCore store = source.store();
+    List<String> groups =
+        warnOfGroups(GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
+    List<String> continuing = GroupImages.names(store.reader(), store.logs(), from, prefixGroups);
+    warnOfReactions(continuing, output);
+    RestoredTimers timers =
+        RestoredTimers.of(source.log().orElseThrow(), result.cut().orElseThrow().cut() > 0);
+    if (timers.pending() > 0 && timers.pausedLogs() == 0) {
+      output.remark(
+          "Warning: "
+              + as
+              + " gets "
+              + Counts.of(timers.pending(), "pending timer")
+              + ". If the original is still served, both logs will fire them, and a group of both will handle each twice. --pause-timers prevents that.");
     }
-    // Closing has written the index tails.
-    try (StoreCore store = open(directory)) {
-      List<String> groups =
-          warnOfGroups(GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
-      List<String> continuing = GroupImages.names(store.reader(), store.logs(), from, prefixGroups);
-      warnOfReactions(continuing, output);
-      RestoredTimers timers = RestoredTimers.of(reader(store, backup), cut.cut() > 0);
-      if (timers.pending() > 0 && timers.pausedLogs() == 0) {
-        output.remark(
-            "Warning: "
-                + as
-                + " gets "
-                + Counts.of(timers.pending(), "pending timer")
-                + ". If the original is still served, both logs will fire them, and a group of both will handle each twice. --pause-timers prevents that.");
-      }
-      if (dryRun) {
-        RestoreReport.printDryRun(as, continuing, groups, timers, output);
-        return;
-      }
-      RestoreReport.printExact(
-          backup, from, as, cut, copy.send(store, from, output), toRepeat, groups, timers, output);
+    if (dryRun) {
+      RestoreReport.printDryRun(as, continuing, groups, timers, output);
+      return;
     }
+    RestoreReport.printExact(
+        backup, from, as, result, copy.send(store, from, output), groups, timers, output);
   }
 
   /** Marks in other logs name the original, and so do not cover the copy. */
@@ -312,15 +301,14 @@ public final class LogRestoreCommand extends ClientCommand {
     return names;
   }
 
-  private void restoreEvents(
-      StoreCore store, Backup backup, BackupTarget target, VarveClient client, Output output)
-      throws IOException {
-    LogReader log = reader(store, backup);
-    RestoreCut cut = store.restored(from).cut();
-    long position = cut.position(until.point());
-    boolean maySplit = cut.maySplitAppend(position);
-    List<ErasureReplay.ToRepeat> toRepeat =
-        replayErasures(store, new ErasureReplay(store), backup, target, client);
+  private void sendEvents(
+      LogRestoration source,
+      LogRestoration.Result result,
+      Backup backup,
+      VarveClient client,
+      Output output) {
+    LogReader log = source.log().orElseThrow();
+    long position = result.position();
     List<String> groups = warnOfGroups(List.of(), output);
     if (log.timerState().isPresent()) {
       output.remark("Warning: this copy leaves timers out. --exact keeps them.");
@@ -333,17 +321,17 @@ public final class LogRestoreCommand extends ClientCommand {
       return;
     }
     client.logs().create(as);
-    new LogCopy(log, cut, position)
+    new LogCopy(log, source.store().restored(from).cut(), position)
         .into(
             client.log(as),
             output,
             out -> {
-              RestoreReport.writeDoubts(out, backup, from, position, maySplit);
-              RestoreReport.writeToRepeat(out, toRepeat);
+              RestoreReport.writeDoubts(out, backup, from, position, result.maySplitAppend());
+              RestoreReport.writeFollowUps(out, result.replayed(), result.lackingIndexes());
               Json.writeTexts(out, "groupsFromStart", groups);
             },
-            RestoreReport.doubts(backup, from, position, maySplit)
-                + RestoreReport.toRepeat(toRepeat));
+            RestoreReport.doubts(backup, from, position, result.maySplitAppend())
+                + RestoreReport.followUps(result.replayed(), result.lackingIndexes()));
     log.indexes().all().stream()
         .filter(index -> !index.isDropped())
         .forEach(index -> recreate(IndexMessages.index(index.definition()), client, output));
@@ -365,102 +353,5 @@ public final class LogRestoreCommand extends ClientCommand {
               + ") in the copy: "
               + e.getMessage());
     }
-  }
-
-  /**
-   * Replays later erasures and withdrawals recorded in the target, and in the cluster if it shares
-   * the backup's history.
-   *
-   * @return the erasures that the operator must repeat in the new log
-   */
-  private List<ErasureReplay.ToRepeat> replayErasures(
-      StoreCore store, ErasureReplay replay, Backup backup, BackupTarget target, VarveClient client)
-      throws IOException {
-    UUID backedUp = backup.logIdentity();
-    Optional<UUID> ownLineage = Optional.of(RestoreRecords.lineage(reader(store, backup)));
-    long head = store.reader().head();
-    MoveReplay moves = new MoveReplay(store);
-    Consumer<NewEvent> repeat =
-        record -> {
-          moves.add(record);
-          if (ErasureRecord.parse(record.getType(), record.getData())
-              .map(one -> one.log().equals(from) || one.lineage().equals(ownLineage))
-              .orElse(true)) {
-            replay.repeat(
-                record, log -> spare || record.getTagsList().contains(ErasureRecord.SPARED));
-          }
-        };
-    new Revocations(target)
-        .lackedBy(backup)
-        .read(head, record -> repeat.accept(Restoration.repeated(record)));
-    Lineage lineage = Lineage.read(target);
-    UUID running = client.head().logIdentity();
-    if (identities(client).stream().anyMatch(identity -> lineage.related(identity, backedUp))) {
-      for (SystemSource source :
-          List.of(SystemSource.ERASURES, SystemSource.MOVES, SystemSource.WITHDRAWALS)) {
-        try (EventStream later =
-            client.read(
-                ReadOptions.builder()
-                    .source(source.source())
-                    .fromPosition(running.equals(backedUp) ? head + 1 : 1)
-                    .build())) {
-          later.forEach(event -> repeat.accept(Convert.event(event.toNewEvent())));
-        }
-      }
-    }
-    if (moves.movedTo(from).isPresent() && !force) {
-      throw CommandException.invalid(
-          "the log "
-              + from
-              + " has moved to the cluster "
-              + moves.movedTo(from).get()
-              + ", whose erasures cannot be repeated. Use that cluster's backups, or --force",
-          "--from");
-    }
-    if (!replay.dropped().isEmpty()) {
-      throw CommandException.invalid(
-          "the log " + from + " was dropped after that backup; --spare restores it anyway",
-          "--from");
-    }
-    replay.finish();
-    return replay.toRepeat().stream()
-        .filter(one -> one.log().equals(from))
-        .map(one -> new ErasureReplay.ToRepeat(as, one.reason()))
-        .toList();
-  }
-
-  private LogReader reader(StoreCore store, Backup backup) {
-    if (LogNames.isDefault(from)) {
-      return store.reader();
-    }
-    return store
-        .logs()
-        .reader(
-            store
-                .logs()
-                .find(from)
-                .filter(CatalogEntry::isOpen)
-                .orElseThrow(
-                    () ->
-                        CommandException.invalid(
-                            "backup "
-                                + backup.name()
-                                + " has no log named "
-                                + from
-                                + "; --backup names an earlier one",
-                            "--from")));
-  }
-
-  /** The identity of the cluster's default log, and those that it was restored from. */
-  private static List<UUID> identities(VarveClient client) {
-    List<UUID> identities = new ArrayList<>(List.of(client.head().logIdentity()));
-    try (EventStream restores =
-        client.read(ReadOptions.builder().source(SystemSource.RESTORES.source()).build())) {
-      restores.forEach(
-          event ->
-              RestoreRecords.restored(event.type(), ByteString.copyFrom(event.data().toByteArray()))
-                  .ifPresent(restore -> identities.add(restore.logIdentity())));
-    }
-    return identities;
   }
 }

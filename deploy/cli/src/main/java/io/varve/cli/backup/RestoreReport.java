@@ -5,11 +5,15 @@ import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Counts;
+import io.varve.client.Share;
+import io.varve.client.internal.transport.ShareMessages;
 import io.varve.client.json.Json;
+import io.varve.client.json.ShareJson;
 import io.varve.client.text.Printable;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.disk.NodeIdentity;
-import io.varve.node.removal.ErasureReplay;
+import io.varve.node.restore.LogRestoration;
+import io.varve.node.restore.Replay;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoredTimers;
 import io.varve.proto.v1.ImageSummary;
@@ -26,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the restore commands print. */
 final class RestoreReport {
@@ -38,6 +43,7 @@ final class RestoreReport {
       double seconds,
       Output output) {
     RestoreResult taken = result.taken();
+    Replay.Result replayed = result.replayed();
     List<String> others =
         result.members().stream().filter(id -> !id.equals(config.nodeId())).toList();
     output.result(
@@ -56,15 +62,15 @@ final class RestoreReport {
           out.writeNumberField("leftOut", taken.head() - taken.position());
           writeUnconfirmed(out, backup, LogNames.DEFAULT, taken.position());
           out.writeNumberField("revokedAgain", result.revokedAgain());
-          out.writeNumberField("withdrawnAgain", result.withdrawnAgain());
-          Json.writeTexts(out, "sharesToReview", result.sharesToReview());
-          out.writeNumberField("erasedAgain", result.erasedAgain());
-          Json.writeTexts(out, "droppedAgain", result.droppedAgain());
-          Json.writeTexts(out, "droppedInFork", result.droppedInFork());
+          writeWithdrawn(out, replayed);
+          Json.writeTexts(out, "sharesToReview", replayed.sharesToReview());
+          out.writeNumberField("erasedAgain", replayed.erased());
+          Json.writeTexts(out, "droppedAgain", replayed.dropped());
+          Json.writeTexts(out, "droppedInFork", replayed.droppedInFork());
           Json.writeTexts(out, "movedInFork", result.movedInFork());
           Json.writeTexts(out, "moved", result.moved());
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
-          writeToRepeat(out, result.toRepeat());
+          writeFollowUps(out, replayed, result.lackingIndexes());
           writeTimers(out, result.timers());
           Json.writeTexts(out, "pausedBefore", result.pausedBefore());
           writeLogs(out, backup, result);
@@ -94,12 +100,13 @@ final class RestoreReport {
       Backup backup,
       String from,
       String as,
-      RestoreResult log,
+      LogRestoration.Result result,
       ImageSummary copy,
-      List<ErasureReplay.ToRepeat> toRepeat,
       List<String> groupsFromStart,
       RestoredTimers timers,
       Output output) {
+    RestoreResult log = result.cut().orElseThrow();
+    Replay.Result replayed = result.replayed();
     UUID identity = NodeIdentity.uuid(copy.getLogIdentity());
     output.result(
         out -> {
@@ -109,7 +116,8 @@ final class RestoreReport {
           out.writeNumberField("head", copy.getHead());
           writeCut(out, backup, from, log);
           Json.writeTexts(out, "lackingKeys", log.lackingKeys());
-          writeToRepeat(out, toRepeat);
+          writeWithdrawn(out, replayed);
+          writeFollowUps(out, replayed, result.lackingIndexes());
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
           writeTimers(out, timers);
         },
@@ -120,9 +128,10 @@ final class RestoreReport {
             + identity
             + "."
             + (log.cut() > 0 ? " Groups do not repeat reactions that were cut." : "")
-            + timersText(timers, toRepeat)
+            + timersText(timers, replayed.toRepeat())
             + lackingKeysText(log.lackingKeys())
-            + toRepeat(toRepeat));
+            + withdrawnText(replayed)
+            + followUps(replayed, result.lackingIndexes()));
   }
 
   /** Prints what would act on a copy. */
@@ -176,7 +185,7 @@ final class RestoreReport {
     out.writeNumberField("pausedLogs", timers.pausedLogs());
   }
 
-  private static String timersText(RestoredTimers timers, List<ErasureReplay.ToRepeat> toRepeat) {
+  private static String timersText(RestoredTimers timers, List<Replay.ToRepeat> toRepeat) {
     return (timers.pending() == 0
             ? ""
             : "\nPending timers: "
@@ -199,19 +208,15 @@ final class RestoreReport {
   }
 
   private static String lackingKeysText(List<String> sources) {
-    return sources.isEmpty()
-        ? ""
-        : "\nKeys of these sources may be missing, because their value at the restore point has"
-            + " expired:"
-            + sources.stream()
-                .map(
-                    source ->
-                        "\n  "
-                            + Printable.line(source)
-                            + (source.endsWith(TimerRecords.SOURCES)
-                                ? " (timers may be lost: prefer a backup from closer to the restore point)"
-                                : ""))
-                .collect(Collectors.joining());
+    return list(
+        "Keys of these sources may be missing, because their value at the restore point has expired:",
+        sources.stream()
+            .map(
+                source ->
+                    source
+                        + (source.endsWith(TimerRecords.SOURCES)
+                            ? " (timers may be lost: prefer a backup from closer to the restore point)"
+                            : "")));
   }
 
   static String reviewShares(List<String> logs) {
@@ -226,57 +231,41 @@ final class RestoreReport {
 
   /** Describes what the backup contained but the restored state lacks. */
   private static String repeated(Restoration.Result result) {
+    Replay.Result replayed = result.replayed();
     StringBuilder text = new StringBuilder();
     if (result.revokedAgain() > 0) {
       text.append(" Later revocations that still apply: ")
           .append(result.revokedAgain())
           .append('.');
     }
-    if (result.withdrawnAgain() > 0) {
-      text.append("\nShares that were withdrawn or reduced later, and are again: ")
-          .append(result.withdrawnAgain())
-          .append('.');
+    text.append(withdrawnText(replayed));
+    if (!replayed.sharesToReview().isEmpty()) {
+      text.append('\n').append(reviewShares(replayed.sharesToReview()));
     }
-    if (!result.sharesToReview().isEmpty()) {
-      text.append('\n').append(reviewShares(result.sharesToReview()));
-    }
-    if (result.erasedAgain() > 0) {
+    if (replayed.erased() > 0) {
       text.append("\nEvents that were erased later, and are erased again: ")
-          .append(result.erasedAgain())
-          .append('.');
-    }
-    if (!result.droppedAgain().isEmpty()) {
-      text.append("\nLogs that were dropped later, and are dropped again (--spare keeps one): ")
-          .append(String.join(", ", result.droppedAgain()))
-          .append('.');
-    }
-    if (!result.droppedInFork().isEmpty()) {
-      text.append("\nLogs that are kept, although a fork of this history has dropped them: ")
-          .append(String.join(", ", result.droppedInFork()))
-          .append('.');
-    }
-    if (!result.movedInFork().isEmpty()) {
-      text.append(
-              "\nLogs that are served, although a fork of this history has moved them to another cluster, whose appends and erasures they lack: ")
-          .append(String.join(", ", result.movedInFork()))
-          .append('.');
-    }
-    if (!result.moved().isEmpty()) {
-      text.append(
-              "\nLogs that have moved or were sealed, and are kept but not served ('varve log move --finish' deletes one, and --reopen serves it): ")
-          .append(String.join(", ", result.moved()))
-          .append('.');
-    }
-    if (!result.pausedBefore().isEmpty()) {
-      text.append(
-              "\nLogs whose timers were already paused ('varve timer resume --all-logs --except LOG' keeps that): ")
-          .append(String.join(", ", result.pausedBefore()))
+          .append(replayed.erased())
           .append('.');
     }
     return text
-        + timersText(result.timers(), result.toRepeat())
+        + names(
+            "Logs that were dropped later, and are dropped again (--spare keeps one)",
+            replayed.dropped())
+        + names(
+            "Logs that are kept, although a fork of this history has dropped them",
+            replayed.droppedInFork())
+        + names(
+            "Logs that are served, although a fork of this history has moved them to another cluster, whose appends and erasures they lack",
+            result.movedInFork())
+        + names(
+            "Logs that have moved or were sealed, and are kept but not served ('varve log move --finish' deletes one, and --reopen serves it)",
+            result.moved())
+        + names(
+            "Logs whose timers were already paused ('varve timer resume --all-logs --except LOG' keeps that)",
+            result.pausedBefore())
+        + timersText(result.timers(), replayed.toRepeat())
         + lackingKeysText(lackingKeys(result))
-        + toRepeat(result.toRepeat());
+        + followUps(replayed, result.lackingIndexes());
   }
 
   private static List<String> lackingKeys(Restoration.Result result) {
@@ -289,7 +278,7 @@ final class RestoreReport {
   /** The logs that the restored cluster has. */
   private static Map<String, RestoreResult> logs(Restoration.Result result) {
     Map<String, RestoreResult> logs = new LinkedHashMap<>(result.logs());
-    result.droppedAgain().forEach(logs::remove);
+    result.replayed().dropped().forEach(logs::remove);
     return logs;
   }
 
@@ -341,10 +330,41 @@ final class RestoreReport {
     return backup.unconfirmedFromIn(log) > 0 && backup.unconfirmedFromIn(log) <= position;
   }
 
-  static void writeToRepeat(JsonGenerator out, List<ErasureReplay.ToRepeat> erasures)
+  private static void writeWithdrawn(JsonGenerator out, Replay.Result replayed) throws IOException {
+    out.writeNumberField("withdrawnAgain", replayed.withdrawn().size());
+    out.writeArrayFieldStart("withdrawnShares");
+    for (Replay.Withdrawn one : replayed.withdrawn()) {
+      out.writeStartObject();
+      out.writeStringField("log", one.log());
+      ShareJson.writeFields(out, ShareMessages.share(one.share()));
+      out.writeEndObject();
+    }
+    out.writeEndArray();
+  }
+
+  private static String withdrawnText(Replay.Result replayed) {
+    return list(
+        "Shares that were withdrawn or reduced later, and are again:",
+        replayed.withdrawn().stream().map(RestoreReport::describe));
+  }
+
+  private static String describe(Replay.Withdrawn withdrawn) {
+    Share share = ShareMessages.share(withdrawn.share());
+    return "%s: %s for %s %s, access now %s"
+        .formatted(
+            withdrawn.log(),
+            share.prefix(),
+            ShareJson.word(share.holder().kind()),
+            share.holder().id(),
+            ShareJson.word(share.access()));
+  }
+
+  /** Writes what the operator has to do after any kind of restore. */
+  static void writeFollowUps(JsonGenerator out, Replay.Result replayed, List<String> lackingIndexes)
       throws IOException {
+    Json.writeTexts(out, "lackingIndexes", lackingIndexes);
     out.writeArrayFieldStart("erasuresToRepeat");
-    for (ErasureReplay.ToRepeat erasure : erasures) {
+    for (Replay.ToRepeat erasure : replayed.toRepeat()) {
       out.writeStartObject();
       out.writeStringField("log", erasure.log());
       out.writeStringField("reason", erasure.reason());
@@ -353,12 +373,23 @@ final class RestoreReport {
     out.writeEndArray();
   }
 
-  static String toRepeat(List<ErasureReplay.ToRepeat> erasures) {
-    return erasures.isEmpty()
-        ? ""
-        : "\nRepeat these erasures, unless this backup was made after you did. They may have matched expired events that this backup still has:"
-            + erasures.stream()
-                .map(one -> "\n  " + one.log() + ": " + Printable.line(one.reason()))
-                .collect(Collectors.joining());
+  static String followUps(Replay.Result replayed, List<String> lackingIndexes) {
+    return names(
+            "Indexes that were dropped after the restore point, and are not restored ('varve index create' rebuilds one)",
+            lackingIndexes)
+        + list(
+            "Repeat these erasures, unless this backup was made after you did. They may have matched expired events that this backup still has:",
+            replayed.toRepeat().stream().map(one -> one.log() + ": " + one.reason()));
+  }
+
+  /** One line; empty without names. */
+  private static String names(String heading, List<String> names) {
+    return names.isEmpty() ? "" : "\n" + heading + ": " + String.join(", ", names) + ".";
+  }
+
+  /** A heading and a line per item; empty without items. */
+  private static String list(String heading, Stream<String> items) {
+    String lines = items.map(item -> "\n  " + Printable.line(item)).collect(Collectors.joining());
+    return lines.isEmpty() ? "" : "\n" + heading + lines;
   }
 }

@@ -533,6 +533,34 @@ class RemovalAndRestoreTest {
     assertThat(restoreLog("--exact").err()).contains("mailer", "a second reaction");
   }
 
+  @Test
+  void restoresNameTheIndexesDroppedAfterTheirPoint() throws IOException {
+    List.of("early", "late", "recreated").forEach(this::createIndex);
+    tenant().indexes().drop("early");
+    AppendResult.Appended point = append(event("a", ""));
+    List.of("late", "recreated").forEach(tenant().indexes()::drop);
+    List.of("recreated", "new").forEach(this::createIndex);
+    backUp();
+
+    assertThat(
+            restoreLog("--exact", "--until-position=" + point.lastPosition())
+                .done()
+                .get("lackingIndexes"))
+        .hasToString("[\"late\"]");
+    assertThat(
+            world
+                .restore(List.of(target, "--until-time=" + point.recorded()))
+                .get("lackingIndexes"))
+        .hasToString("[\"tenant late\"]");
+    assertThat(tenant().indexes().list())
+        .map(index -> index.definition().name())
+        .containsExactlyInAnyOrder("recreated", "new");
+  }
+
+  private void createIndex(String name) {
+    world.run("index", "create", name, "--log=tenant", "--data=/" + name, "--wait").done();
+  }
+
   private Cli.Result restoreLog(String... flags) {
     return world.run(
         Stream.concat(

@@ -70,6 +70,33 @@ class ShareRestoreTest {
   }
 
   @Test
+  void restoresNameTheSharesThatTheyWithdrawAgain() throws IOException {
+    String before = backUp();
+    append(tenant(), REDUCED, KEPT.holder().withdraw("p/"));
+    backUp();
+
+    assertThat(
+            new Cli()
+                .run(
+                    "log",
+                    "restore",
+                    target,
+                    before,
+                    "--from=" + LOG,
+                    "--as=copy",
+                    "--exact",
+                    "--target=" + nodes.target())
+                .out())
+        .contains(
+            "copy: p/ for user " + USER.id() + ", access now read",
+            "copy: p/ for user bob, access now none");
+    assertThat(world.restore(List.of(target, before)).get("withdrawnShares"))
+        .hasSize(2)
+        .map(JsonNode::toString)
+        .contains("{\"log\":\"tenant\",\"user\":\"bob\",\"prefix\":\"p/\",\"access\":\"none\"}");
+  }
+
+  @Test
   void restoreWarnsOfAShareThatRepeatedWorkMayGiveAgain() throws IOException {
     String before = backUp();
     append(tenant(), USER.readAndAppend("later/"));

@@ -1,12 +1,14 @@
-package io.varve.node.removal;
+package io.varve.node.restore;
 
 import static io.varve.proto.v1.ShareAccess.SHARE_ACCESS_NONE;
 import static io.varve.proto.v1.ShareAccess.SHARE_ACCESS_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.disk.NodeIdentity;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.MoveRecord;
+import io.varve.node.removal.ErasureRecord;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -19,6 +21,8 @@ import io.varve.statemachine.core.StoreCore;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,12 +33,10 @@ class WithdrawalReplayTest {
 
   private final StoreCore core;
   private final OfflineCommands commands;
-  private final WithdrawalReplay replay;
 
   WithdrawalReplayTest(@TempDir Path directory) {
     core = StoreCore.open(directory, StoreOptions.defaults());
     commands = new OfflineCommands(core);
-    replay = new WithdrawalReplay(core);
     Founding.Builder founding =
         Founding.newBuilder()
             .setLogIdentity(CommandFactory.seed())
@@ -57,35 +59,46 @@ class WithdrawalReplayTest {
 
   @Test
   void withdrawalOfAnotherTenantIsIgnored() {
-    assertThat(replay.finish()).isZero();
-    assertThat(replay.toReview()).isEmpty();
+    assertWithdrawnIn(replay());
   }
 
   @Test
   void withdrawalOfADroppedTenantIsIgnored() {
-    dropOther();
-
-    assertThat(replay.finish()).isZero();
+    dropOther(Optional.empty());
+    assertWithdrawnIn(replay());
   }
 
   @Test
   void withdrawalOfACopyReachesOnlyItsOriginal() {
-    dropOther();
-    replay.add(moveOfOther(ByteString.EMPTY));
-    replay.add(
-        moveOfOther(core.logs().reader(core.logs().find("acme").orElseThrow()).logIdentity()));
+    dropOther(Optional.empty());
+    assertWithdrawnIn(replay(moveOfOther(ByteString.EMPTY), moveOfOther(lineageOfAcme())), "acme");
+  }
 
-    assertThat(replay.finish()).isOne();
-    assertThat(replay.toReview()).containsExactly("acme");
+  @Test
+  void withdrawalOfADroppedOriginalReachesOnlyItsCopy() {
+    dropOther(Optional.of(NodeIdentity.uuid(lineageOfAcme())));
+    assertWithdrawnIn(replay(), "acme");
   }
 
   @Test
   void withdrawalOfACopyWithoutLineageReachesEveryLogThatMayBeItsOriginal() {
-    dropOther();
-    replay.add(moveOfOther(ByteString.EMPTY));
+    dropOther(Optional.empty());
+    assertWithdrawnIn(replay(moveOfOther(ByteString.EMPTY)), "acme", "birch");
+  }
 
-    assertThat(replay.finish()).isEqualTo(2);
-    assertThat(replay.toReview()).containsExactly("acme", "birch");
+  private Replay.Result replay(NewEvent... later) {
+    Replay replay = new Replay(core, log -> true);
+    List.of(later).forEach(record -> replay.add(record, log -> false));
+    return replay.finish();
+  }
+
+  private static void assertWithdrawnIn(Replay.Result result, String... logs) {
+    assertThat(result.withdrawn()).map(Replay.Withdrawn::log).containsExactly(logs);
+    assertThat(result.sharesToReview()).containsExactly(logs);
+  }
+
+  private ByteString lineageOfAcme() {
+    return core.logs().reader(core.logs().find("acme").orElseThrow()).logIdentity();
   }
 
   private void share(String log, ShareAccess access) {
@@ -100,8 +113,8 @@ class WithdrawalReplayTest {
     commands.apply(CommandFactory.append(log, append, NOW), Capability.SHARES);
   }
 
-  private void dropOther() {
-    commands.apply(CommandFactory.drop("other", ErasureRecord.ofDrop("other"), NOW));
+  private void dropOther(Optional<UUID> lineage) {
+    commands.apply(CommandFactory.drop("other", ErasureRecord.ofDrop("other", lineage), NOW));
   }
 
   private static NewEvent moveOfOther(ByteString lineage) {

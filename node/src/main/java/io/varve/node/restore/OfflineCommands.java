@@ -1,4 +1,4 @@
-package io.varve.node.removal;
+package io.varve.node.restore;
 
 import io.varve.node.records.CommandFactory;
 import io.varve.proto.features.Capability;
@@ -10,32 +10,32 @@ import io.varve.statemachine.core.StoreCore;
  * Applies commands to a store that Raft is not writing to, each at the next index of its term. Not
  * thread-safe.
  */
-public final class OfflineCommands {
+final class OfflineCommands {
   private final StoreCore core;
 
-  public OfflineCommands(StoreCore core) {
+  OfflineCommands(StoreCore core) {
     this.core = core;
   }
 
   /** Raises the store's format level to a capability's, if it is lower. */
-  public void activate(Capability capability) {
+  void activate(Capability capability) {
     if (!capability.isIn(core.reader().formatLevel())) {
       apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), capability);
     }
   }
 
   /** Pauses a log's timers, which raises the store to that format level. */
-  public void pauseTimers(String log) {
+  void pauseTimers(String log) {
     activate(Capability.PAUSED_TIMERS);
     apply(CommandFactory.pauseTimers(log, true), Capability.PAUSED_TIMERS);
   }
 
   /** Applies a command of format level 4. */
-  public void apply(Command.Builder command) {
+  void apply(Command.Builder command) {
     apply(command, Capability.LOGS);
   }
 
-  public void apply(Command.Builder command, Capability capability) {
+  void apply(Command.Builder command, Capability capability) {
     core.apply(
         core.appliedTerm(),
         core.appliedIndex() + 1,

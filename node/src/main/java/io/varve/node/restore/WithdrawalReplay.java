@@ -1,13 +1,15 @@
-package io.varve.node.removal;
+package io.varve.node.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Verify;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
 import io.varve.node.records.CommandFactory;
-import io.varve.node.records.MoveRecord;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
+import io.varve.node.restore.Replay.Withdrawn;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
@@ -15,13 +17,13 @@ import io.varve.proto.v1.Share;
 import io.varve.proto.v1.ShareAccess;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
-import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.StoredShares;
 import io.varve.statemachine.core.StoreCore;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,10 +67,12 @@ final class WithdrawalReplay {
 
   private final StoreCore core;
   private final OfflineCommands commands;
-  private final LogLineages lineages = new LogLineages();
+  private final LogLineages logs;
+  private final List<Withdrawn> withdrawn = new ArrayList<>();
   private final Set<String> toReview = new TreeSet<>();
 
-  WithdrawalReplay(StoreCore core) {
+  WithdrawalReplay(StoreCore core, LogLineages logs) {
+    this.logs = logs;
     this.core = core;
     this.commands = new OfflineCommands(core);
   }
@@ -80,47 +84,29 @@ final class WithdrawalReplay {
         numbers.required(4).asInt());
   }
 
-  /**
-   * Stores a later withdrawal, unless the store has it or predates shares, and notes the lineage in
-   * a later move. Ignores other events.
-   */
+  /** Stores a later withdrawal, unless the store has it or predates shares. */
   void add(NewEvent record) {
     LogReader log = core.reader();
-    if (record.getSource().equals(SystemSource.MOVES.source())) {
-      MoveRecord.ALL
-          .decode(record.getType(), record.getKey(), record.getData())
-          .ifPresent(lineages::add);
-    } else if (record.getSource().equals(SystemSource.WITHDRAWALS.source())
-        && Capability.SHARES.isIn(log.formatLevel())
+    if (Capability.SHARES.isIn(log.formatLevel())
         && log.newestOfKey(record.getSource(), record.getKey()) == 0) {
       commands.apply(CommandFactory.append(Append.newBuilder().addEvents(record), Instant.now()));
     }
   }
 
-  /** Notes a log's lineage, so that its withdrawals still reach its copies. */
-  void beforeDrop(String name, LogReader log) {
-    lineages.add(name, log);
-  }
-
-  /** Applies all stored records, and returns how many shares they withdraw or reduce. */
-  long finish() {
-    List<CatalogEntry> logs = core.logs().list("", "", Integer.MAX_VALUE);
-    logs.forEach(log -> lineages.add(log.name(), core.logs().reader(log)));
-    MoveRecord.ALL.all(core.reader(), "").forEach(lineages::add);
-    List<String> unknown =
-        lineages.unknown().stream().filter(name -> links(name).findAny().isPresent()).toList();
-
-    long reduced = reduce(LogNames.DEFAULT, core.reader(), Set.of(LogNames.DEFAULT), List.of());
-    for (CatalogEntry entry : logs) {
-      LogReader log = core.logs().reader(entry);
-      reduced +=
-          reduce(
-              entry.name(),
-              log,
-              lineages.family(log),
-              log.sharesFrom().isPresent() ? unknown : List.of());
+  /** Applies all stored records, and returns the shares that they withdraw or reduce. */
+  List<Withdrawn> finish() {
+    SetMultimap<String, String> families = TreeMultimap.create();
+    for (String from : logs.known()) {
+      logs.reachedFrom(from, Optional.empty()).forEach(name -> families.put(name, from));
     }
-    return reduced;
+    List<String> unknown =
+        logs.unknown().stream().filter(name -> links(name).findAny().isPresent()).toList();
+    for (String name : families.keySet()) {
+      LogReader log = logs.find(name).orElseThrow();
+      boolean mayHaveCopiedShares = !LogNames.isDefault(name) && log.sharesFrom().isPresent();
+      reduce(name, log, families.get(name), mayHaveCopiedShares ? unknown : List.of());
+    }
+    return List.copyOf(withdrawn);
   }
 
   List<String> toReview() {
@@ -136,7 +122,7 @@ final class WithdrawalReplay {
    * Applies other logs' links only if they may share history with this one: a Raft entry can give
    * shares in many logs at the same position and time.
    */
-  private int reduce(String name, LogReader log, Set<String> family, List<String> unknown) {
+  private void reduce(String name, LogReader log, Set<String> family, List<String> unknown) {
     Map<Share, Integer> reduced = new LinkedHashMap<>();
     for (String other : Iterables.concat(family, unknown)) {
       collect(log, links(other), reduced);
@@ -151,7 +137,6 @@ final class WithdrawalReplay {
       toReview.add(name);
     }
     append(name, log, reduced);
-    return reduced.size();
   }
 
   /** Adds to {@code reduced} the least access to which one log's links lead each share. */
@@ -179,11 +164,11 @@ final class WithdrawalReplay {
     for (List<Map.Entry<Share, Integer>> some :
         Iterables.partition(reduced.entrySet(), SHARES_PER_APPEND)) {
       Append.Builder append = Append.newBuilder();
-      some.forEach(
-          one ->
-              append
-                  .addEventsBuilder()
-                  .setShare(one.getKey().toBuilder().setAccessValue(one.getValue())));
+      for (Map.Entry<Share, Integer> one : some) {
+        Share share = one.getKey().toBuilder().setAccessValue(one.getValue()).build();
+        append.addEventsBuilder().setShare(share);
+        withdrawn.add(new Withdrawn(name, share));
+      }
       long head = log.head();
       commands.apply(CommandFactory.append(name, append, Instant.now()), Capability.SHARES);
       Verify.verify(log.head() > head, "cannot repeat the withdrawals of shares in %s", name);

@@ -1,11 +1,10 @@
-package io.varve.node.removal;
+package io.varve.node.restore;
 
 import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Table;
-import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
-import io.varve.node.records.RestoreRecords;
+import io.varve.node.removal.ErasureRecord;
+import io.varve.node.restore.Replay.ToRepeat;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
@@ -35,14 +34,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Predicate;
 
-/**
- * Replays erasures, drops and withdrawals of shares in a restored store before it is served. Not
- * thread-safe.
- */
-public final class ErasureReplay {
+/** Repeats erasures and drops in a restored store. Not thread-safe. */
+final class ErasureReplay {
   private static final String REASON = "repeated after a restore";
   private static final int KEYS_PER_SCAN = 50_000;
   private static final int PAGE = 1_000;
@@ -50,12 +45,9 @@ public final class ErasureReplay {
   /** Resolving digests requires a scan of all source names, so they are batched up to this size. */
   private static final int SOURCES_PER_SCAN = 50_000;
 
-  /** An erasure that may have matched expired events, which the operator must repeat. */
-  public record ToRepeat(String log, String reason) {}
-
   private final StoreCore core;
   private final OfflineCommands commands;
-  private final WithdrawalReplay withdrawals;
+  private final LogLineages logs;
   private final Set<ToRepeat> toRepeat = new LinkedHashSet<>();
   private final List<String> dropped = new ArrayList<>();
   private final Set<String> droppedInFork = new TreeSet<>();
@@ -69,58 +61,45 @@ public final class ErasureReplay {
   /** The logs in which events were erased, each with its head before the first notice. */
   private final Map<String, Long> erasedLogs = new HashMap<>();
 
+  /**
+   * The logs that other logs' erasures reach, and whether any of those erased a device's events.
+   */
+  private final Map<String, Boolean> relatedLogs = new TreeMap<>();
+
   private record LogSource(String log, String source) {}
 
   /** By source and key, the position before which the key's events are still to be erased. */
   private final Table<LogSource, String, Long> erasedKeys = HashBasedTable.create();
 
   private long erased;
-  private long withdrawn;
 
-  /** Requires a store that Raft is not writing to. */
-  public ErasureReplay(StoreCore core) {
+  ErasureReplay(StoreCore core, LogLineages logs) {
     this.core = core;
     this.commands = new OfflineCommands(core);
-    this.withdrawals = new WithdrawalReplay(core);
+    this.logs = logs;
   }
 
-  /** How many events were erased. */
-  public long erased() {
+  long erased() {
     return erased;
   }
 
-  /** How many shares were withdrawn or reduced. */
-  public long withdrawn() {
-    return withdrawn;
-  }
-
-  /** The logs that lack a later withdrawal, so that repeated work may give its share again. */
-  public List<String> sharesToReview() {
-    return withdrawals.toReview();
-  }
-
-  /** The logs that were dropped. */
-  public List<String> dropped() {
+  List<String> dropped() {
     return List.copyOf(dropped);
   }
 
-  /** The logs that were kept, because only a fork of the restored history has dropped them. */
-  public List<String> droppedInFork() {
-    return List.copyOf(droppedInFork);
+  List<String> droppedInFork() {
+    return droppedInFork.stream().filter(name -> logs.find(name).isPresent()).toList();
   }
 
-  /**
-   * Includes those of earlier restores, since nothing records whether the operator repeated them.
-   */
-  public List<ToRepeat> toRepeat() {
+  List<ToRepeat> toRepeat() {
     return List.copyOf(toRepeat);
   }
 
   /**
    * Writes new notices for the stubs from {@code first} to {@code cut} whose notices were cut off.
    */
-  public void replaceCutNotices(String name, long first, long cut) {
-    LogReader log = find(name).orElseThrow();
+  void replaceCutNotices(String name, long first, long cut) {
+    LogReader log = logs.find(name).orElseThrow();
     for (long from = first; from <= cut; ) {
       Erase.Builder erase = Erase.newBuilder().setAgain(true);
       try (EventCursor events = log.log(from, Direction.FORWARD)) {
@@ -138,21 +117,10 @@ public final class ErasureReplay {
     }
   }
 
-  /**
-   * Replays and appends an {@link ErasureRecord} or a withdrawal. Moves only tell which logs are
-   * related, and other events are ignored. Call {@link #finish} after the last one.
-   *
-   * @param spared the dropped logs to keep
-   */
-  public void repeat(NewEvent event, Predicate<String> spared) {
-    withdrawals.add(event);
-    Optional<ErasureRecord> parsed = ErasureRecord.parse(event.getType(), event.getData());
-    if (parsed.isEmpty()) {
-      return;
-    }
+  /** Repeats a later record in its own log, and stores it. */
+  void add(NewEvent event, ErasureRecord record, Predicate<String> spared) {
     commands.activate(Capability.ERASURE);
-    ErasureRecord record = parsed.get();
-    Optional<LogReader> log = find(record.log());
+    Optional<LogReader> log = logs.find(record.log());
     if (!record.dropped()) {
       log.ifPresent(reader -> erase(record, record.log(), reader));
       boolean needsTag =
@@ -166,7 +134,6 @@ public final class ErasureReplay {
       // Record the drop, so that restoring a later backup does not replay it.
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
     } else {
-      log.ifPresent(reader -> withdrawals.beforeDrop(record.log(), reader));
       // Create the log if the backup lacks it, so that its name stays reserved.
       commands.apply(CommandFactory.create(List.of(record.log()), Instant.now()));
       commands.apply(CommandFactory.drop(record.log(), event, Instant.now()));
@@ -203,60 +170,48 @@ public final class ErasureReplay {
     }
   }
 
-  /**
-   * Completes the erasures. Nothing may be appended to the erased logs until the store is reopened.
-   */
-  public void finish() {
-    droppedInFork.removeIf(name -> find(name).isEmpty());
-    Set<String> related = eraseInRelatedLogs();
+  /** Completes the erasures. */
+  void finish() {
+    // Includes the backup's own erasures, which a running cluster does not apply to copies.
+    ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::eraseInRelatedLogs);
     eraseOlderOfKeys();
     eraseWholeSources();
-    // After the erasures, or a withdrawal would name an erased user again.
-    withdrawn = withdrawals.finish();
     // Without a record under its own name, a log that moves on would store retries of erased data.
-    related.stream()
-        .filter(erasedLogs::containsKey)
-        .forEach(name -> append(ErasureRecord.ofEvents(name, new TreeMap<>(), List.of())));
-    erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
-    // Scan all records: a point-in-time restore may have cut the voids of an earlier restore.
-    ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::voidErasedNumbers);
+    relatedLogs.forEach(
+        (name, hasOrigins) -> {
+          if (hasOrigins || erasedLogs.containsKey(name)) {
+            append(ErasureRecord.ofEvents(name, new TreeMap<>(), List.of()));
+          }
+        });
     try (EventCursor records = ErasureRecord.tagged(core.reader(), ErasureRecord.TO_REPEAT)) {
       records.forEachRemaining(
           event ->
               ErasureRecord.ALL
                   .decode(event)
-                  .filter(record -> find(record.log()).isPresent())
+                  .filter(record -> logs.find(record.log()).isPresent())
                   .ifPresent(
                       record -> toRepeat.add(new ToRepeat(record.log(), record.repeatReason()))));
     }
   }
 
-  /**
-   * Applies each erasure to the history that its log shares with its original and exact copies.
-   * This includes erasures that the backup already has, since a running cluster does not do it.
-   *
-   * @return the logs to which some erasure was applied
-   */
-  private Set<String> eraseInRelatedLogs() {
-    ListMultimap<UUID, String> byLineage = RelatedLogs.byLineage(core.logs());
-    Set<String> reached = new TreeSet<>();
-    ErasureRecord.ALL.forEachAfter(
-        core.reader(),
-        0,
-        record -> {
-          Optional<UUID> lineage =
-              record.lineage().or(() -> find(record.log()).map(RestoreRecords::lineage));
-          for (String name : lineage.map(byLineage::get).orElse(List.of())) {
-            if (!name.equals(record.log())) {
-              reached.add(name);
-              erase(record, name, find(name).orElseThrow());
-              if (!record.repeatReason().isEmpty()) {
-                toRepeat.add(new ToRepeat(name, record.repeatReason()));
-              }
-            }
-          }
-        });
-    return reached;
+  /** Repairs keys and devices' numbers. Writes to the store directly, so it comes last. */
+  void repairRows() {
+    erasedLogs.forEach(
+        (name, head) -> logs.find(name).ifPresent(log -> repairKeys(name, log, head)));
+    // Scan all records: a point-in-time restore may have cut the voids of an earlier restore.
+    ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::voidErasedNumbers);
+  }
+
+  private void eraseInRelatedLogs(ErasureRecord record) {
+    for (String name : logs.reachedFrom(record.log(), record.lineage())) {
+      if (!name.equals(record.log())) {
+        relatedLogs.merge(name, !record.origins().isEmpty(), Boolean::logicalOr);
+        erase(record, name, logs.find(name).orElseThrow());
+        if (!record.repeatReason().isEmpty()) {
+          toRepeat.add(new ToRepeat(name, record.repeatReason()));
+        }
+      }
+    }
   }
 
   /**
@@ -266,7 +221,8 @@ public final class ErasureReplay {
     erasedKeys
         .rowMap()
         .forEach(
-            (in, newest) -> find(in.log()).ifPresent(log -> eraseOlderOfKeys(in, log, newest)));
+            (in, newest) ->
+                logs.find(in.log()).ifPresent(log -> eraseOlderOfKeys(in, log, newest)));
     erasedKeys.clear();
   }
 
@@ -302,8 +258,10 @@ public final class ErasureReplay {
 
   private void voidErasedNumbers(ErasureRecord record) {
     for (Origin origin : record.origins()) {
-      if (find(record.log()).isPresent() && core.restored(record.log()).voidErasedNumbers(origin)) {
-        commands.activate(Capability.ERASURE_OF_EXPIRED);
+      for (String name : logs.reachedFrom(record.log(), record.lineage())) {
+        if (core.restored(name).voidErasedNumbers(origin)) {
+          commands.activate(Capability.ERASURE_OF_EXPIRED);
+        }
       }
     }
   }
@@ -313,7 +271,7 @@ public final class ErasureReplay {
         .rowMap()
         .forEach(
             (scope, digests) ->
-                find(scope.log()).ifPresent(log -> eraseWholeSources(scope, log, digests)));
+                logs.find(scope.log()).ifPresent(log -> eraseWholeSources(scope, log, digests)));
     wholeSources.clear();
   }
 
@@ -355,10 +313,6 @@ public final class ErasureReplay {
         apply(name, erase);
       }
     }
-  }
-
-  private Optional<LogReader> find(String name) {
-    return LeaderContext.find(name, core.reader(), core.logs());
   }
 
   private void append(NewEvent event) {
