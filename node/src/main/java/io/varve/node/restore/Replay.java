@@ -99,6 +99,7 @@ public final class Replay {
               .ifPresent(
                   record -> {
                     lineages.add(record);
+                    // Logs that are not being restored need no drop.
                     erasures.add(event, record, spared.or(restored.negate()));
                   });
       case MOVE ->
