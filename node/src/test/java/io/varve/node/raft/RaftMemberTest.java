@@ -8,6 +8,7 @@ import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -118,6 +120,8 @@ class RaftMemberTest extends WithOwnCluster {
         .isEqualTo(InstallSnapshotResult.NOT_LEADER);
     assertThat(sendChunk(follower, leader, term, "retry", 1))
         .isEqualTo(InstallSnapshotResult.SUCCESS);
+    File transfers = follower.getRaftStorage().getStorageDir().getTmpDir();
+    Eventually.holds(() -> List.of(transfers.list()).equals(List.of("snapshot-retry")));
   }
 
   private static InstallSnapshotResult sendChunk(

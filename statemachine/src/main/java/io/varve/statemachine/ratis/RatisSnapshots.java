@@ -200,6 +200,13 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     return published == null ? Optional.empty() : Optional.of(published.snapshot);
   }
 
+  /** Abandons all earlier incoming transfers. Call before Ratis writes this one's first chunk. */
+  public void beginTransfer(String requestId) {
+    synchronized (publishing) {
+      directory().beginTransfer(requestId);
+    }
+  }
+
   /** Whether part of another node's snapshot is on disk. */
   public boolean hasPartialTransfer() {
     return directory().hasPartialTransfer();
@@ -507,7 +514,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
       newest = null;
       newest = opened.latest().map(Published::new).orElse(null);
       opened.syncPublished();
-      opened.deleteReceived();
+      opened.endInstallation(committedIndex.getAsLong());
       bytesSinceSnapshot = 0;
       paused = false;
     }

@@ -9,7 +9,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +49,9 @@ public final class SnapshotDirectory {
 
   /** The length of each received file at its last sync. */
   private final Map<Path, Long> received = new HashMap<>();
+
+  /** The directory into which Ratis writes the latest transfer. */
+  private @Nullable Path running;
 
   private SnapshotDirectory(Path published, Path temporary) {
     this.published = published;
@@ -302,17 +305,29 @@ public final class SnapshotDirectory {
     received.clear();
   }
 
+  /** Records the id of the only transfer that may complete, before its first file is written. */
+  public void beginTransfer(String id) {
+    running = temporary.resolve("snapshot-" + id);
+  }
+
   /**
-   * Deletes the transfers that will never complete: all but the newest, and the newest too if this
-   * node has reached its index. Ratis writes no further chunk of such a snapshot.
+   * Deletes the transfers that will never complete: all but the one {@linkplain #beginTransfer
+   * begun} last, and that one too if this node has reached its index. Ratis writes no further chunk
+   * of such a snapshot.
    */
   public void deleteAbandoned(long committedIndex) {
-    received().stream()
-        .filter(transfer -> indexesIn(transfer).anyMatch(index -> index <= committedIndex))
-        .forEach(FileTrees::delete);
-    List<Path> begun = new ArrayList<>(received());
-    begun.sort(Comparator.comparing(SnapshotDirectory::modified));
-    begun.subList(0, Math.max(0, begun.size() - 1)).forEach(FileTrees::delete);
+    for (Path transfer : received()) {
+      if (!transfer.equals(running)
+          || indexesIn(transfer).anyMatch(index -> index <= committedIndex)) {
+        FileTrees.delete(transfer);
+      }
+    }
+  }
+
+  /** Cleans up after an installation, during which the next transfer may have begun. */
+  public void endInstallation(long committedIndex) {
+    deleteAbandoned(committedIndex);
+    received.clear();
   }
 
   /** Whether part of another node's snapshot is on disk. From any thread. */
@@ -337,14 +352,6 @@ public final class SnapshotDirectory {
         .flatMap(snapshot -> FileTrees.children(snapshot).stream())
         .mapToLong(file -> file.toFile().length())
         .sum();
-  }
-
-  private static FileTime modified(Path path) {
-    try {
-      return Files.getLastModifiedTime(path);
-    } catch (IOException e) {
-      return FileTime.fromMillis(0);
-    }
   }
 
   /** The incoming transfers in the temporary directory. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -223,14 +224,15 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void whatWasReceivedAndAbandonedIsDeletedButOurOwnPreparationStays() throws Exception {
+  void onlySupersededTransfersAreDeletedWhateverTheirTimestamps() throws Exception {
     SnapshotDirectory directory = open();
     Path ours = directory.prepare(1, 1);
     write(ours, "000001.sst", "a");
+    directory.beginTransfer("old");
     write(temporary.resolve("snapshot-old"), "f", "1");
+    directory.beginTransfer("new");
     write(temporary.resolve("snapshot-new"), "f", "2");
-    Files.setLastModifiedTime(
-        temporary.resolve("snapshot-old"), java.nio.file.attribute.FileTime.fromMillis(1));
+    Files.setLastModifiedTime(temporary.resolve("snapshot-new"), FileTime.fromMillis(1));
 
     directory.deleteAbandoned(0);
     directory.syncReceived();
@@ -238,6 +240,19 @@ class SnapshotDirectoryTest {
     assertThat(names(temporary)).containsExactlyInAnyOrder("taking-1-1", "snapshot-new");
     directory.deleteReceived();
     assertThat(names(temporary)).containsExactly("taking-1-1");
+  }
+
+  @Test
+  void transferBegunDuringAnInstallationStaysUntilItsIndexIsCommitted() throws IOException {
+    SnapshotDirectory directory = open();
+    directory.beginTransfer("next");
+    write(temporary.resolve("snapshot-next/snapshot-1-9"), "f", "1");
+
+    directory.endInstallation(8);
+    assertThat(names(temporary)).containsExactly("snapshot-next");
+
+    directory.deleteAbandoned(9);
+    assertThat(names(temporary)).isEmpty();
   }
 
   private static List<String> names(Path directory) {

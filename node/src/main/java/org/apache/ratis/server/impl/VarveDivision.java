@@ -1,5 +1,7 @@
 package org.apache.ratis.server.impl;
 
+import io.varve.statemachine.ratis.RatisSnapshots;
+import io.varve.statemachine.ratis.VarveStateMachine;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -21,16 +23,18 @@ import org.apache.ratis.statemachine.StateMachine;
  */
 public final class VarveDivision extends RaftServerImpl {
   private final DivisionProperties timeouts;
+  private final RatisSnapshots snapshots;
   private final Object transferLock = new Object();
   private String latestTransfer = "";
 
   private VarveDivision(
       RaftGroup group,
-      StateMachine stateMachine,
+      VarveStateMachine stateMachine,
       RaftServerProxy server,
       BiFunction<DivisionProperties, DivisionInfo, DivisionProperties> timeouts)
       throws IOException {
     super(group, stateMachine, server, StartupOption.RECOVER);
+    this.snapshots = stateMachine.snapshots();
     this.timeouts = timeouts.apply(super.properties(), getInfo());
   }
 
@@ -44,7 +48,7 @@ public final class VarveDivision extends RaftServerImpl {
   public static RaftServer newServer(
       RaftPeerId id,
       RaftGroup group,
-      StateMachine stateMachine,
+      VarveStateMachine stateMachine,
       RaftProperties properties,
       Parameters parameters,
       BiFunction<DivisionProperties, DivisionInfo, DivisionProperties> timeouts,
@@ -85,6 +89,7 @@ public final class VarveDivision extends RaftServerImpl {
       if (request.getLeaderTerm() >= getInfo().getCurrentTerm()) {
         String transfer = request.getSnapshotChunk().getRequestId();
         if (request.getSnapshotChunk().getRequestIndex() == 0) {
+          snapshots.beginTransfer(transfer);
           latestTransfer = transfer;
         } else if (!transfer.equals(latestTransfer)) {
           throw new IOException("snapshot transfer " + transfer + " was superseded");
