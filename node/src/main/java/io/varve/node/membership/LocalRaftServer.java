@@ -79,6 +79,9 @@ public interface LocalRaftServer {
    */
   Optional<RaftMembership> settledConfiguration();
 
+  /** Whether a change is in progress, including the catch-up of a node that it adds. */
+  boolean isReconfiguring();
+
   /**
    * Replaces the configuration. Leader only.
    *

@@ -311,6 +311,7 @@ public final class Membership implements MembershipChanges {
                         .filter(answer -> voters.contains(answer.getNodeId())))
                 .orElseThrow(() -> refused("no other member can become the leader"))
             : to;
+    requireTransferable(next);
     raft.handOver(next);
     long deadline = waits.nanoTime() + TIMEOUT.toNanos();
     while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
@@ -322,6 +323,26 @@ public final class Membership implements MembershipChanges {
       sleep();
     }
     return raft.leader().orElse(next);
+  }
+
+  /** Explains a transfer that Ratis would refuse, or that would pause appends in vain. */
+  private void requireTransferable(String next) {
+    List<String> refilling =
+        raft.links(members.otherIds()).entrySet().stream()
+            .filter(link -> link.getValue().getRefillBytes() > 0)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (raft.isReconfiguring()) {
+      throw unavailable(
+          "leadership cannot move during a membership change"
+              + (refilling.isEmpty()
+                  ? ""
+                  : "; a snapshot is being sent to " + String.join(", ", refilling)),
+          null);
+    }
+    if (refilling.contains(next)) {
+      throw unavailable(next + " cannot lead until it has received a snapshot", null);
+    }
   }
 
   /**

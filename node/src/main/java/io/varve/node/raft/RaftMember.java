@@ -371,6 +371,11 @@ public final class RaftMember implements LocalRaftServer {
         : Optional.empty();
   }
 
+  @Override
+  public boolean isReconfiguring() {
+    return ((VarveDivision) division).isStaging() || settledConfiguration().isEmpty();
+  }
+
   private static List<String> ids(Collection<RaftPeer> peers) {
     return peers.stream().map(peer -> peer.getId().toString()).toList();
   }

@@ -196,6 +196,10 @@ final class ModelLeader {
     return answer;
   }
 
+  boolean isStaging() {
+    return staged != null;
+  }
+
   private void finishStaging() {
     Configuration to = staged;
     if (to == null) {

@@ -525,6 +525,11 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
   }
 
   @Override
+  public boolean isReconfiguring() {
+    return (leading != null && leading.isStaging()) || settledConfiguration().isEmpty();
+  }
+
+  @Override
   public void keepSending() {
     if (leading != null && group.bug != FormationBug.A_STOPPED_SENDER_STAYS_STOPPED) {
       leading.keepSending();

@@ -2,12 +2,18 @@ package io.varve.cli.cluster;
 
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.Output;
+import io.varve.cli.text.MemberText;
+import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.ClusterDescription.Role;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** Waits for elections and membership changes. */
@@ -36,6 +42,28 @@ final class ClusterProgress {
       leader = client.describe().leaderId();
     }
     return leader.get();
+  }
+
+  /** Returns the new leader's id, and meanwhile reports the refills that may delay it. */
+  static String awaitTransfer(VarveClient client, Future<String> transfer, Output output)
+      throws InterruptedException {
+    for (long seconds = 1; ; seconds *= 2) {
+      try {
+        return transfer.get(seconds, TimeUnit.SECONDS);
+      } catch (TimeoutException e) {
+        // Asynchronous, so that a slow or failed description does not affect the result.
+        var unused = client.describeAsync().thenAccept(cluster -> reportRefills(cluster, output));
+      } catch (ExecutionException e) {
+        throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+      }
+    }
+  }
+
+  private static void reportRefills(ClusterDescription cluster, Output output) {
+    for (Member member : cluster.members()) {
+      MemberText.refill(member)
+          .ifPresent(refill -> output.remark("waiting while " + member.id() + " " + refill));
+    }
   }
 
   /** Waits until a member votes; returns false on timeout. */

@@ -6,6 +6,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.client.VarveClient;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -34,10 +35,11 @@ public final class ClusterTransferLeaderCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
-    String leader =
+    CompletableFuture<String> transfer =
         id.isEmpty()
-            ? client.admin().stepDown(ClusterProgress.leader(client))
-            : client.admin().transferLeadership(id);
+            ? client.admin().stepDownAsync(ClusterProgress.leader(client))
+            : client.admin().transferLeadershipAsync(id);
+    String leader = ClusterProgress.awaitTransfer(client, transfer, output);
     output.result(
         out -> {
           out.writeStringField("outcome", "transferred");

@@ -12,13 +12,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A refill at a limited speed, as {@code cluster describe} shows it. */
+/** A refill at a limited speed, as the {@code cluster} commands show it. */
 @Timeout(180)
 @Tag("integration")
 class RefillProgressTest {
   private static final int MIB = 1 << 20;
 
   @TempDir Path directory;
+
+  @Test
+  void transferLeaderNamesTheRefillThatItWaitsFor() {
+    try (TestCluster cluster =
+        TestCluster.whole(
+            directory, 3, config -> config.withRaft(raft -> raft.withRefillBytesPerSecond(MIB)))) {
+      cluster.start().awaitReady();
+      cluster.appendBytes(20 * MIB, 4_096);
+      String leader = cluster.awaitLeader();
+      String wiped = cluster.othersThan(leader).get(0);
+      String next = cluster.othersThan(leader).get(1);
+      Cli cli = new Cli().with("VARVE_TARGET", cluster.address(leader));
+      cluster.stop(wiped);
+      cluster.wipe(wiped);
+      cluster.start(wiped);
+      Eventually.holds(() -> cli.run("cluster", "describe").out().contains("is being refilled"));
+
+      Eventually.value(
+          () -> cli.run("cluster", "transfer-leader", next, "--deadline=2").err(),
+          error -> error.contains("membership change; a snapshot is being sent to " + wiped));
+      Cli.Result waited = cli.run("cluster", "transfer-leader", next, "--deadline=120");
+
+      assertThat(waited.err()).contains("waiting while " + wiped + " is being refilled");
+      assertThat(waited.out()).contains(next + " leads");
+    }
+  }
 
   @Test
   void aSlowRefillShowsHowFarItIs() {

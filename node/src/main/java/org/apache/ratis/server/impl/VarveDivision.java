@@ -76,6 +76,11 @@ public final class VarveDivision extends RaftServerImpl {
     return timeouts;
   }
 
+  /** Whether this leader is waiting for a new peer to catch up, before it logs the addition. */
+  public boolean isStaging() {
+    return getRole().getLeaderState().filter(LeaderStateImpl::inStagingState).isPresent();
+  }
+
   /**
    * Rejects the chunks of a transfer once another has started, so that the leader starts again.
    * Ratis checks only a chunk's index, but only the latest transfer's files are kept: a delayed
