@@ -586,6 +586,7 @@ class VarveStateMachineTest {
 
   /** Puts a snapshot where Ratis collects what it receives. */
   private void receive(long index) {
+    machine.snapshots().beginTransfer("4711");
     Path received = root.resolve("raft/tmp/snapshot-4711");
     SnapshotDirectory other =
         SnapshotDirectory.open(root.resolve("other/sm"), root.resolve("other/tmp"));
