@@ -29,6 +29,9 @@ final class LeaderRouter {
 
   private static final long PAUSE_MILLIS = 50;
 
+  /** Retries end this long before the caller's deadline, so that it learns why they failed. */
+  private static final long REPLY_MILLIS = 250;
+
   private final AppendRouter router;
 
   LeaderRouter(AppendRouter router) {
@@ -54,12 +57,18 @@ final class LeaderRouter {
             || CallContext.isForwarded()
             || Context.current().isCancelled()
             || Thread.currentThread().isInterrupted()
+            || callerIsAboutToTimeOut()
             || deadline.isExpired()) {
           throw e;
         }
       }
       Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(PAUSE_MILLIS));
     }
+  }
+
+  private static boolean callerIsAboutToTimeOut() {
+    Deadline deadline = Context.current().getDeadline();
+    return deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < REPLY_MILLIS;
   }
 
   /** The node to which the current call is forwarded; empty if it stays here. Never blocks. */
