@@ -31,13 +31,8 @@ final class HandoverPolicy {
   /** Counts checks rather than time, because the process may have been paused. */
   private static final int SLOW_CHECKS = 8;
 
-  /** The checks under load among which those are counted. Packet loss delays entries in bursts. */
-  private static final int WINDOW = 24;
-
-  /** Delays this long also add up across windows, until one has no slow check. */
-  private static final Duration STALL = Duration.ofSeconds(1);
-
-  private static final int STALLED_CHECKS = 12;
+  /** The checks under load among which those are counted, so that bursts and stalls add up. */
+  private static final int WINDOW = 30;
 
   /** Rare appends take too long to fill a window. So many slow ones in a row suffice. */
   private static final int SLOW_RARE_APPENDS = 3;
@@ -79,7 +74,6 @@ final class HandoverPolicy {
   private final Queue<Optional<Duration>> unjudged = new ArrayDeque<>();
   private int idleChecks;
   private int slowRareAppends;
-  private int stalledChecks;
   private int handovers;
   private long backoffStartNanos;
 
@@ -116,7 +110,6 @@ final class HandoverPolicy {
     if (delay.isEmpty()) {
       if (++idleChecks == MAX_IDLE_CHECKS) {
         slowChecks.removeIf(slow -> slow);
-        stalledChecks = 0;
       }
       return Optional.empty();
     }
@@ -130,23 +123,19 @@ final class HandoverPolicy {
         hung
             ? !faster.isEmpty()
             : !sendsSnapshot && delay.get().compareTo(MIN_DELAY) >= 0 && faster.size() >= majority;
-    count(slow, delay.get());
+    count(slow);
     if (!slow || !isPersistentlySlow() || isBackingOff(hung ? MAX_HUNG_BACKOFF : MAX_BACKOFF)) {
       return Optional.empty();
     }
     handovers++;
     slowChecks.clear();
     slowRareAppends = 0;
-    stalledChecks = 0;
     backoffStartNanos = nanoTime.getAsLong();
     return Optional.of(handoverToOneOf(faster, delay.get()));
   }
 
-  private void count(boolean slow, Duration delay) {
+  private void count(boolean slow) {
     slowChecks.add(slow);
-    if (slow && delay.compareTo(STALL) >= 0) {
-      stalledChecks++;
-    }
     if (!slow || idleChecks > RARE_APPEND_GAP.upperEndpoint()) {
       slowRareAppends = 0;
     } else if (RARE_APPEND_GAP.contains(idleChecks)) {
@@ -154,14 +143,12 @@ final class HandoverPolicy {
     }
     idleChecks = 0;
     if (!slowChecks.contains(true) && slowChecks.size() == WINDOW) {
-      stalledChecks = 0;
       handovers = 0;
     }
   }
 
   private boolean isPersistentlySlow() {
     return Collections.frequency(slowChecks, true) >= SLOW_CHECKS
-        || stalledChecks >= STALLED_CHECKS
         || slowRareAppends >= SLOW_RARE_APPENDS;
   }
 
@@ -181,9 +168,7 @@ final class HandoverPolicy {
     return new Handover(
         faster.stream()
             .filter(follower -> follower.appliedIndex().isPresent())
-            .max(
-                Comparator.comparingLong((Follower one) -> one.appliedIndex().getAsLong())
-                    .thenComparing(Follower::delay, Comparator.reverseOrder()))
+            .min(Comparator.comparing(Follower::delay))
             .map(Follower::id),
         delay,
         faster.stream().map(Follower::delay).max(Comparator.naturalOrder()).orElseThrow());

@@ -71,20 +71,16 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void successorIsTheFasterFollowerThatHasAppliedMost() {
-    majority = 3;
+  void successorIsTheFastestFollowerThatIsNotCatchingUp() {
     followers =
         List.of(
-            new Follower("slow", ofSeconds(1), OptionalLong.of(APPLIED + 9)),
-            new Follower("ahead", ofMillis(9), OptionalLong.of(APPLIED + 1)),
-            new Follower("ahead and faster", ofMillis(8), OptionalLong.of(APPLIED + 1)),
-            follower("fastest", FAST));
+            new Follower("far", ofMillis(85), OptionalLong.of(APPLIED + 1)),
+            new Follower("behind", ofMillis(1), OptionalLong.of(APPLIED - 1)),
+            follower("near", FAST));
 
     run(ofSeconds(5), ofSeconds(1));
 
-    assertThat(handovers)
-        .singleElement()
-        .returns(Optional.of("ahead and faster"), Handover::successor);
+    assertThat(handovers).singleElement().returns(Optional.of("near"), Handover::successor);
   }
 
   @Test
@@ -178,8 +174,8 @@ class HandoverPolicyTest {
       run(ofSeconds(12), FAST);
     }
     for (int i = 0; i < 100; i++) {
-      run(ofSeconds(3), ofMillis(900));
-      run(ofSeconds(9), FAST);
+      run(ofSeconds(1), ofMillis(900));
+      run(ofSeconds(4), FAST);
     }
 
     assertThat(handovers).isEmpty();
@@ -192,7 +188,7 @@ class HandoverPolicyTest {
       run(ofSeconds(10), FAST);
     }
 
-    assertThat(handoverSeconds).startsWith(17L).hasSize(7);
+    assertThat(handoverSeconds).startsWith(15L).hasSize(7);
   }
 
   @Test
@@ -258,9 +254,9 @@ class HandoverPolicyTest {
     run(ofSeconds(110), ofSeconds(1));
     handoverSeconds.clear();
 
-    run(ofSeconds(12), FAST);
+    run(ofSeconds(15), FAST);
     run(ofSeconds(5), ofSeconds(1));
 
-    assertThat(handoverSeconds).containsExactly(127L);
+    assertThat(handoverSeconds).containsExactly(130L);
   }
 }
