@@ -82,8 +82,8 @@ public interface ClusterAdmin {
   String transferLeadership(String to);
 
   /**
-   * Transfers leadership from a node to the most up-to-date voter; does nothing if that node is not
-   * the leader. Completes with the leader's id.
+   * Transfers leadership from a node to an up-to-date voter near a majority; does nothing if that
+   * node is not the leader. Completes with the leader's id.
    */
   CompletableFuture<String> stepDownAsync(String from);
 

@@ -36,6 +36,7 @@ final class NodeReports {
         .addAllRemarks(operations.health().remarks())
         .addAllRemarks(cluster.absentMembers().values())
         .addAllRemarks(cluster.clockRemarks())
+        .addAllRemarks(cluster.placementRemark().stream().toList())
         .addAllRemarks(timers.remarks())
         .build();
   }

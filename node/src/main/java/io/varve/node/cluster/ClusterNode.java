@@ -18,6 +18,7 @@ import io.varve.node.formation.JoiningSteps;
 import io.varve.node.formation.PeerEndpoint;
 import io.varve.node.membership.Activation;
 import io.varve.node.membership.Administration;
+import io.varve.node.membership.LeaderPlacement;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.Membership;
 import io.varve.node.membership.PeerClocks;
@@ -451,6 +452,16 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /** The current and former members. */
   public Members members() {
     return members;
+  }
+
+  /** On the leader, names a voter that is much nearer to a majority. Never blocks. */
+  public Optional<String> placementRemark() {
+    return raft()
+        .filter(RaftMember::leads)
+        .flatMap(
+            leader ->
+                LeaderPlacement.advice(
+                    watchdog.speed(), watch.answers().values(), members.voters()));
   }
 
   /** Describes any problems with this node's clock or the log's recorded time. */

@@ -2,6 +2,7 @@ package io.varve.node.cluster;
 
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.disk.DiskSpaceMonitor;
+import io.varve.node.membership.LeaderPlacement;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.raft.RaftMember;
@@ -190,7 +191,7 @@ final class ClusterWatch implements AutoCloseable {
       return;
     }
     offeredNanos = System.nanoTime();
-    Members.successor(answers.values().stream())
+    LeaderPlacement.successor(answers.values().stream())
         .ifPresent(
             id -> {
               LOG.warn("not enough disk space for more appends: handing leadership over to {}", id);

@@ -2,6 +2,7 @@ package io.varve.node.cluster;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
 import io.varve.node.cluster.HandoverPolicy.Follower;
 import io.varve.node.cluster.HandoverPolicy.Handover;
 import io.varve.node.disk.ReadProbe;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,14 +77,22 @@ final class LeaderWatchdog {
   /** Runs one check, with the responses to a probe that has just ended. */
   void check(RaftMember member, Map<String, ProbeResponse> answers) {
     delays.putAll(reportedDelays(answers));
-    Optional<Duration> delay = member.sampleDelays(pipelineBlocked.getAsBoolean());
-    Duration local = member.delays().local().plus(reads.longestDelay());
     List<String> voters = member.configuration().voters();
+    Duration current =
+        majorityRoundTrip(
+            voters, id -> clocks.roundTrip(id).filter(time -> answers.containsKey(id)));
+    // Counts voters that are down, because a restarted leader returns.
+    Duration shortest = majorityRoundTrip(voters, clocks::shortestRoundTrip);
+    Optional<Duration> delay =
+        member.sampleDelays(pipelineBlocked.getAsBoolean(), bestRoundTrip(shortest, answers));
+    Duration local = member.delays().local().plus(reads.longestDelay());
     speed =
         speed.toBuilder()
-            .setDelayMillis(local.plus(roundTrip(voters, answers)).toMillis())
+            .setDelayMillis(local.plus(current).toMillis())
+            .setRoundTripMillis(shortest.toMillis())
             .setLeaderProbeMillis(leaderProbeTime(member, answers).toMillis())
             .build();
+    member.setRoundTrip(shortest);
     member.setSlow(local.compareTo(SLOW) >= 0 && hasFasterFollower(answers, local));
     if (member.role() == MemberRole.MEMBER_ROLE_LEADER) {
       // Probes also run on an idle leader, whose quick checks must not dilute those under load.
@@ -93,6 +103,14 @@ final class LeaderWatchdog {
           Stream.concat(delay.stream(), slowProbes).max(Comparator.naturalOrder());
       checkLeader(member, longest, voters, answers);
     }
+  }
+
+  /** The shortest round trip that any voter has to a majority. */
+  static Duration bestRoundTrip(Duration own, Map<String, ProbeResponse> answers) {
+    return answers.values().stream()
+        .filter(peer -> Members.votes(peer) && peer.getSpeed().hasRoundTripMillis())
+        .map(peer -> Duration.ofMillis(peer.getSpeed().getRoundTripMillis()))
+        .reduce(own, Comparators::min);
   }
 
   /** A release before 0.6 reports none, and counts like the slowest voter that does. */
@@ -171,12 +189,10 @@ final class LeaderWatchdog {
   }
 
   /** The time to hear from enough voters for a majority with this node. */
-  private Duration roundTrip(List<String> voters, Map<String, ProbeResponse> answers) {
+  private static Duration majorityRoundTrip(
+      List<String> voters, Function<String, Optional<Duration>> roundTrip) {
     return Stream.concat(
-            Stream.of(Duration.ZERO),
-            voters.stream()
-                .filter(answers::containsKey)
-                .flatMap(id -> clocks.roundTrip(id).stream()))
+            Stream.of(Duration.ZERO), voters.stream().flatMap(id -> roundTrip.apply(id).stream()))
         .sorted()
         .skip(voters.size() / 2)
         .findFirst()

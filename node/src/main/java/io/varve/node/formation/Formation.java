@@ -9,6 +9,7 @@ import io.varve.node.disk.DiskFailure;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.disk.StandAsideState;
+import io.varve.node.membership.LeaderPlacement;
 import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.Membership;
@@ -654,7 +655,7 @@ public final class Formation {
       return false;
     }
     if (started.leads()) {
-      Members.successor(answers.values().stream()).ifPresent(started::handOver);
+      LeaderPlacement.successor(answers.values().stream()).ifPresent(started::handOver);
       return false;
     }
     own.declareLost(now, damage.found().orElse("damaged"));

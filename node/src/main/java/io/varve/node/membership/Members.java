@@ -13,14 +13,12 @@ import io.varve.proto.peer.v1.RosterEntry;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * This node's view of the members and their addresses. It comes from the configuration until the
@@ -234,13 +232,5 @@ public final class Members {
   /** Whether the member that sent this response votes and has disk space. */
   public static boolean canLead(ProbeResponse answer) {
     return votes(answer) && !answer.getDiskFull();
-  }
-
-  /** The id of the member that can lead and has applied the most. */
-  public static Optional<String> successor(Stream<ProbeResponse> answers) {
-    return answers
-        .filter(Members::canLead)
-        .max(Comparator.comparingLong(ProbeResponse::getAppliedIndex))
-        .map(ProbeResponse::getNodeId);
   }
 }

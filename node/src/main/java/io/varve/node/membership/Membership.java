@@ -306,7 +306,7 @@ public final class Membership implements MembershipChanges {
     }
     String next =
         to.isEmpty()
-            ? Members.successor(
+            ? LeaderPlacement.successor(
                     peers.probe(PROBE_DEADLINE).values().stream()
                         .filter(answer -> voters.contains(answer.getNodeId())))
                 .orElseThrow(() -> refused("no other member can become the leader"))

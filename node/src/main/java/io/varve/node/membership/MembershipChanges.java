@@ -39,7 +39,7 @@ public interface MembershipChanges {
   /**
    * Transfers leadership.
    *
-   * @param to the new leader; empty selects the most up-to-date voter
+   * @param to the new leader; empty selects an up-to-date voter near a majority
    * @param from if not empty, transfer only if this member leads
    * @return the current leader's id
    */

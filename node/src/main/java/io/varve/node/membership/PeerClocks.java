@@ -12,11 +12,14 @@ import io.varve.proto.peer.v1.ProbeResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,13 +37,15 @@ public final class PeerClocks {
   /** Older measurements are omitted from the metric. */
   private static final Duration FORGOTTEN = Duration.ofMinutes(2);
 
+  private static final int ROUND_TRIPS_KEPT = 20;
+
   private final InstantSource clock;
   private final LongSupplier nanoTime;
   private final Map<String, Offset> offsets = new ConcurrentHashMap<>();
   private final Map<String, Reading> readings = new ConcurrentHashMap<>();
-  private final Map<String, RoundTrips> roundTrips = new ConcurrentHashMap<>();
 
-  private record RoundTrips(Duration previous, Duration last) {}
+  /** The durations of each peer's last successful probes, newest first. */
+  private final Map<String, List<Duration>> roundTrips = new ConcurrentHashMap<>();
 
   /** A peer's reported time, and the local nanoTime at which it arrived. */
   private record Reading(long millis, long heardNanos) {}
@@ -80,8 +85,11 @@ public final class PeerClocks {
             Duration roundTrip = Duration.ofNanos(nanoTime.getAsLong() - sentNanos);
             roundTrips.merge(
                 peer,
-                new RoundTrips(roundTrip, roundTrip),
-                (before, now) -> new RoundTrips(before.last(), roundTrip));
+                List.of(roundTrip, roundTrip),
+                (before, now) ->
+                    Stream.concat(Stream.of(roundTrip), before.stream())
+                        .limit(ROUND_TRIPS_KEPT)
+                        .toList());
             // Older releases report no time.
             if (answer.getClockMillis() != 0) {
               heard(peer, answer.getClockMillis());
@@ -119,7 +127,12 @@ public final class PeerClocks {
    */
   public Optional<Duration> roundTrip(String peer) {
     return Optional.ofNullable(roundTrips.get(peer))
-        .map(trips -> trips.previous().plus(trips.last()).dividedBy(2));
+        .map(trips -> trips.get(0).plus(trips.get(1)).dividedBy(2));
+  }
+
+  /** The shortest of a peer's last successful probes, which shows distance rather than load. */
+  public Optional<Duration> shortestRoundTrip(String peer) {
+    return Optional.ofNullable(roundTrips.get(peer)).map(Collections::min);
   }
 
   private void answered(String peer, Duration roundTrip, long peerMillis) {

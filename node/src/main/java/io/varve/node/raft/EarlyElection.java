@@ -1,6 +1,7 @@
 package io.varve.node.raft;
 
 import io.varve.config.HostAndPort;
+import io.varve.node.membership.LeaderPlacement;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.proto.peer.v1.LeaderLoss;
@@ -11,7 +12,6 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -36,8 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A follower that loses a connection connects to the leader's port. A refusal means that the
  * host is up and the process is gone; a paused or partitioned leader does not refuse. Once a
- * majority has seen the refusal, the one among them with the most up-to-date log becomes a
- * candidate; of equal logs, one that is not slow. Otherwise the usual timeout applies.
+ * majority has seen the refusal, {@link LeaderPlacement#candidate} chooses the one among them that
+ * stands. Otherwise the usual timeout applies.
  */
 public final class EarlyElection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -50,15 +51,6 @@ public final class EarlyElection implements AutoCloseable {
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final long NONE = -1;
 
-  /** Well above what a leader has in flight. */
-  private static final int MAX_BACKLOG_ENTRIES = 32;
-
-  private static final Comparator<ProbeResponse> BY_LOG =
-      Comparator.comparingLong((ProbeResponse one) -> one.getLeaderLoss().getLastTerm())
-          .thenComparingLong(one -> one.getLeaderLoss().getLastIndex())
-          .thenComparing(one -> !one.getLeaderLoss().getSlow())
-          .thenComparing(ProbeResponse::getNodeId);
-
   private final RaftServer.Division division;
   private final Members members;
   private final PeerCalls peers;
@@ -69,6 +61,11 @@ public final class EarlyElection implements AutoCloseable {
 
   /** The term whose leader refuses connections. */
   private volatile long refusedTerm = NONE;
+
+  private volatile Duration roundTrip = PROBE_DEADLINE;
+
+  /** Fixed for one election, so that all voters compare the same values. */
+  private volatile Duration roundTripAtRefusal = PROBE_DEADLINE;
 
   private volatile boolean closed;
 
@@ -97,6 +94,10 @@ public final class EarlyElection implements AutoCloseable {
     thread.start();
   }
 
+  void setRoundTrip(Duration toMajority) {
+    roundTrip = toMajority;
+  }
+
   /** The report for peers while the leader refuses connections, else empty. Thread-safe. */
   Optional<LeaderLoss> loss() {
     if (!follows(refusedTerm)) {
@@ -109,13 +110,14 @@ public final class EarlyElection implements AutoCloseable {
                     .setLastTerm(last.getTerm())
                     .setLastIndex(last.getIndex())
                     .setSlow(slow.getAsBoolean() || hasBacklog())
+                    .setRoundTripMillis(roundTripAtRefusal.toMillis())
                     .build());
   }
 
   /** A node that has just restarted has not yet measured how long its replay takes. */
   private boolean hasBacklog() {
     return division.getRaftLog().getLastCommittedIndex() - division.getInfo().getLastAppliedIndex()
-        > MAX_BACKLOG_ENTRIES;
+        > LeaderPlacement.MAX_BACKLOG_ENTRIES;
   }
 
   private boolean follows(long term) {
@@ -163,6 +165,7 @@ public final class EarlyElection implements AutoCloseable {
     if (leader == null || !refuses(leader.toString(), term)) {
       return;
     }
+    roundTripAtRefusal = roundTrip;
     refusedTerm = term;
     long end =
         System.nanoTime() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
@@ -210,7 +213,8 @@ public final class EarlyElection implements AutoCloseable {
     return own.isPresent()
         && isMajority.test(
             agreeing.stream().map(ProbeResponse::getNodeId).collect(Collectors.toSet()))
-        && agreeing.stream().allMatch(peer -> BY_LOG.compare(peer, own.get()) < 0);
+        && LeaderPlacement.candidate(Stream.concat(own.stream(), agreeing.stream()).toList())
+            .equals(own.get().getNodeId());
   }
 
   /** Simulates a leadership transfer, so that peers vote despite a recent heartbeat. */

@@ -2,12 +2,15 @@ package io.varve.node.raft;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
+import com.google.common.math.LongMath;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,6 +24,9 @@ public final class MemberDelays {
   /** Covers 3 s, because the leader's samples and a follower's are not simultaneous. */
   private static final int WINDOW = 6;
 
+  /** TCP's initial congestion window of ten segments. */
+  private static final int INITIAL_WINDOW_BYTES = 14_600;
+
   /** Since when the Raft log has had entries beyond a flush index. */
   private record Unflushed(long flushIndex, long sinceNanos) {}
 
@@ -29,6 +35,8 @@ public final class MemberDelays {
   private final DelayGauge applies;
   private final Queue<Duration> recent = EvictingQueue.create(WINDOW);
 
+  private final AtomicLong bytesInFlight = new AtomicLong();
+  private final AtomicLong peakBytesInFlight = new AtomicLong();
   private final LongSupplier nanoTime;
   private volatile OptionalLong blockedSinceNanos = OptionalLong.empty();
   private volatile Optional<Unflushed> unflushed = Optional.empty();
@@ -41,7 +49,9 @@ public final class MemberDelays {
     applies = new DelayGauge(nanoTime);
   }
 
-  void onProposal(CompletableFuture<?> applied) {
+  void onProposal(CompletableFuture<?> applied, int bytes) {
+    peakBytesInFlight.accumulateAndGet(bytesInFlight.addAndGet(bytes), Math::max);
+    var unused = applied.whenComplete((result, failure) -> bytesInFlight.addAndGet(-bytes));
     proposals.track(applied);
   }
 
@@ -66,9 +76,12 @@ public final class MemberDelays {
    * @param backlog completes once the entries committed so far are applied
    * @param longestApply of the entries applied since the last sample
    * @param blocked whether this member leads but cannot propose, for example before it is ready
-   * @return the time from proposal to apply; empty if nothing was proposed
+   * @param roundTrip to a majority, from the best-placed voter
+   * @return the time from proposal to apply, less the round trips that the entries' size would add
+   *     under any leader; empty if nothing was proposed
    */
-  Optional<Duration> sample(CompletableFuture<?> backlog, Duration longestApply, boolean blocked) {
+  Optional<Duration> sample(
+      CompletableFuture<?> backlog, Duration longestApply, boolean blocked, Duration roundTrip) {
     blockedSinceNanos =
         blocked ? OptionalLong.of(blockedSinceNanos.orElseGet(nanoTime)) : OptionalLong.empty();
     if (!backlog.isDone()) {
@@ -77,10 +90,18 @@ public final class MemberDelays {
     Duration applying = Comparators.max(longestApply, applies.sample().orElse(Duration.ZERO));
     recent.add(writes.sample().orElse(Duration.ZERO).plus(applying));
     local = Collections.max(recent);
-    Optional<Duration> proposed = proposals.sample();
+    Duration slowStart =
+        roundTrip.multipliedBy(extraRoundTrips(peakBytesInFlight.getAndSet(bytesInFlight.get())));
+    Optional<Duration> proposed =
+        proposals.sample().map(time -> Comparators.max(time.minus(slowStart), Duration.ZERO));
     return blocked
         ? Optional.of(Comparators.max(proposed.orElse(Duration.ZERO), commitWait()))
         : proposed;
+  }
+
+  /** After a pause, TCP returns to its initial window, and doubles it with each round trip. */
+  private static int extraRoundTrips(long bytes) {
+    return LongMath.log2(bytes / INITIAL_WINDOW_BYTES + 1, RoundingMode.FLOOR);
   }
 
   /** The longest recent time to write a leader's entries and to apply committed ones. */

@@ -397,7 +397,7 @@ public final class RaftMember implements LocalRaftServer {
                   + config.tuning().entryBytes()));
     }
     Pending entry = pending.add();
-    delays.onProposal(entry.future());
+    delays.onProposal(entry.future(), command.length);
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(pending.clientId())
@@ -490,16 +490,18 @@ public final class RaftMember implements LocalRaftServer {
    * second.
    *
    * @param pipelineBlocked whether appends cannot get as far as a proposal
+   * @param roundTrip see {@link MemberDelays#sample}
    * @return the time from proposal to apply since the last call; empty if nothing was proposed
    */
-  public Optional<Duration> sampleDelays(boolean pipelineBlocked) {
+  public Optional<Duration> sampleDelays(boolean pipelineBlocked, Duration roundTrip) {
     if (timeouts.termsWithoutLeader() > 1) {
       RatisInternals.endFirstElection(division);
     }
     return delays.sample(
         pending.applied(division.getRaftLog().getLastCommittedIndex()),
         pending.takeLongestApply(),
-        division.getInfo().isLeader() && (pipelineBlocked || !division.getInfo().isLeaderReady()));
+        division.getInfo().isLeader() && (pipelineBlocked || !division.getInfo().isLeaderReady()),
+        roundTrip);
   }
 
   /** Describes a proposal or a write that has hung; empty if there is none. Never blocks. */
@@ -510,6 +512,11 @@ public final class RaftMember implements LocalRaftServer {
   /** Sets whether this member is so much slower than another that it should not stand first. */
   public void setSlow(boolean slow) {
     timeouts.setSlow(slow);
+  }
+
+  /** Sets this member's distance from a majority, by which the nearest voter stands first. */
+  public void setRoundTrip(Duration toMajority) {
+    earlyElection.setRoundTrip(toMajority);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.Speed;
 import io.varve.proto.v1.MemberRole;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,15 @@ class MixedVersionSpeedsTest {
           OLD.toBuilder()
               .setSpeed(Speed.newBuilder().setDelayMillis(7).setLeaderProbeMillis(5_000))
               .build());
+
+  @Test
+  void bestRoundTripIgnoresFollowersThatReportNone() {
+    Duration own = Duration.ofMillis(70);
+    ProbeResponse near = OLD.toBuilder().setSpeed(Speed.newBuilder().setRoundTripMillis(2)).build();
+
+    assertThat(LeaderWatchdog.bestRoundTrip(own, MIXED)).isEqualTo(own);
+    assertThat(LeaderWatchdog.bestRoundTrip(own, Map.of("old", OLD, "near", near))).hasMillis(2);
+  }
 
   @Test
   void olderFollowerDoesNotHideAnUnreachableLeader() {

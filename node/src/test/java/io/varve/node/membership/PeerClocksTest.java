@@ -101,6 +101,19 @@ class PeerClocksTest {
     assertThat(metrics.text()).as("it has been silent for long").doesNotContain("peer=\"n2\"");
   }
 
+  @Test
+  void shortestRoundTripIgnoresPausesButFollowsALastingChange() {
+    probe(2, 0);
+    probe(300, 0);
+    assertThat(clocks.roundTrip("n2")).contains(Duration.ofMillis(151));
+    assertThat(clocks.shortestRoundTrip("n2")).contains(Duration.ofMillis(2));
+
+    for (int i = 0; i < 20; i++) {
+      probe(80, 0);
+    }
+    assertThat(clocks.shortestRoundTrip("n2")).contains(Duration.ofMillis(80));
+  }
+
   /** Asks n2, whose clock shows so much more than this node's did when the question was sent. */
   private void probe(long roundTripMillis, long aheadMillis) {
     SettableFuture<ProbeResponse> answer = SettableFuture.create();

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class MemberDelaysTest {
+  private static final Duration ROUND_TRIP = ofMillis(70);
   private static final CompletableFuture<?> NO_BACKLOG = CompletableFuture.completedFuture(null);
 
   private Duration now = Duration.ZERO;
@@ -24,13 +25,39 @@ class MemberDelaysTest {
   }
 
   private Optional<Duration> sample() {
-    return delays.sample(NO_BACKLOG, Duration.ZERO, false);
+    return delays.sample(NO_BACKLOG, Duration.ZERO, false, ROUND_TRIP);
+  }
+
+  private void propose(CompletableFuture<?> applied) {
+    delays.onProposal(applied, 1_000);
+  }
+
+  @Test
+  void slowStartIsDeductedOnlyWhileALargeEntryIsInFlight() {
+    CompletableFuture<Void> large = new CompletableFuture<>();
+    delays.onProposal(large, 900_000);
+    now = now.plus(ROUND_TRIP.multipliedBy(4));
+    assertThat(sample()).contains(Duration.ZERO);
+
+    now = now.plus(ROUND_TRIP.multipliedBy(2));
+    large.complete(null);
+    assertThat(sample()).contains(ROUND_TRIP);
+
+    operation(this::propose, ofMillis(500));
+    assertThat(sample()).contains(ofMillis(500));
+  }
+
+  @Test
+  void largeEntryDoesNotHideASlowDisk() {
+    operation(applied -> delays.onProposal(applied, 900_000), ofSeconds(1));
+
+    assertThat(sample()).contains(ofMillis(650));
   }
 
   @Test
   void sampleIsTheTimeWeightedMeanOfTheProposalsSinceTheLastOne() {
-    operation(delays::onProposal, ofMillis(10));
-    operation(delays::onProposal, ofMillis(30));
+    operation(this::propose, ofMillis(10));
+    operation(this::propose, ofMillis(30));
 
     assertThat(sample()).contains(ofMillis(25));
     assertThat(sample()).isEmpty();
@@ -39,8 +66,8 @@ class MemberDelaysTest {
   @Test
   void hungProposalCountsFromItsStartAndIsReportedAfterTenSeconds() {
     CompletableFuture<Void> hung = new CompletableFuture<>();
-    delays.onProposal(hung);
-    operation(delays::onProposal, ofSeconds(10));
+    propose(hung);
+    operation(this::propose, ofSeconds(10));
     assertThat(sample()).contains(ofSeconds(10));
     assertThat(delays.stall(0)).isEmpty();
 
@@ -55,9 +82,9 @@ class MemberDelaysTest {
   @Test
   void proposalThatHangsBehindAnotherIsTimedFromItsStart() {
     CompletableFuture<Void> first = new CompletableFuture<>();
-    delays.onProposal(first);
+    propose(first);
     now = now.plusSeconds(1);
-    delays.onProposal(new CompletableFuture<>());
+    propose(new CompletableFuture<>());
     now = now.plusSeconds(2);
 
     first.complete(null);
@@ -86,9 +113,9 @@ class MemberDelaysTest {
 
   @Test
   void leaderThatIsNotReadyWaitsForItsFirstEntry() {
-    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(Duration.ZERO);
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true, ROUND_TRIP)).contains(Duration.ZERO);
     now = now.plusSeconds(7);
-    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(ofSeconds(7));
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true, ROUND_TRIP)).contains(ofSeconds(7));
 
     assertThat(sample()).isEmpty();
     assertThat(delays.commitWait()).isZero();
@@ -96,17 +123,17 @@ class MemberDelaysTest {
 
   @Test
   void blockedPipelineCountsAlthoughOtherProposalsCommit() {
-    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(Duration.ZERO);
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true, ROUND_TRIP)).contains(Duration.ZERO);
     now = now.plusSeconds(6);
-    operation(delays::onProposal, ofSeconds(1));
+    operation(this::propose, ofSeconds(1));
 
-    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true)).contains(ofSeconds(7));
+    assertThat(delays.sample(NO_BACKLOG, Duration.ZERO, true, ROUND_TRIP)).contains(ofSeconds(7));
   }
 
   @Test
   void localDelayAddsWritingAndApplyingAndExpiresAfterSixSamples() {
     CompletableFuture<Void> backlog = new CompletableFuture<>();
-    assertThat(delays.sample(backlog, Duration.ZERO, false)).isEmpty();
+    assertThat(delays.sample(backlog, Duration.ZERO, false, ROUND_TRIP)).isEmpty();
     operation(delays::onWrite, ofMillis(300));
     backlog.complete(null);
 
@@ -120,7 +147,7 @@ class MemberDelaysTest {
 
   @Test
   void localDelayIncludesAnApplyBetweenTwoSamples() {
-    assertThat(delays.sample(NO_BACKLOG, ofMillis(200), false)).isEmpty();
+    assertThat(delays.sample(NO_BACKLOG, ofMillis(200), false, ROUND_TRIP)).isEmpty();
 
     assertThat(delays.local()).isEqualTo(ofMillis(200));
   }

@@ -26,7 +26,7 @@ public final class ClusterTransferLeaderCommand extends ClientCommand {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = "The new leader. Default: the most up-to-date voter.")
+      description = "The new leader. Default: an up-to-date voter near a majority.")
   private String id = "";
 
   public ClusterTransferLeaderCommand(GlobalOptions globals, Console console) {

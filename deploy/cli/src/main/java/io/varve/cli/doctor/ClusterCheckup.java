@@ -221,6 +221,16 @@ public final class ClusterCheckup {
       if (remark.contains("'s clock")) {
         findings.add(
             Finding.problem("clocks", node.id(), remark, "docs/runbook.md#a-clock-was-ahead"));
+      } else if (remark.startsWith("appends wait for a round trip")) {
+        String nearer = remark.substring(remark.lastIndexOf(' ') + 1);
+        findings.add(
+            Finding.warning(
+                "leader",
+                node.id(),
+                remark,
+                "run 'varve cluster transfer-leader "
+                    + nearer
+                    + "'; docs/runbook.md#appends-are-slow"));
       } else if (remark.startsWith("timers are paused")) {
         findings.add(
             Finding.warning(

@@ -6,6 +6,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.varve.cli.doctor.Finding.Severity;
 import io.varve.client.ClusterDescription;
 import io.varve.client.NodeReport;
+import io.varve.node.membership.LeaderPlacement;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.Speed;
+import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -143,6 +148,49 @@ class CheckupsTest {
         .singleElement()
         .asString()
         .contains("timers.md");
+  }
+
+  @Test
+  void farLeaderIsAWarningThatNamesTheCommand() {
+    ProbeResponse near =
+        ProbeResponse.newBuilder()
+            .setNodeId("n1")
+            .setLeaderId("n3")
+            .setRole(MemberRole.MEMBER_ROLE_FOLLOWER)
+            .setSpeed(Speed.newBuilder().setRoundTripMillis(1))
+            .build();
+    Speed far = Speed.newBuilder().setRoundTripMillis(80).setDelayMillis(85).build();
+    String remark = LeaderPlacement.advice(far, List.of(near), 2).orElseThrow();
+    SurveyedNode leader =
+        new SurveyedNode(
+            "127.0.0.1:1",
+            new ClusterDescription(
+                Optional.empty(), Optional.empty(), "n3", Optional.of("n3"), 1, List.of()),
+            new NodeReport(
+                "n3",
+                "1",
+                Optional.empty(),
+                Optional.empty(),
+                1,
+                "",
+                0,
+                0,
+                0,
+                0,
+                "",
+                List.of(remark)),
+            Optional.empty(),
+            Duration.ZERO,
+            Optional.empty());
+
+    assertThat(
+            ClusterCheckup.of(new Survey(Map.of("n3", leader), Map.of(), Optional.empty()), true))
+        .contains(
+            Finding.warning(
+                "leader",
+                "n3",
+                remark,
+                "run 'varve cluster transfer-leader n1'; docs/runbook.md#appends-are-slow"));
   }
 
   private static SurveyedNode clock(String id, long aheadMillis, long errorMillis) {

@@ -58,7 +58,7 @@ class PartialFailuresTest {
   private static final Duration PROBE = Duration.ofSeconds(3);
 
   /** A new leader that keeps pace this long no longer delays its own handover. */
-  private static final Duration BACKOFF_RESET = Duration.ofSeconds(13);
+  private static final Duration BACKOFF_RESET = Duration.ofSeconds(16);
 
   /** For cases that identify connections by their traffic so far, which faults distort. */
   private static final int FIRST = Order.DEFAULT - 1;
@@ -221,6 +221,20 @@ class PartialFailuresTest {
         "3 s fsyncs on a follower",
         new Bound(Duration.ofSeconds(2), Duration.ofSeconds(20), Bound.ONE_SLOW_NODE.latency()));
     assertThat(cluster.awaitLeader(LIMIT)).isEqualTo(leader);
+  }
+
+  @Test
+  void farFollowerLeavesTheElectionToTheNearOne() {
+    network(follower).delay(Duration.ofMillis(40));
+    // A node's distance is its shortest round trip of the last ten seconds.
+    load.assertRecovers("a far follower", Bound.AFTER_OUTAGE.withWindow(Duration.ofSeconds(12)));
+    undo.add(load.suspend());
+    cluster.awaitEqualHeads();
+
+    leader.node().kill();
+    undo.add(this::startKilledNodes);
+
+    assertThat(cluster.awaitLeaderAfter(leader, LIMIT).node()).isNotEqualTo(follower);
   }
 
   @Test
