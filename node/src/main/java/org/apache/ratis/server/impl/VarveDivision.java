@@ -1,5 +1,7 @@
 package org.apache.ratis.server.impl;
 
+import io.varve.statemachine.ratis.RatisSnapshots;
+import io.varve.statemachine.ratis.VarveStateMachine;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -21,16 +23,18 @@ import org.apache.ratis.statemachine.StateMachine;
  */
 public final class VarveDivision extends RaftServerImpl {
   private final DivisionProperties timeouts;
+  private final RatisSnapshots snapshots;
   private final Object transferLock = new Object();
   private String latestTransfer = "";
 
   private VarveDivision(
       RaftGroup group,
-      StateMachine stateMachine,
+      VarveStateMachine stateMachine,
       RaftServerProxy server,
       BiFunction<DivisionProperties, DivisionInfo, DivisionProperties> timeouts)
       throws IOException {
     super(group, stateMachine, server, StartupOption.RECOVER);
+    this.snapshots = stateMachine.snapshots();
     this.timeouts = timeouts.apply(super.properties(), getInfo());
   }
 
@@ -44,7 +48,7 @@ public final class VarveDivision extends RaftServerImpl {
   public static RaftServer newServer(
       RaftPeerId id,
       RaftGroup group,
-      StateMachine stateMachine,
+      VarveStateMachine stateMachine,
       RaftProperties properties,
       Parameters parameters,
       BiFunction<DivisionProperties, DivisionInfo, DivisionProperties> timeouts,
@@ -72,6 +76,11 @@ public final class VarveDivision extends RaftServerImpl {
     return timeouts;
   }
 
+  /** Whether this leader is waiting for a new peer to catch up, before it logs the addition. */
+  public boolean isStaging() {
+    return getRole().getLeaderState().filter(LeaderStateImpl::inStagingState).isPresent();
+  }
+
   /**
    * Rejects the chunks of a transfer once another has started, so that the leader starts again.
    * Ratis checks only a chunk's index, but only the latest transfer's files are kept: a delayed
@@ -85,6 +94,7 @@ public final class VarveDivision extends RaftServerImpl {
       if (request.getLeaderTerm() >= getInfo().getCurrentTerm()) {
         String transfer = request.getSnapshotChunk().getRequestId();
         if (request.getSnapshotChunk().getRequestIndex() == 0) {
+          snapshots.beginTransfer(transfer);
           latestTransfer = transfer;
         } else if (!transfer.equals(latestTransfer)) {
           throw new IOException("snapshot transfer " + transfer + " was superseded");
