@@ -62,6 +62,10 @@ public record Backup(
     return TIME.format(taken) + "-" + head;
   }
 
+  static boolean isGeneratedName(String name) {
+    return name.matches("\\d{8}T\\d{6}\\.\\d{3}Z-\\d+");
+  }
+
   /** Returns the log's first possibly unacknowledged position, or 0 if all were committed. */
   public long unconfirmedFromIn(String logName) {
     return LogNames.isDefault(logName)

@@ -23,14 +23,17 @@ public interface BackupTarget extends AutoCloseable {
    */
   record Item(String name, long bytes, Instant modified, boolean archived) {}
 
-  /** Lists a folder's files, sorted by name. A missing folder counts as empty. */
+  /**
+   * Lists a folder's files that are named like Varve's, sorted by name. A missing folder counts as
+   * empty.
+   */
   List<Item> list(String folder) throws IOException;
 
   /**
    * Reads a file.
    *
    * @throws NoSuchFileException if the file does not exist
-   * @throws BrokenBackupException if the file is archived, or cannot be decrypted
+   * @throws BrokenBackupException if the file is archived or unreadable, or cannot be decrypted
    */
   byte[] read(String name) throws IOException;
 
@@ -39,6 +42,11 @@ public interface BackupTarget extends AutoCloseable {
 
   /** Deletes files, ignoring missing ones. */
   void delete(Collection<String> names) throws IOException;
+
+  /** Returns the name under which an operator finds a file. */
+  default String storedName(String name) {
+    return name;
+  }
 
   /** Returns the target's display name. */
   @Override

@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
@@ -123,14 +124,15 @@ public final class BackupWriter {
         chunks);
   }
 
-  /** Returns the files of the node's last backup, keyed by their metadata without chunks. */
+  /**
+   * Returns the files of the latest backup if it is this node's, keyed by their metadata without
+   * chunks. Only these are reused unread, because {@code backup verify} checks only that backup.
+   */
   private Map<BackupFile, BackupFile> known(StoreCopy copy, BackupCatalog before)
       throws IOException {
     Optional<Backup> last =
-        before.lastWritten(
-            backup ->
-                backup.node().equals(copy.getNodeId())
-                    && backup.logIdentity().equals(Ids.of(copy.getLogIdentity())));
+        Streams.findLast(before.of(Ids.of(copy.getLogIdentity())).stream())
+            .filter(backup -> backup.node().equals(copy.getNodeId()));
     Map<BackupFile, BackupFile> known = new HashMap<>();
     try {
       for (BackupFile file :

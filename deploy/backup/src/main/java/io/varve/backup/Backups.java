@@ -38,6 +38,9 @@ public final class Backups {
 
   private static final String SUFFIX = ".json";
 
+  /** Bounds what is read of another program's file. A manifest of this size describes terabytes. */
+  private static final int MAX_RENAMED_MANIFEST_BYTES = 16 << 20;
+
   private final BackupTarget target;
 
   public Backups(BackupTarget target) {
@@ -72,11 +75,26 @@ public final class Backups {
 
   /** Returns the names of all backups, including those with invalid manifests. */
   public List<String> names() throws IOException {
-    return target.list(MANIFESTS).stream()
-        .map(BackupTarget.Item::name)
-        .filter(file -> file.endsWith(SUFFIX))
-        .map(file -> file.substring(MANIFESTS.length() + 1, file.length() - SUFFIX.length()))
-        .toList();
+    List<String> names = new ArrayList<>();
+    for (BackupTarget.Item file : target.list(MANIFESTS)) {
+      String name =
+          file.name().substring(MANIFESTS.length() + 1, file.name().length() - SUFFIX.length());
+      if (Backup.isGeneratedName(name)
+          || (file.bytes() <= MAX_RENAMED_MANIFEST_BYTES && isManifest(name))) {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  /** Tells a renamed manifest, whose chunks a prune must keep, from another program's JSON. */
+  private boolean isManifest(String name) throws IOException {
+    try {
+      Backup unused = read(name);
+      return true;
+    } catch (BrokenBackupException | NoSuchFileException e) {
+      return false;
+    }
   }
 
   /**
@@ -158,7 +176,8 @@ public final class Backups {
     }
   }
 
-  private byte[] chunk(Backup backup, BackupFile file, String sha256) throws IOException {
+  /** Reads a chunk and checks its hash. */
+  byte[] chunk(Backup backup, BackupFile file, String sha256) throws IOException {
     String name = CHUNKS + "/" + sha256;
     byte[] chunk;
     try {
@@ -168,10 +187,12 @@ public final class Backups {
         throw new BrokenBackupException(
             "backup " + backup.name() + " was deleted while it was read");
       }
-      throw broken(backup, name + " is missing; it is a chunk of " + file.name());
+      throw broken(
+          backup, target.storedName(name) + " is missing; it is a chunk of " + file.name());
     }
     if (!Chunks.sha256(chunk).equals(sha256)) {
-      throw broken(backup, name + " is damaged; it is a chunk of " + file.name());
+      throw broken(
+          backup, target.storedName(name) + " is damaged; it is a chunk of " + file.name());
     }
     return chunk;
   }

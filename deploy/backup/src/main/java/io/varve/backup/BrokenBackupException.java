@@ -10,6 +10,10 @@ public sealed class BrokenBackupException extends IOException {
     super(message);
   }
 
+  static BrokenBackupException unreadable(String file, String reason) {
+    return new BrokenBackupException(file + " is unreadable: " + reason);
+  }
+
   /** The file names an encryption key that the key file lacks. */
   public static final class MissingKey extends BrokenBackupException {
     private static final long serialVersionUID = 1L;

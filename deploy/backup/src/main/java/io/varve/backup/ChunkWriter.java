@@ -63,8 +63,7 @@ final class ChunkWriter implements AutoCloseable {
     Callable<String> work =
         () -> {
           String sha256 = Chunks.sha256(chunk);
-          if (held.add(sha256, chunk.length)
-              || (target instanceof EncryptedTarget && !decrypts(sha256))) {
+          if (held.add(sha256, chunk.length) || !isIntact(sha256)) {
             target.write(Backups.CHUNKS + "/" + sha256, chunk);
             written.addAndGet(chunk.length);
           }
@@ -76,13 +75,12 @@ final class ChunkWriter implements AutoCloseable {
   }
 
   /**
-   * A chunk that the last backup does not reference may need a lost key. Reads one at a time, to
-   * bound memory.
+   * A chunk that the latest backup does not reference may be damaged unnoticed, or need a lost key.
+   * Reads one at a time, to bound memory.
    */
-  private synchronized boolean decrypts(String sha256) throws IOException {
+  private synchronized boolean isIntact(String sha256) throws IOException {
     try {
-      target.read(Backups.CHUNKS + "/" + sha256);
-      return true;
+      return Chunks.sha256(target.read(Backups.CHUNKS + "/" + sha256)).equals(sha256);
     } catch (BrokenBackupException | NoSuchFileException e) {
       return false;
     }

@@ -7,8 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Deletes backups and garbage-collects unreferenced chunks. */
 public final class Deletion {
@@ -63,9 +61,8 @@ public final class Deletion {
   /** Returns the bytes freed. */
   private static long deleteUnusedFiles(BackupTarget target, TargetLease lease) throws IOException {
     Set<String> used = usedChunks(new Backups(target));
-    List<BackupTarget.Item> unused = new ArrayList<>();
-    ownFiles(target, DirectoryTarget.PARTIAL, Ids::isOne).forEach(unused::add);
-    ownFiles(target, Backups.CHUNKS, Manifest.SHA_256.asMatchPredicate())
+    List<BackupTarget.Item> unused = new ArrayList<>(target.list(DirectoryTarget.PARTIAL));
+    target.list(Backups.CHUNKS).stream()
         .filter(chunk -> !used.contains(chunk.name()))
         .forEach(unused::add);
     lease.requireKept();
@@ -80,13 +77,6 @@ public final class Deletion {
       }
     }
     return unused.stream().mapToLong(BackupTarget.Item::bytes).sum();
-  }
-
-  /** The target may be a shared directory, whose folders also hold other programs' files. */
-  private static Stream<BackupTarget.Item> ownFiles(
-      BackupTarget target, String folder, Predicate<String> isOwnName) throws IOException {
-    return target.list(folder).stream()
-        .filter(item -> isOwnName.test(item.name().substring(folder.length() + 1)));
   }
 
   private static Set<String> usedChunks(Backups backups) throws IOException {

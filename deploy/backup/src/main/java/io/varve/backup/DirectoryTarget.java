@@ -3,6 +3,7 @@ package io.varve.backup;
 import io.varve.client.files.DurableFiles;
 import io.varve.files.PrivateFiles;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -36,7 +37,10 @@ final class DirectoryTarget implements BackupTarget {
     List<Item> items = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
       for (Path file : files) {
-        add(items, folder, file);
+        String name = folder + "/" + file.getFileName();
+        if (TargetFiles.isOwn(name)) {
+          add(items, name, file);
+        }
       }
     } catch (NoSuchFileException e) {
       return items;
@@ -47,16 +51,12 @@ final class DirectoryTarget implements BackupTarget {
     return items;
   }
 
-  private static void add(List<Item> items, String folder, Path file) throws IOException {
+  private static void add(List<Item> items, String name, Path file) throws IOException {
     try {
       BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
       if (attributes.isRegularFile()) {
         items.add(
-            new Item(
-                folder + "/" + file.getFileName(),
-                attributes.size(),
-                attributes.lastModifiedTime().toInstant(),
-                false));
+            new Item(name, attributes.size(), attributes.lastModifiedTime().toInstant(), false));
       }
     } catch (NoSuchFileException e) {
       // Skip a file that was deleted concurrently.
@@ -65,7 +65,17 @@ final class DirectoryTarget implements BackupTarget {
 
   @Override
   public byte[] read(String name) throws IOException {
-    return Files.readAllBytes(root.resolve(name));
+    try {
+      return Files.readAllBytes(root.resolve(name));
+    } catch (NoSuchFileException | ClosedByInterruptException e) {
+      throw e;
+    } catch (IOException e) {
+      throw BrokenBackupException.unreadable(
+          name,
+          e instanceof AccessDeniedException
+              ? "permission denied"
+              : String.valueOf(e.getMessage()));
+    }
   }
 
   @Override

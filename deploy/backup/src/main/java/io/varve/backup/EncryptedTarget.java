@@ -17,7 +17,8 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
 
   static final String PREFIX = "encrypted-";
 
-  private static String stored(String name) {
+  @Override
+  public String storedName(String name) {
     // The storage stages its writes there by itself.
     return name.startsWith(DirectoryTarget.PARTIAL) ? name : PREFIX + name;
   }
@@ -43,12 +44,12 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
 
   @Override
   public byte[] read(String name) throws IOException {
-    byte[] ciphertext = storage.read(stored(name));
+    byte[] ciphertext = storage.read(storedName(name));
     try {
       return keys.aead().decrypt(ciphertext, name.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
       Optional<String> missing = keys.missingFor(ciphertext);
-      String damagedOr = stored(name) + " is damaged, or ";
+      String damagedOr = storedName(name) + " is damaged, or ";
       if (missing.isPresent()) {
         throw new BrokenBackupException.MissingKey(
             damagedOr + "needs the key " + missing.get() + ", which the key file lacks");
@@ -62,11 +63,11 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
   public void write(String name, byte[] content) throws IOException {
     if (name.startsWith(TargetLease.MARKS + "/") && content.length == 0) {
       // A lease stays empty, so that a deletion can take one on a full disk.
-      storage.write(stored(name), content);
+      storage.write(storedName(name), content);
       return;
     }
     try {
-      storage.write(stored(name), keys.aead().encrypt(content, name.getBytes(UTF_8)));
+      storage.write(storedName(name), keys.aead().encrypt(content, name.getBytes(UTF_8)));
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot encrypt " + name + ": " + e.getMessage(), e);
     }
@@ -74,7 +75,7 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
 
   @Override
   public void delete(Collection<String> names) throws IOException {
-    storage.delete(names.stream().map(EncryptedTarget::stored).toList());
+    storage.delete(names.stream().map(this::storedName).toList());
   }
 
   @Override

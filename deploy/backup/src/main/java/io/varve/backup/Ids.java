@@ -6,15 +6,13 @@ import java.util.UUID;
 
 /** Converts 16-byte cluster ids and log identities to UUIDs. */
 final class Ids {
+  /** Matches a UUID in canonical form. */
+  static final String REGEX = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+
   private Ids() {}
 
   static UUID of(ByteString bytes) {
     ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
     return new UUID(buffer.getLong(), buffer.getLong());
-  }
-
-  /** Whether the text is a UUID in canonical form. */
-  static boolean isOne(String text) {
-    return text.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   }
 }

@@ -42,16 +42,14 @@ public final class Lineage {
     Lineage lineage = new Lineage();
     for (BackupTarget.Item item : target.list(FOLDER)) {
       String[] logs = item.name().substring(FOLDER.length() + 1).split("\\.", -1);
-      if (logs.length == 2 && Ids.isOne(logs[0]) && Ids.isOne(logs[1])) {
-        Long position = item.bytes() == 0 || item.archived() ? null : position(target, item.name());
-        if (position == null && item.bytes() != 0) {
-          lineage.unreadable.add(item.name());
-        }
-        lineage.forks.put(
-            UUID.fromString(logs[0]),
-            UUID.fromString(logs[1]),
-            position == null ? UNLIMITED : position);
+      Long position = item.bytes() == 0 || item.archived() ? null : position(target, item.name());
+      if (position == null && item.bytes() != 0) {
+        lineage.unreadable.add(target.storedName(item.name()));
       }
+      lineage.forks.put(
+          UUID.fromString(logs[0]),
+          UUID.fromString(logs[1]),
+          position == null ? UNLIMITED : position);
     }
     return lineage;
   }
@@ -67,13 +65,21 @@ public final class Lineage {
   /** Without a fork's position, a restore would replay the drops of an abandoned history. */
   void requireReadable() throws BrokenBackupException {
     if (!unreadable.isEmpty()) {
-      throw new BrokenBackupException(
-          unreadable.get(0)
-              + " is damaged or archived. It records where two histories fork: recover it, or"
-              + " replace it with an empty file to replay the erasures and drops of both. In an"
-              + " encrypted target, delete it instead, and repeat the other history's erasures and"
-              + " revocations after the restore");
+      throw new BrokenBackupException(problems().get(0));
     }
+  }
+
+  /** Describes each file that cannot be read. */
+  List<String> problems() {
+    return unreadable.stream()
+        .map(
+            file ->
+                file
+                    + " is damaged or archived. It records where two histories fork: recover it, or"
+                    + " replace it with an empty file to replay the erasures and drops of both. In an"
+                    + " encrypted target, delete it instead, and repeat the other history's erasures and"
+                    + " revocations after the restore")
+        .toList();
   }
 
   /** Records the ancestors named in a log's restore events. */

@@ -3,6 +3,7 @@ package io.varve.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NotDirectoryException;
 import java.util.List;
 
@@ -37,15 +38,20 @@ final class OlderVersionGuard {
     }
     // A directory that was copied from a bucket has these.
     directory.delete(List.of(NOTICE_FILE, GUARD_FILE));
-    directory.delete(List.of(Backups.MANIFESTS));
+    try {
+      directory.delete(List.of(Backups.MANIFESTS));
+    } catch (DirectoryNotEmptyException usedByAnotherProgram) {
+      addNotice(directory);
+      return;
+    }
     directory.write(Backups.MANIFESTS, (NOTICE + "\n").getBytes(UTF_8));
   }
 
   /** Those versions quote the invalid chunk name when they skip this manifest. */
-  private static void addNotice(BackupTarget bucket) throws IOException {
-    if (bucket.list(Backups.MANIFESTS).stream()
+  private static void addNotice(BackupTarget storage) throws IOException {
+    if (storage.list(Backups.MANIFESTS).stream()
         .noneMatch(item -> item.name().equals(NOTICE_FILE) && !item.archived())) {
-      bucket.write(
+      storage.write(
           NOTICE_FILE,
           ("{\"format\":1,\"files\":[{\"pieces\":[\"" + NOTICE + "\"]}]}").getBytes(UTF_8));
     }

@@ -35,8 +35,9 @@ final class RevocationFiles {
   static final List<String> FOLDERS = List.of(REVOCATIONS, WITHDRAWALS);
 
   private static final int CHUNK_BYTES = 4 << 20;
-  private static final Pattern NAME =
-      Pattern.compile("\\w+/(.+)-(\\p{XDigit}{64})(?:\\.(\\d{1,18})\\.(\\d{1,18}))?");
+  static final String NAME =
+      "(" + Ids.REGEX + ")-(\\p{XDigit}{64})(?:\\.(\\d{1,18})\\.(\\d{1,18}))?";
+  private static final Pattern PATH = Pattern.compile("\\w+/" + NAME);
 
   /** A stored file. Both positions are 0 if it is not a chunk. */
   private record Part(BackupTarget.Item item, String sha256, long after, long last) {}
@@ -53,7 +54,7 @@ final class RevocationFiles {
     this.target = target;
     this.log = log;
     for (BackupTarget.Item item : target.list(folder)) {
-      Matcher name = NAME.matcher(item.name());
+      Matcher name = PATH.matcher(item.name());
       if (name.matches() && name.group(1).equals(log.toString())) {
         parts.add(
             name.group(3) == null
@@ -75,10 +76,9 @@ final class RevocationFiles {
   /** The logs that have revocations in a target. */
   static List<UUID> logs(BackupTarget target, String folder) throws IOException {
     return target.list(folder).stream()
-        .map(item -> NAME.matcher(item.name()))
+        .map(item -> PATH.matcher(item.name()))
         .filter(Matcher::matches)
         .map(name -> name.group(1))
-        .filter(Ids::isOne)
         .distinct()
         .map(UUID::fromString)
         .toList();
@@ -93,16 +93,9 @@ final class RevocationFiles {
     long position = 0;
     for (Part part : parts) {
       if (part.after > position) {
-        throw broken(
-            "the file before "
-                + part.item.name()
-                + " is missing. Make a new backup, or delete the later files");
+        throw missingBefore(part);
       }
-      byte[] content = target.read(part.item.name());
-      if (!part.sha256.equals(Chunks.sha256(content))) {
-        throw broken(part.item.name() + " is damaged. Delete it");
-      }
-      for (InputStream in = new ByteArrayInputStream(content); in.available() > 0; ) {
+      for (InputStream in = new ByteArrayInputStream(content(part)); in.available() > 0; ) {
         RecordedEvent event = RecordedEvent.parseDelimitedFrom(in);
         if (event.getPosition() > position) {
           position = event.getPosition();
@@ -110,6 +103,39 @@ final class RevocationFiles {
         }
       }
     }
+  }
+
+  /** Describes each file that is damaged, unreadable or follows a missing one. */
+  List<String> problems() throws IOException {
+    List<String> problems = new ArrayList<>();
+    long position = 0;
+    for (Part part : parts) {
+      if (part.after > position) {
+        problems.add(missingBefore(part).getMessage());
+      }
+      position = Math.max(position, part.last);
+      try {
+        byte[] unused = content(part);
+      } catch (BrokenBackupException e) {
+        problems.add(e.getMessage());
+      }
+    }
+    return problems;
+  }
+
+  private byte[] content(Part part) throws IOException {
+    byte[] content = target.read(part.item.name());
+    if (!part.sha256.equals(Chunks.sha256(content))) {
+      throw broken(target.storedName(part.item.name()) + " is damaged. Delete it");
+    }
+    return content;
+  }
+
+  private BrokenBackupException missingBefore(Part part) {
+    return broken(
+        "the file before "
+            + target.storedName(part.item.name())
+            + " is missing. Make a new backup, or delete the later files");
   }
 
   private static BrokenBackupException broken(String what) {

@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -18,8 +16,6 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -28,16 +24,14 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  */
 final class S3Target implements BackupTarget {
 
-  /** Storage classes whose objects are readable only after a temporary restore. */
-  private static final Set<ObjectStorageClass> ARCHIVES =
-      EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
-
   private static final int NOT_FOUND = 404;
+  private static final String ACCESS_DENIED = "AccessDenied";
 
   private final S3Client store;
   private final String bucket;
   private final String prefix;
   private final S3Encryption encryption;
+  private final S3Archives archives;
 
   /**
    * @param store the client, closed with this target
@@ -48,28 +42,37 @@ final class S3Target implements BackupTarget {
     this.bucket = bucket;
     this.prefix = prefix;
     this.encryption = encryption;
+    this.archives = new S3Archives(store, bucket);
   }
 
   @Override
   public List<Item> list(String folder) throws IOException {
-    List<Item> items = new ArrayList<>();
     try {
-      for (S3Object object :
+      List<S3Object> objects =
           store
               .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folder + "/"))
-              .contents()) {
-        items.add(
-            new Item(
-                object.key().substring(prefix.length()),
-                object.size(),
-                object.lastModified(),
-                ARCHIVES.contains(object.storageClass())));
-      }
+              .contents()
+              .stream()
+              .filter(object -> TargetFiles.isOwn(name(object)))
+              .toList();
+      Set<S3Object> archived = archives.archivedAmong(objects);
+      return objects.stream()
+          .map(
+              object ->
+                  new Item(
+                      name(object),
+                      object.size(),
+                      object.lastModified(),
+                      archived.contains(object)))
+          .sorted(Comparator.comparing(Item::name))
+          .toList();
     } catch (SdkException e) {
       throw failed(e);
     }
-    items.sort(Comparator.comparing(Item::name));
-    return items;
+  }
+
+  private String name(S3Object object) {
+    return object.key().substring(prefix.length());
   }
 
   @Override
@@ -83,6 +86,10 @@ final class S3Target implements BackupTarget {
     } catch (InvalidObjectStateException e) {
       throw new BrokenBackupException(name + " is archived: restore it from archive storage first");
     } catch (SdkException e) {
+      // These can concern a single object, as when its KMS key is disabled.
+      if (errorCode(e).equals(ACCESS_DENIED) || errorCode(e).startsWith("KMS.")) {
+        throw BrokenBackupException.unreadable(name, String.valueOf(failed(e).getMessage()));
+      }
       throw failed(e);
     }
   }
@@ -99,9 +106,7 @@ final class S3Target implements BackupTarget {
           put -> encryption.addTo(put.bucket(bucket).key(prefix + name).contentMD5(md5(content))),
           body);
     } catch (SdkException e) {
-      if (e instanceof S3Exception answer
-          && answer.awsErrorDetails() != null
-          && "AccessDenied".equals(answer.awsErrorDetails().errorCode())) {
+      if (errorCode(e).equals(ACCESS_DENIED)) {
         throw new IOException(failed(e).getMessage() + "; " + encryption.advice(), e);
       }
       throw failed(e);
@@ -129,6 +134,12 @@ final class S3Target implements BackupTarget {
         }
       }
     }
+  }
+
+  private static String errorCode(SdkException e) {
+    return e instanceof AwsServiceException answer && answer.awsErrorDetails() != null
+        ? String.valueOf(answer.awsErrorDetails().errorCode())
+        : "";
   }
 
   private static IOException failed(SdkException e) {

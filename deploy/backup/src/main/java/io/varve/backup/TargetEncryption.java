@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,10 @@ import java.util.Optional;
  */
 public final class TargetEncryption {
 
-  private static final String MARKERS = "keys";
-  private static final String MARKER = MARKERS + "/\\d+";
+  static final String MARKERS = "keys";
+
+  /** How many files of each folder may fail to decrypt before the key file counts as damaged. */
+  private static final int SAMPLES = 3;
 
   /** The folders that a backup fills before it writes its manifest. */
   private static final Iterable<String> CONTENT =
@@ -38,9 +41,7 @@ public final class TargetEncryption {
         return storage;
       }
       EncryptedTarget target = new EncryptedTarget(storage, keys.get());
-      if (checkMarkers(target).isEmpty()) {
-        checkUnmarked(target);
-      }
+      checkKeys(target);
       return target;
     } catch (IOException e) {
       storage.close();
@@ -97,12 +98,9 @@ public final class TargetEncryption {
    * Returns the names of the markers that are not archived. Every key is required, since new
    * backups reuse old files.
    */
-  private static List<String> checkMarkers(EncryptedTarget target) throws IOException {
+  private static List<String> listMarkers(EncryptedTarget target) throws IOException {
     List<String> markers = new ArrayList<>();
     for (BackupTarget.Item marker : target.list(MARKERS)) {
-      if (!marker.name().matches(MARKER)) {
-        continue;
-      }
       String id = marker.name().substring(MARKERS.length() + 1);
       if (!target.keys().has(id)) {
         throw new IOException(
@@ -111,22 +109,80 @@ public final class TargetEncryption {
                 + ", which the key file lacks. After a rotation, use the newest key file");
       }
       if (!marker.archived()) {
-        target.read(marker.name());
         markers.add(marker.name());
       }
     }
     return markers;
   }
 
-  /** Without markers, a target is new or plain, or has lost them. Then a file tests the keys. */
-  private static void checkUnmarked(EncryptedTarget target) throws IOException {
-    Optional<BackupTarget.Item> sample =
-        lastFile(target, Iterables.concat(List.of(Backups.MANIFESTS), CONTENT));
-    if (sample.isPresent()) {
-      // Fails if it is archived: an unchecked key would overwrite archived chunks.
-      target.read(sample.get().name());
-    } else {
-      requireNoPlainFiles(target, CONTENT);
+  /** A backup needs every marker to decrypt, or it might write with a damaged key. */
+  private static List<String> checkMarkers(EncryptedTarget target) throws IOException {
+    List<String> markers = listMarkers(target);
+    for (String marker : markers) {
+      target.read(marker);
+    }
+    return markers;
+  }
+
+  /** Describes each marker that would stop a backup. */
+  static List<String> markerProblems(BackupTarget target) throws IOException {
+    List<String> problems = new ArrayList<>();
+    if (target instanceof EncryptedTarget encrypted) {
+      for (String marker : listMarkers(encrypted)) {
+        readFailure(target, marker).ifPresent(failure -> problems.add(failure.getMessage()));
+      }
+    }
+    return problems;
+  }
+
+  /**
+   * Any file that decrypts confirms the keys, so that one damaged file does not lock the target.
+   */
+  private static void checkKeys(EncryptedTarget target) throws IOException {
+    List<BrokenBackupException> failures = new ArrayList<>();
+    for (String marker : listMarkers(target)) {
+      Optional<BrokenBackupException> failure = readFailure(target, marker);
+      if (failure.isEmpty()) {
+        return;
+      }
+      failures.add(failure.get());
+    }
+    for (String sample : samples(target)) {
+      Optional<BrokenBackupException> failure = readFailure(target, sample);
+      if (failure.isEmpty()) {
+        return;
+      }
+      if (failure.get() instanceof BrokenBackupException.MissingKey) {
+        throw failure.get();
+      }
+      failures.add(failure.get());
+    }
+    if (!failures.isEmpty()) {
+      // Also if all are archived: an unchecked key would overwrite archived chunks.
+      throw failures.get(0);
+    }
+    requireNoPlainFiles(target, CONTENT);
+  }
+
+  /** Returns a few files of each folder, the newest manifest first. */
+  private static List<String> samples(BackupTarget target) throws IOException {
+    List<String> samples = new ArrayList<>();
+    Lists.reverse(new Backups(target).names()).stream()
+        .limit(SAMPLES)
+        .forEach(name -> samples.add(Backups.manifest(name)));
+    for (String folder : CONTENT) {
+      target.list(folder).stream().limit(SAMPLES).forEach(file -> samples.add(file.name()));
+    }
+    return samples;
+  }
+
+  private static Optional<BrokenBackupException> readFailure(BackupTarget target, String name)
+      throws IOException {
+    try {
+      target.read(name);
+      return Optional.empty();
+    } catch (BrokenBackupException e) {
+      return Optional.of(e);
     }
   }
 

@@ -195,7 +195,7 @@ class EncryptionTest {
     backUp(open(keys));
     assertThat(archived).isEmpty();
 
-    for (String folder : List.of("encrypted-keys", "encrypted-backups")) {
+    for (String folder : List.of("encrypted-keys", "encrypted-backups", "encrypted-files")) {
       storage.list(folder).forEach(item -> archived.add(item.name()));
     }
     assertThatThrownBy(() -> open(keys))
@@ -273,12 +273,27 @@ class EncryptionTest {
                 () -> {
                   var unused = new Revocations(open(keys)).lackedBy(backup);
                   restore(target, backup);
+                  TargetEncryption.claim(target);
                 })
             .isInstanceOf(BrokenBackupException.class)
             .hasMessageContaining(name + " is damaged");
       }
       storage.write("encrypted-" + name, stored);
     }
+  }
+
+  @Test
+  void damagedKeyIsRejectedWithOrWithoutItsMarker() throws Exception {
+    backUp(open(keys));
+    Path file = root.resolve("key");
+    BackupKeys other = BackupKeys.generate();
+    other.write(file);
+    Files.writeString(file, Files.readString(file).replace(other.primaryId(), keys.primaryId()));
+
+    assertThatThrownBy(() -> open(BackupKeys.read(file))).hasMessageStartingWith("encrypted-keys/");
+    FileTrees.delete(root.resolve("target/encrypted-keys"));
+    assertThatThrownBy(() -> open(BackupKeys.read(file)))
+        .hasMessageContaining("or the key file is");
   }
 
   @Test
@@ -374,7 +389,7 @@ class EncryptionTest {
     try (TargetLease lease = TargetLease.writing(target)) {
       TargetEncryption.claim(target);
       lease.requireKept();
-      target.write("files/a", new byte[1]);
+      target.write("files/" + Chunks.sha256(new byte[1]), new byte[1]);
       return true;
     } catch (IOException | InterruptedException e) {
       assertThat(e).hasMessageContaining("encrypted");

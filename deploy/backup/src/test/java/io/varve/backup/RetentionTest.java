@@ -123,17 +123,6 @@ class RetentionTest {
   }
 
   @Test
-  void pruningKeepsOtherProgramsFiles() throws Exception {
-    target.write("files/contract.pdf", new byte[1]);
-    target.write("partial/db.dump", new byte[1]);
-
-    ONE.apply(target, backUp(store, 0));
-
-    assertThat(root.resolve("target/files/contract.pdf")).exists();
-    assertThat(root.resolve("target/partial/db.dump")).exists();
-  }
-
-  @Test
   void concurrentDeletionsDoNotRemoveEachOthersLeases() throws Exception {
     Callable<Void> deletions =
         () -> {
@@ -200,10 +189,10 @@ class RetentionTest {
     deleting.close();
     writing.get(10, TimeUnit.SECONDS).close();
 
-    target.write("marks/deletes-dead", new byte[0]);
+    String dead = "marks/deletes-" + UUID.randomUUID();
+    target.write(dead, new byte[0]);
     Files.setLastModifiedTime(
-        root.resolve("target/marks/deletes-dead"),
-        FileTime.from(Instant.now().minus(Duration.ofMinutes(11))));
+        root.resolve("target/" + dead), FileTime.from(Instant.now().minus(Duration.ofMinutes(11))));
     TargetLease.writing(target).close();
   }
 

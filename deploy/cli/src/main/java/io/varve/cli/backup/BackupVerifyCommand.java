@@ -4,7 +4,7 @@ import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
 import io.varve.backup.BrokenBackupException;
-import io.varve.backup.Revocations;
+import io.varve.backup.DamageScan;
 import io.varve.cli.command.AuditProgress;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
@@ -17,7 +17,9 @@ import io.varve.statemachine.audit.StoreAudit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,12 +78,8 @@ public final class BackupVerifyCommand implements Callable<Integer> {
               },
               histories -> output.remark("varve: " + histories + ". Checking the last one"),
               output);
-      try {
-        var unused = new Revocations(target).lackedBy(backup);
-      } catch (BrokenBackupException e) {
-        problems.add(e.getMessage());
-      }
-      StoreAudit.Report audited = audit(backups, backup, output);
+      problems.addAll(DamageScan.ofMetadata(target, backup));
+      StoreAudit.Report audited = audit(backups, backup, problems, output);
       long count = problems.size() + audited.problemCount();
       problems.addAll(audited.problems());
       report(backup, audited, problems, count, output);
@@ -92,13 +90,19 @@ public final class BackupVerifyCommand implements Callable<Integer> {
     }
   }
 
-  private StoreAudit.Report audit(Backups backups, Backup backup, Output output)
-      throws IOException {
+  /** Fails with all problems, including the earlier ones, if the store cannot be audited. */
+  private StoreAudit.Report audit(
+      Backups backups, Backup backup, List<String> earlier, Output output) throws IOException {
+    Set<String> problems = new LinkedHashSet<>(earlier);
     try (ScratchDirectory copy = ScratchDirectory.fetch(backups, backup, scratch, output)) {
       return AuditProgress.run(copy.store(), LogNames.DEFAULT, Long.MAX_VALUE, output);
+    } catch (BrokenBackupException e) {
+      problems.add(e.getMessage());
+      problems.addAll(DamageScan.ofChunks(backups, backup));
     } catch (StoreException e) {
-      throw CommandException.refused("backup " + backup.name() + " is broken: " + e.getMessage());
+      problems.add("backup " + backup.name() + " is broken: " + e.getMessage());
     }
+    throw CommandException.refused(String.join("\n", problems));
   }
 
   private static void report(

@@ -192,7 +192,8 @@ class BackupCommandTest {
   void backupCopiesTheNodeOnlyAfterADeletionHasEnded(Cli cli) throws Exception {
     Path lease =
         Files.createFile(
-            Files.createDirectories(root.resolve("target/marks")).resolve("deletes-killed"));
+            Files.createDirectories(root.resolve("target/marks"))
+                .resolve("deletes-" + UUID.randomUUID()));
     Cli.Running backup = cli.start("backup", target(), "--json");
     Eventually.holds(() -> backup.err().contains("waiting for a deletion"));
     long position = append(cli, "during-deletion");
@@ -256,11 +257,12 @@ class BackupCommandTest {
   @Test
   void aManifestThatMightBeTheNewestAndCannotBeReadFailsTheCheck(Cli cli) throws IOException {
     done(cli.run("backup", target(), "--json"));
-    Files.writeString(root.resolve("target/backups/cut.json"), "{");
+    String cut = "29990101T000000.000Z-1";
+    Files.writeString(root.resolve("target/backups/" + cut + ".json"), "{");
 
-    refused(cli, 1, "backups/cut.json is not valid JSON", "backup", "verify", target());
+    refused(cli, 1, cut + ".json is not valid JSON", "backup", "verify", target());
 
-    done(cli.run("backup", "delete", target(), "--backup", "cut", "--json"));
+    done(cli.run("backup", "delete", target(), "--backup", cut, "--json"));
     done(cli.run("backup", "verify", target(), "--json"));
   }
 

@@ -146,7 +146,9 @@ class BackupEncryptionTest {
   void plainFilesAreReportedAndStopBackupsUntilDeleted(Cli cli) throws Exception {
     run(cli, 0, "backup keygen --out ~/key");
     run(cli, 0, "backup ~/target --key-file ~/key");
-    Path plain = Files.createFile(Files.createDirectory(root.resolve("target/files")).resolve("a"));
+    Path plain =
+        Files.createFile(
+            Files.createDirectory(root.resolve("target/files")).resolve("a".repeat(64)));
 
     assertThat(run(cli, 0, "backup list ~/target --key-file ~/key").err())
         .contains("plain text, such as files/a");

@@ -39,6 +39,12 @@ final class MockAws implements AutoCloseable {
   final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
   final Set<String> archived = ConcurrentHashMap.newKeySet();
 
+  /** Whether all objects are in Intelligent-Tiering, whose listing hides that one is archived. */
+  volatile boolean tiered;
+
+  /** The objects that may not be read. */
+  final Set<String> denied = ConcurrentHashMap.newKeySet();
+
   /** How many of the next requests to the bucket are answered with 503. */
   final AtomicInteger failures = new AtomicInteger();
 
@@ -94,6 +100,13 @@ final class MockAws implements AutoCloseable {
       // As when the answer to an earlier attempt was lost.
       objects.remove(key);
       error(call, 404, "NoSuchKey");
+    } else if (call.getRequestMethod().equals("HEAD")) {
+      if (archived.contains(key)) {
+        call.getResponseHeaders().set("x-amz-archive-status", "ARCHIVE_ACCESS");
+      }
+      answer(call, objects.containsKey(key) ? 200 : 404, "");
+    } else if (denied.contains(key)) {
+      error(call, 403, "AccessDenied");
     } else if (archived.contains(key)) {
       error(call, 403, "InvalidObjectState");
     } else if (objects.containsKey(key)) {
@@ -129,7 +142,9 @@ final class MockAws implements AutoCloseable {
                         object.getKey(),
                         object.getValue().length,
                         Instant.now(),
-                        archived.contains(object.getKey()) ? "GLACIER" : "STANDARD"))
+                        tiered
+                            ? "INTELLIGENT_TIERING"
+                            : archived.contains(object.getKey()) ? "GLACIER" : "STANDARD"))
         .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,18 +74,62 @@ class S3AsOperatedTest {
         .containsExactly(first.get("backup"));
   }
 
-  @Test
-  void anArchivedPieceIsNamedAndNotBuiltOn() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void archivedChunksAreNamedAndReplaced(boolean tiered) {
+    aws.tiered = tiered;
     cli.run("backup", TARGET, "--json").done();
     aws.objects.keySet().stream().filter(key -> key.contains("/files/")).forEach(aws.archived::add);
     Cli.Result archived = cli.run("backup", "verify", TARGET);
     assertThat(archived.exit()).isOne();
-    assertThat(archived.err()).contains(" is archived");
+    assertThat(archived.err()).contains(messages(aws.archived, " is archived"));
 
     JsonNode next = cli.run("backup", TARGET, "--json").done();
 
     assertThat(next.get("copiedBytes")).isEqualTo(next.get("bytes"));
     cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @Test
+  void readableTieredChunksAreReusedAfterOneRequestEach() {
+    aws.tiered = true;
+    cli.run("append", "--source=tiered", "--type=Set", "--json").done();
+    cli.run("backup", TARGET, "--json").done();
+    List<String> chunks =
+        aws.objects.keySet().stream().filter(key -> key.contains("/files/")).toList();
+    aws.requests.clear();
+
+    cli.run("backup", TARGET, "--keep=2", "--json").done();
+
+    assertThat(chunks)
+        .anyMatch(
+            key -> aws.requests.stream().filter(request -> request.contains(key)).count() == 1);
+  }
+
+  @Test
+  void verifyNamesEveryDeniedObject() {
+    cli.run("backup", TARGET, "--json").done();
+    aws.objects.keySet().stream().filter(key -> key.contains("/files/")).forEach(aws.denied::add);
+
+    assertThat(cli.run("backup", "verify", TARGET).err())
+        .contains(messages(aws.denied, " is unreadable"));
+  }
+
+  private static List<String> messages(Set<String> keys, String problem) {
+    return keys.stream().map(key -> key.substring("varve/".length()) + problem).toList();
+  }
+
+  @Test
+  void otherProgramsObjectsAreIgnoredAndKept() {
+    List<String> foreign =
+        List.of("varve/encrypted-files/", "varve/backups/db/1.json", "varve/backups/db.json");
+    foreign.forEach(key -> aws.objects.put(key, new byte[0]));
+    aws.denied.addAll(foreign);
+
+    cli.run("backup", TARGET, "--keep=1", "--json").done();
+    cli.run("backup", "verify", TARGET, "--json").done();
+
+    assertThat(aws.objects.keySet()).containsAll(foreign);
   }
 
   @Test
