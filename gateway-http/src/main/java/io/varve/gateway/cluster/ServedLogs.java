@@ -1,10 +1,12 @@
 package io.varve.gateway.cluster;
 
+import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.util.AttributeKey;
 import io.varve.client.VarveClient;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.Problem;
@@ -85,14 +87,25 @@ public final class ServedLogs implements AutoCloseable {
                     .thenCompose(
                         log -> {
                           exchange.context().setAttr(CHOSEN, log);
-                          return shares.authorize(
-                              exchange::caller,
-                              log,
-                              caller -> {
-                                Access.requireLog(caller, log.name());
-                                return endpoint.answer(exchange.as(caller));
-                              });
+                          return answer(exchange, endpoint, log);
                         }));
+  }
+
+  private CompletableFuture<HttpResponse> answer(
+      Exchange exchange, Endpoint endpoint, Cluster log) {
+    return shares
+        .authorize(
+            exchange::caller,
+            log,
+            caller -> {
+              Access.requireLog(caller, log.name());
+              return endpoint.answer(exchange.as(caller));
+            })
+        .thenCompose(
+            response ->
+                shares
+                    .confirm(exchange.caller(), log, exchange.readCheck())
+                    .thenApply(allowed -> response));
   }
 
   /** Returns the log that {@link #onAny} resolved for the request. */

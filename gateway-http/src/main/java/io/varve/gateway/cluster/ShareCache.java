@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -107,6 +108,21 @@ public final class ShareCache {
                                     ? CompletableFuture.failedFuture(failure)
                                     : action.apply(current))
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * Repeats a read's authorization before its result is sent. Looks up shares only if the caller's
+   * own grants do not suffice.
+   *
+   * @param check throws a denial
+   */
+  public CompletableFuture<Void> confirm(Caller caller, Cluster log, Consumer<Caller> check) {
+    Caller withoutShares = caller.withShares(List.of());
+    Function<Caller, CompletableFuture<Void>> action =
+        current -> CompletableFuture.completedFuture(current).thenAccept(check);
+    return action
+        .apply(withoutShares)
+        .exceptionallyCompose(denied -> authorize(() -> withoutShares, log, action));
   }
 
   public static boolean isDenial(Throwable failure) {

@@ -13,6 +13,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.json.EventJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
@@ -119,12 +120,15 @@ final class EventEndpoint {
                                 client.logIdentity().orElseThrow())))
         .thenApply(
             found -> {
-              if (!exchange.caller().grants().mayRead(found.event().source())) {
-                throw Access.denied(
-                    "this client has no grant to read the source of that event", "position");
-              }
+              exchange.authorizeRead(caller -> requireRead(caller, found.event()));
               return found;
             });
+  }
+
+  private static void requireRead(Caller caller, Event event) {
+    if (!caller.grants().mayRead(event.source())) {
+      throw Access.denied("this client has no grant to read the source of that event", "position");
+    }
   }
 
   private static CompletableFuture<Optional<Event>> read(

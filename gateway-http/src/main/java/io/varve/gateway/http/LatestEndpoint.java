@@ -7,7 +7,6 @@ import io.varve.client.LatestPage;
 import io.varve.client.json.EventJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
@@ -37,7 +36,7 @@ final class LatestEndpoint implements Endpoint {
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     Query query = exchange.query();
     LatestOptions options =
-        sources(query, exchange.caller())
+        sources(query, exchange)
             .keyPrefix(query.text("prefix").orElse(""))
             .afterKey(query.text("afterKey").orElse(""))
             .asOf(query.position("asOf").orElse(0))
@@ -59,20 +58,20 @@ final class LatestEndpoint implements Endpoint {
                             answer(exchange, client.logIdentity().orElseThrow(), options, page)));
   }
 
-  private static LatestOptions.Builder sources(Query query, Caller caller) {
+  private static LatestOptions.Builder sources(Query query, Exchange exchange) {
     Optional<String> prefix = query.name("under");
     if (prefix.isEmpty()) {
       String source = query.required("source");
       if (query.has("afterSource")) {
         throw ProblemException.invalid("afterSource", "'afterSource' requires 'under'");
       }
-      Access.requireRead(caller, source, "source");
+      exchange.authorizeRead(caller -> Access.requireRead(caller, source, "source"));
       return LatestOptions.builder(source);
     }
     if (query.has("source")) {
       throw ProblemException.invalid("under", "'source' and 'under' are mutually exclusive");
     }
-    Access.requireReadPrefix(caller, prefix.get(), "under");
+    exchange.authorizeRead(caller -> Access.requireReadPrefix(caller, prefix.get(), "under"));
     return LatestOptions.under(prefix.get()).afterSource(query.text("afterSource").orElse(""));
   }
 

@@ -3,9 +3,7 @@ package io.varve.gateway.http;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
-import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.cluster.ShareCache;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
@@ -20,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * {@code GET /v1/events}: pages by position through the log, a source or a filter's matches. With
@@ -29,11 +26,9 @@ import java.util.function.Function;
 final class PullEndpoint implements Endpoint {
   private final Workers reading;
   private final LongPolls waiters;
-  private final ShareCache shares;
   private final PageResponses responses;
 
-  PullEndpoint(Workers reading, LongPolls waiters, PageResponses responses, ShareCache shares) {
-    this.shares = shares;
+  PullEndpoint(Workers reading, LongPolls waiters, PageResponses responses) {
     this.reading = reading;
     this.waiters = waiters;
     this.responses = responses;
@@ -43,7 +38,7 @@ final class PullEndpoint implements Endpoint {
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     PullQuery query = PullQuery.of(exchange.query());
     Optional<Since> since = Since.of(exchange.query());
-    authorize(exchange.caller(), query);
+    exchange.authorizeRead(caller -> authorize(caller, query));
     return ServedLogs.of(exchange)
         .call(
             exchange.expectedIdentity(),
@@ -148,23 +143,17 @@ final class PullEndpoint implements Endpoint {
     return outcome.thenCompose(
         waited ->
             waited.matched()
-                ? readIfStillAllowed(
+                ? reauthenticateAndRead(
                     exchange, client, query.continuedAfter(empty.next(), waited.position()))
                 : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
   }
 
-  /** Access may have been revoked or withdrawn during the wait. */
-  private CompletableFuture<Page> readIfStillAllowed(
+  /** The caller may have been revoked, or have lost grants, during the wait. */
+  private CompletableFuture<Page> reauthenticateAndRead(
       Exchange exchange, VarveClient client, PullQuery query) {
-    Cluster log = ServedLogs.of(exchange);
-    Function<Caller, CompletableFuture<Page>> read =
-        caller -> {
-          Access.requireLog(caller, log.name());
-          authorize(caller, query);
-          return reading.run(() -> Page.read(client, query));
-        };
     return exchange
         .reauthenticate()
-        .thenCompose(caller -> shares.authorize(() -> caller, log, read));
+        .thenAccept(caller -> Access.requireLog(caller, ServedLogs.of(exchange).name()))
+        .thenCompose(allowed -> reading.run(() -> Page.read(client, query)));
   }
 }

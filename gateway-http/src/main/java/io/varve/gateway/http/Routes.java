@@ -161,7 +161,7 @@ public final class Routes implements AutoCloseable {
                 logs.onAny(
                     Operation.of(
                         "pull",
-                        new PullEndpoint(reading, waiters, responses, logs.shares()),
+                        new PullEndpoint(reading, waiters, responses),
                         PullQuery.PARAMETERS)),
                 HttpMethod.POST,
                 logs.onAny(

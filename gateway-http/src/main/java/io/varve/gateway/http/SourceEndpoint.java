@@ -18,7 +18,7 @@ final class SourceEndpoint implements Endpoint {
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     String source = exchange.query().required("source");
-    Access.requireRead(exchange.caller(), source, "source");
+    exchange.authorizeRead(caller -> Access.requireRead(caller, source, "source"));
     var consistency = exchange.query().consistency(false);
     return ServedLogs.of(exchange)
         .call(

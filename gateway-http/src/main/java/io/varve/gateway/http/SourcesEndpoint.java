@@ -22,7 +22,7 @@ final class SourcesEndpoint implements Endpoint {
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     Query query = exchange.query();
     String prefix = query.text("prefix").orElse("");
-    Access.requireReadPrefix(exchange.caller(), prefix, "prefix");
+    exchange.authorizeRead(caller -> Access.requireReadPrefix(caller, prefix, "prefix"));
     ListSourcesOptions options =
         ListSourcesOptions.builder()
             .prefix(prefix)

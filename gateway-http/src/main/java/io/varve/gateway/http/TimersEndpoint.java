@@ -26,7 +26,7 @@ final class TimersEndpoint implements Endpoint {
     Query query = exchange.query();
     Optional<String> source = query.name("source");
     source.ifPresentOrElse(
-        name -> Access.requireRead(exchange.caller(), name, "source"),
+        name -> exchange.authorizeRead(caller -> Access.requireRead(caller, name, "source")),
         () -> Access.requireReadEverything(exchange.caller(), "listing the timers of all sources"));
     String[] after = query.text("after").orElse("0@" + Instant.EPOCH).split("@", -1);
     if (after.length != 2) {

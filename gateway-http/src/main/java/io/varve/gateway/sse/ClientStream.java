@@ -5,7 +5,10 @@ import com.linecorp.armeria.common.HttpResponseWriter;
 import io.netty.channel.EventLoop;
 import io.varve.client.ReadOptions;
 import io.varve.client.retry.Backoff;
+import io.varve.gateway.cluster.ShareCache;
+import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Permissions;
+import io.varve.gateway.web.Problems;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +56,7 @@ final class ClientStream {
   private final Fetcher fetcher;
   private final LogHistory history;
   private final FeedSelection selection;
+  private final StreamAccess access;
   private final Omissions omissions;
   private final boolean takesMissing;
   private final long head;
@@ -94,6 +98,7 @@ final class ClientStream {
       Fetcher fetcher,
       LogHistory history,
       StreamQuery query,
+      StreamAccess access,
       long after,
       long head,
       EventLoop loop,
@@ -103,6 +108,7 @@ final class ClientStream {
     this.queue = new FrameQueue(streams.memory());
     this.history = history;
     this.selection = query.selection();
+    this.access = access;
     this.omissions = query.omissions();
     this.takesMissing = query.missing();
     this.grantsTag = query.grantsTag();
@@ -377,10 +383,29 @@ final class ClientStream {
     return queue.hasWaiting();
   }
 
+  private synchronized boolean isEnding() {
+    return mode == Mode.HALTED || mode == Mode.ENDING || mode == Mode.ENDED;
+  }
+
   private synchronized void addUnlessEnding(Frame frame) {
-    if (mode != Mode.ENDING && mode != Mode.ENDED && mode != Mode.HALTED) {
+    if (!isEnding()) {
       add(frame);
     }
+  }
+
+  /** Ends the stream unless this caller may read it, and reports changed grants. */
+  void reauthorize(Caller reauthenticated) {
+    var unused =
+        access
+            .reauthorize(reauthenticated)
+            .whenComplete(
+                (grants, failure) -> {
+                  if (failure == null) {
+                    reportGrants(grants);
+                  } else {
+                    endUnauthorized(failure);
+                  }
+                });
   }
 
   /** Notifies a client that wants to hear of changes, if it knows other grants than these. */
@@ -423,6 +448,15 @@ final class ClientStream {
       endingNanos = System.nanoTime();
     }
     schedule();
+  }
+
+  /** Fails closed: a stream that needs shares also ends if they cannot be checked. */
+  private void endUnauthorized(Throwable failure) {
+    end(
+        List.of(
+            ShareCache.isDenial(failure)
+                ? Frame.problem(Problems.of(failure))
+                : Frame.reconnect("unavailable")));
   }
 
   /** Aborts the connection, or the HTTP/2 stream. */
@@ -477,8 +511,32 @@ final class ClientStream {
     if (close) {
       out.close();
     } else if (!taken.isEmpty()) {
-      write(taken, live);
+      writeIfAuthorized(taken, live);
     }
+  }
+
+  /**
+   * Only events need a check, so idle streams cause none. The chunk counts as in flight meanwhile.
+   */
+  private void writeIfAuthorized(List<Frame> frames, long live) {
+    if (access.isConfirmed() || frames.stream().allMatch(frame -> frame.position() == 0)) {
+      write(frames, live);
+      return;
+    }
+    CompletableFuture<Void> check = access.confirm();
+    var unused =
+        check.whenCompleteAsync(
+            (allowed, failure) -> {
+              if (failure != null) {
+                endUnauthorized(failure);
+              }
+              if (isEnding()) {
+                consumed();
+              } else {
+                write(frames, live);
+              }
+            },
+            check.isDone() ? Runnable::run : loop);
   }
 
   private void write(List<Frame> frames, long live) {

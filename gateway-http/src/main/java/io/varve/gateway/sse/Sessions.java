@@ -1,11 +1,8 @@
 package io.varve.gateway.sse;
 
 import com.linecorp.armeria.common.RequestHeaders;
-import io.varve.gateway.cluster.ShareCache;
-import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
-import io.varve.gateway.web.Permissions;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
@@ -26,12 +23,10 @@ final class Sessions {
   private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
 
   private final Authenticator authenticator;
-  private final ShareCache shares;
   private final StreamContext streams;
   private final Map<RequestHeaders, Session> byCredentials = new HashMap<>();
 
-  Sessions(Authenticator authenticator, ShareCache shares, StreamContext streams) {
-    this.shares = shares;
+  Sessions(Authenticator authenticator, StreamContext streams) {
     this.authenticator = authenticator;
     this.streams = streams;
   }
@@ -100,29 +95,7 @@ final class Sessions {
 
   private void confirmed(Session session, Caller caller) {
     session.confirmed(caller);
-    for (ClientStream stream : session.streams) {
-      var unused =
-          shares
-              .authorize(
-                  () -> caller, stream.history().log(), withShares -> authorize(stream, withShares))
-              .thenAccept(stream::reportGrants)
-              .exceptionally(
-                  failure -> {
-                    // Fails closed: a stream that needs shares also ends if they cannot be checked.
-                    stream.end(
-                        List.of(
-                            ShareCache.isDenial(failure)
-                                ? Frame.problem(Problems.of(failure))
-                                : Frame.reconnect("unavailable")));
-                    return null;
-                  });
-    }
-  }
-
-  private static CompletableFuture<Permissions> authorize(ClientStream stream, Caller caller) {
-    Access.requireLog(caller, stream.history().log().name());
-    stream.selection().requireRead(caller);
-    return CompletableFuture.completedFuture(caller.grants());
+    session.streams.forEach(stream -> stream.reauthorize(caller));
   }
 
   private void refused(Session session, Throwable failure) {

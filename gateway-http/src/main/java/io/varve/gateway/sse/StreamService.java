@@ -176,6 +176,8 @@ public final class StreamService implements Endpoint {
             streams.fetcher(),
             start.history(),
             query,
+            new StreamAccess(
+                logs.shares(), start.history().log(), query.selection(), exchange.caller()),
             start.after(),
             start.head(),
             exchange.context().eventLoop().withoutContext(),

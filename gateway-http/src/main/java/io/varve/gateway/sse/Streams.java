@@ -80,7 +80,7 @@ final class Streams {
             new StreamMemory(options.bufferBytes(), options.streamBufferBytes()),
             new StreamMetrics(registry));
     this.fetcher = new Fetcher(context);
-    this.sessions = new Sessions(authenticator, logs.shares(), context);
+    this.sessions = new Sessions(authenticator, context);
     registry.registerGauge("varve_gateway_streams_open", count::get);
     registry.registerGauge("varve_gateway_streams_behind", () -> behind);
     registry.registerGauge(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An endpoint's view of one request. Used by one thread at a time. */
@@ -22,6 +23,7 @@ public final class Exchange {
   private final ByteBudget bodies;
   private final Authenticator authenticator;
   private Optional<Caller> caller;
+  private Consumer<Caller> readCheck = anyone -> {};
   private @Nullable CompletableFuture<byte[]> body;
 
   /**
@@ -65,6 +67,20 @@ public final class Exchange {
   public Caller caller() {
     return caller.orElseThrow(
         () -> new IllegalStateException("the caller has not been authenticated"));
+  }
+
+  /**
+   * Authorizes a read now, and again before its response is sent: a share may be withdrawn while
+   * the read waits for an event or a position.
+   */
+  public void authorizeRead(Consumer<Caller> check) {
+    check.accept(caller());
+    readCheck = check;
+  }
+
+  /** The check of {@link #authorizeRead}; without one, everyone passes. */
+  public Consumer<Caller> readCheck() {
+    return readCheck;
   }
 
   /** Checks the request's credentials again after a long wait, and replaces the caller. */

@@ -49,6 +49,22 @@ class ShareCacheTest {
   }
 
   @Test
+  void readThatGrantsAllowIsConfirmedWithoutTheCluster(VarveClient client) {
+    Cluster log = new Cluster(() -> client);
+    Caller granted =
+        new Caller(CALLER.clientId(), new Grants(List.of("p/"), List.of()), Optional.empty());
+    ShareCache unusable =
+        new ShareCache(
+            List.of("p/"),
+            () -> {
+              throw new AssertionError("looked up shares");
+            });
+
+    assertThat(unusable.confirm(granted, log, caller -> Access.requireRead(caller, "p/1", "")))
+        .isCompleted();
+  }
+
+  @Test
   void minorityServesSharesButDeniesNothing(VarveClient client) {
     client.append(AppendRequest.builder().share(TILL.read("p/")).build());
     VarveClient minority =

@@ -25,12 +25,14 @@ import io.varve.testkit.VarveTest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A bearer token is the user's id. Users have no sources of their own, except {@code public}. */
 @VarveTest
@@ -47,6 +51,7 @@ import org.junit.jupiter.api.TestInstance;
 class SharesGatewayTest {
   private static final String OPERATOR = "o".repeat(43);
 
+  private final AtomicInteger authentications = new AtomicInteger();
   private VarveClient log;
   private TestGateway gateway;
   private volatile boolean listingFails;
@@ -96,6 +101,7 @@ class SharesGatewayTest {
   }
 
   private CompletableFuture<Caller> authenticate(RequestHeaders headers) {
+    authentications.incrementAndGet();
     String id = headers.get("authorization", "").substring("Bearer ".length());
     Grants grants =
         id.equals(OPERATOR)
@@ -215,6 +221,26 @@ class SharesGatewayTest {
     Eventually.holds(() -> read(project) == 403);
     log.append(NewEvent.builder(project, "Set").build()).orThrow();
     assertThat(poll.join().status()).isEqualTo(403);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"events?source=", "latest?under=", "sources?prefix="})
+  void readThatWaitsForAPositionDoesNotOutliveAWithdrawal(String query) {
+    append(log, user.read(project));
+    assertThat(read(project)).isEqualTo(200);
+    int before = authentications.get();
+    String path = "/v1/" + query + project + "&atLeast=" + (log.head().position() + 10);
+    CompletableFuture<Http.Answer> waiting = CompletableFuture.supplyAsync(() -> http.get(path));
+    Eventually.holds(() -> authentications.get() > before);
+
+    append(log, user.withdraw(project));
+    Eventually.holds(() -> read(project) == 403);
+    log.append(
+            AppendRequest.of(
+                Collections.nCopies(10, NewEvent.builder(project, "Set").build()), List.of()))
+        .orThrow();
+
+    assertThat(waiting.join().status()).isEqualTo(403);
   }
 
   @Test
