@@ -9,16 +9,21 @@ import { toAppend, toAppended, toAppendId, unsupportedFeature } from './append/m
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
 import { text } from './checks.js';
+import { clock } from './clock.js';
 import { decide, type DecideOptions, type Decider, type DecisionLog } from './decide.js';
 import { hasCode, OutcomeUnknownError, VarveError } from './errors.js';
 import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
 import { warnIfPendingAtExit } from './exit-warning.js';
 import type { Append } from './generated/varve/v1/append.js';
-import { type ListTimersResponse, LogServiceService as Service } from './generated/varve/v1/log_service.js';
+import {
+  type ListTimersResponse,
+  type CheckRevocationRequest,
+  LogServiceService as Service,
+} from './generated/varve/v1/log_service.js';
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
-import { callVia, type Route } from './routing/route.js';
+import { callVia, fixedRoute, type Route } from './routing/route.js';
 import { checkShape, SHAPES } from './shapes.js';
 import {
   type Caller,
@@ -214,7 +219,9 @@ export class Log {
   async checkShare(caller: Caller, source: string, options: CallOptions = {}): Promise<ShareCheck> {
     checkShape('options', options, SHAPES.logCall, { log: this.name });
     const request = { ...this.state.named, holders: toHolders('caller', caller), source: text('source', source) };
-    return toShareCheck(await this.call(Service.checkShare, request, options).catch(explainMissingShares));
+    const check = toShareCheck(await this.call(Service.checkShare, request, options).catch(explainMissingShares));
+    const revoked = check.access !== 'none' && (await isRevokedInFirstCluster(this.route, request, options));
+    return revoked ? { ...check, access: 'none' } : check;
   }
 
   /**
@@ -301,6 +308,22 @@ export class Log {
     const answer = await callVia(this.route, method, request, options);
     this.state.learn(answer.logIdentity, answer.head ?? answer.asOf ?? 0n);
     return answer;
+  }
+}
+
+/** Revocations stay in the first cluster. False if that has the log, and so has counted them, or is too old to tell. */
+async function isRevokedInFirstCluster(
+  route: Route,
+  request: CheckRevocationRequest,
+  options: CallOptions,
+): Promise<boolean> {
+  const first = route.home;
+  if ((await route.locate(first.signals(options), clock.now() + first.timeout(options))) === first) return false;
+  try {
+    return (await callVia(fixedRoute(first), Service.checkRevocation, request, options)).revoked;
+  } catch (error) {
+    if (hasCode(error, 'UNIMPLEMENTED')) return false;
+    throw error;
   }
 }
 

@@ -5,7 +5,7 @@ import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import * as grpc from '@grpc/grpc-js';
 import { type Append, Error as WireError } from '../src/generated/varve/v1/append.js';
 import { ClusterServiceService, DescribeResponse } from '../src/generated/varve/v1/cluster_service.js';
-import type { RecordedEvent } from '../src/generated/varve/v1/event.js';
+import type { RecordedEvent, ShareAccess } from '../src/generated/varve/v1/event.js';
 import {
   type ConsumeRequest,
   type ConsumeResponse,
@@ -16,6 +16,7 @@ import {
 import {
   type AppendStreamRequest,
   AppendStreamResponse,
+  CheckShareResponse,
   type DeepPartial,
   GetHeadResponse,
   ListLogsResponse,
@@ -36,6 +37,9 @@ export class MockNode {
   head = 0n;
   identity = Buffer.alloc(0);
   formatLevel = 5;
+  /** Undefined plays a node that predates the call. */
+  sharedAccess: ShareAccess | undefined;
+  revoked: boolean | undefined;
   logs: DeepPartial<ListLogsResponse>['logs'] = [];
   moves: DeepPartial<ListMovesResponse>['moves'] = {};
   /** The method names of all calls. */
@@ -101,6 +105,14 @@ export class MockNode {
     server.addService(LogServiceService, {
       getHead: (_call: unknown, answer: grpc.sendUnaryData<GetHeadResponse>) =>
         answer(null, GetHeadResponse.create({ head: this.head, logIdentity: this.identity })),
+      checkShare: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
+        this.sharedAccess === undefined
+          ? answer({ code: grpc.status.UNIMPLEMENTED })
+          : answer(null, CheckShareResponse.create({ access: this.sharedAccess })),
+      checkRevocation: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
+        this.revoked === undefined
+          ? answer({ code: grpc.status.UNIMPLEMENTED })
+          : answer(null, { revoked: this.revoked }),
       listLogs: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
         answer(null, ListLogsResponse.create({ logs: this.logs })),
       appendStream: (call: grpc.ServerDuplexStream<AppendStreamRequest, AppendStreamResponse>) =>

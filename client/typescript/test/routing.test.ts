@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
+import { ShareAccess } from '../src/generated/varve/v1/event.js';
 import { type ConsumeRequest, ConsumeResponse, type Join } from '../src/generated/varve/v1/group_service.js';
 import { MoveState } from '../src/generated/varve/v1/move_service.js';
 import { type ClientOptions, type ClusterOptions, VarveClient } from '../src/index.js';
@@ -287,4 +288,22 @@ test('a wrong option of a further cluster is named', () => {
       field,
     });
   }
+});
+
+test("a share check in another cluster counts the first cluster's revocations", async (context) => {
+  const { a, b, client, move } = await twoClusters(context);
+  a.sharedAccess = b.sharedAccess = ShareAccess.SHARE_ACCESS_READ;
+  const access = async () => (await client.checkShare({ user: 'ada' }, 'p/')).access;
+  assert.equal(await access(), 'read');
+  assert.ok(!a.calls.includes('CheckRevocation'));
+
+  move();
+  await client.head();
+  set(a, OPEN);
+  for (const revoked of [undefined, false, true]) {
+    a.revoked = revoked;
+    assert.equal(await access(), revoked ? 'none' : 'read');
+  }
+  set(a, { code: ErrorCode.ERROR_CODE_PERMISSION_DENIED });
+  await assert.rejects(access(), { code: 'PERMISSION_DENIED' });
 });

@@ -65,6 +65,7 @@ import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.Deadlines;
 import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
 import io.varve.client.internal.transport.Transport;
 import io.varve.client.internal.transport.Uuids;
@@ -444,7 +445,14 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public ShareCheck checkShare(List<Share.Holder> caller, String source) {
-    return await(() -> calls.checkShare(caller, source));
+    ShareCheck check = await(() -> calls.checkShare(caller, source));
+    // Revocations stay in the first cluster, so no other can have counted them.
+    Nodes first = shared.locator.clusters().get(0);
+    boolean revoked =
+        check.access().mayRead()
+            && !route.known().equals(Optional.of(first))
+            && await(() -> calls.isRevoked(caller, first));
+    return revoked ? new ShareCheck(Share.Access.NONE, check.conditions()) : check;
   }
 
   @Override

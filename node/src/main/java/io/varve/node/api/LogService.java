@@ -14,6 +14,8 @@ import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendResponse;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
+import io.varve.proto.v1.CheckRevocationRequest;
+import io.varve.proto.v1.CheckRevocationResponse;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.CheckShareResponse;
 import io.varve.proto.v1.Error;
@@ -239,6 +241,16 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
         request.getLog(),
         gate -> gate.checkRead(request.getLogIdentity()),
         deadline -> reads.checkShare(request, deadline),
+        responses);
+  }
+
+  @Override
+  public void checkRevocation(
+      CheckRevocationRequest request, StreamObserver<CheckRevocationResponse> responses) {
+    answer(
+        "",
+        gate -> gate.checkRead(ByteString.EMPTY),
+        deadline -> reads.checkRevocation(request, deadline),
         responses);
   }
 

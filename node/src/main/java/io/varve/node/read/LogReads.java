@@ -8,6 +8,8 @@ import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.proto.v1.CheckRevocationRequest;
+import io.varve.proto.v1.CheckRevocationResponse;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.CheckShareResponse;
 import io.varve.proto.v1.Error;
@@ -316,6 +318,21 @@ public final class LogReads implements AutoCloseable {
           return log.freshness().linearizable(deadlineNanos);
         },
         log -> shares.check(log.reader(), request));
+  }
+
+  /** Whether a caller is revoked in this cluster. */
+  public CompletableFuture<CheckRevocationResponse> checkRevocation(
+      CheckRevocationRequest request, long deadlineNanos) {
+    return answer(
+        "",
+        log -> {
+          ShareReads.validateCaller(request.getHoldersList());
+          return log.freshness().linearizable(deadlineNanos);
+        },
+        log ->
+            CheckRevocationResponse.newBuilder()
+                .setRevoked(shares.isRevoked(request.getHoldersList()))
+                .build());
   }
 
   /** The newest position recorded at or before a time. */

@@ -19,6 +19,7 @@ import io.varve.statemachine.StoredShares;
 import io.varve.statemachine.validation.AppendValidator;
 import io.varve.statemachine.validation.ShareStructure;
 import java.util.Base64;
+import java.util.List;
 
 /** Lists and checks shares. Thread-safe. */
 final class ShareReads {
@@ -82,15 +83,22 @@ final class ShareReads {
   }
 
   void validate(CheckShareRequest request) {
-    if (request.getHoldersCount() < 1 || request.getHoldersCount() > 2) {
-      throw Fields.invalid(
-          "holders",
-          "has " + request.getHoldersCount() + " entries; expected a user, a client, or both");
-    }
-    for (int i = 0; i < request.getHoldersCount(); i++) {
-      throwIfPresent(ShareStructure.check(request.getHolders(i), "holders[" + i + "]"));
-    }
+    validateCaller(request.getHoldersList());
     throwIfPresent(validator.checkSource(request.getSource(), "source"));
+  }
+
+  static void validateCaller(List<ShareHolder> holders) {
+    if (holders.isEmpty() || holders.size() > 2) {
+      throw Fields.invalid(
+          "holders", "has " + holders.size() + " entries; expected a user, a client, or both");
+    }
+    for (int i = 0; i < holders.size(); i++) {
+      throwIfPresent(ShareStructure.check(holders.get(i), "holders[" + i + "]"));
+    }
+  }
+
+  boolean isRevoked(List<ShareHolder> caller) {
+    return caller.stream().anyMatch(holder -> RevokedUsers.isRevoked(holder, defaultLog));
   }
 
   CheckShareResponse check(LogReader log, CheckShareRequest request) {
@@ -116,9 +124,7 @@ final class ShareReads {
                     .orElse(0));
       }
     }
-    boolean revoked =
-        request.getHoldersList().stream()
-            .anyMatch(holder -> RevokedUsers.isRevoked(holder, defaultLog));
+    boolean revoked = isRevoked(request.getHoldersList());
     return response.setAccessValue(revoked ? ShareAccess.SHARE_ACCESS_NONE_VALUE : access).build();
   }
 }

@@ -96,6 +96,9 @@ public final class RpcTable {
     row(LogServiceGrpc.getCheckShareMethod())
         .log(r -> r.getLog())
         .permit((grant, r) -> TokenPermissions.readShares(grant, r.getSource(), "source"));
+    // Not bound to a log: the caller's logs are in another cluster.
+    row(LogServiceGrpc.getCheckRevocationMethod())
+        .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.SHARE));
     // Needs no right: a writer learns the version from a conflict anyway.
     row(LogServiceGrpc.getGetSourceMethod())
         .log(r -> r.getLog())

@@ -18,6 +18,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.BroadFilter;
+import io.varve.proto.v1.CheckRevocationRequest;
 import io.varve.proto.v1.CheckSchemasRequest;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.Claim;
@@ -237,6 +238,7 @@ class FieldLimitsTest {
         "CheckShareRequest.holders",
         refuses(bad(UNSET, "0 entries"), bad(Collections.nCopies(3, holder()), "3 entries")));
     RULES.put("CheckShareRequest.source", requiredName());
+    RULES.put("CheckRevocationRequest.holders", RULES.get("CheckShareRequest.holders"));
     RULES.put(
         "Timer.at",
         refuses(
@@ -618,6 +620,9 @@ class FieldLimitsTest {
     }
     if (empty instanceof AppendStreamRequest) {
       return AppendStreamRequest.newBuilder().setAppend(append(on)).build();
+    }
+    if (empty instanceof CheckRevocationRequest) {
+      return CheckRevocationRequest.newBuilder().addHolders(holder()).build();
     }
     if (empty instanceof CheckShareRequest) {
       return CheckShareRequest.newBuilder().addHolders(holder()).setSource("s").build();

@@ -23,12 +23,14 @@ import io.varve.client.SharesPage;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.TimersPage;
+import io.varve.client.UnimplementedException;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.ShareMessages;
 import io.varve.client.internal.transport.Unary;
 import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.v1.CheckRevocationResponse;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
@@ -354,6 +356,23 @@ public final class PointCalls {
         },
         true,
         deadline);
+  }
+
+  /** Whether a caller is revoked in a cluster. False if the node is too old to tell. */
+  public CompletableFuture<Boolean> isRevoked(List<Share.Holder> caller, Nodes cluster) {
+    return unary
+        .on(cluster)
+        .call(
+            LogServiceGrpc.getCheckRevocationMethod(),
+            () -> ShareMessages.revocationRequest(caller),
+            CheckRevocationResponse::getRevoked,
+            true,
+            deadline)
+        .exceptionallyCompose(
+            error ->
+                error instanceof UnimplementedException
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(error));
   }
 
   /** The newest position recorded at or before a time. */

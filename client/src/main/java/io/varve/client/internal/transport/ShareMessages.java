@@ -5,6 +5,7 @@ import io.varve.client.ListSharesOptions;
 import io.varve.client.Share;
 import io.varve.client.ShareCheck;
 import io.varve.client.SharesPage;
+import io.varve.proto.v1.CheckRevocationRequest;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.CheckShareResponse;
 import io.varve.proto.v1.ListSharesRequest;
@@ -50,6 +51,12 @@ public final class ShareMessages {
     return CheckShareRequest.newBuilder()
         .addAllHolders(caller.stream().map(ShareMessages::holder).toList())
         .setSource(source)
+        .build();
+  }
+
+  public static CheckRevocationRequest revocationRequest(List<Share.Holder> caller) {
+    return CheckRevocationRequest.newBuilder()
+        .addAllHolders(caller.stream().map(ShareMessages::holder).toList())
         .build();
   }
 

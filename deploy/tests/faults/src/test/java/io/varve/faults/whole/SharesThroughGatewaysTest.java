@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import io.varve.cli.Cli;
 import io.varve.client.ClusterOptions;
+import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.VarveClient;
 import io.varve.config.MemoryBudget;
@@ -30,8 +31,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -76,8 +80,10 @@ class SharesThroughGatewaysTest {
                 .build());
     String yaml =
         """
-        {targets: '%s', otherClusters: [{targets: '%s'}], log: %s, listen: '127.0.0.1:0', drain: 1ms,
-         identity: {signingKeys: '%s', createSigningKeys: true, selfRegistration: true, shareable: p/}}
+        {targets: '%s', otherClusters: [{targets: '%s'}], log: %s, otherLogs: copy-,
+         listen: '127.0.0.1:0', drain: 1ms,
+         identity: {signingKeys: '%s', createSigningKeys: true, selfRegistration: true,
+                    shareable: p/, logs: '*'}}
         """
             .formatted(
                 home.nodes.target(), away.nodes.target(), LOG, directory.resolve("keys.json"));
@@ -123,6 +129,65 @@ class SharesThroughGatewaysTest {
   }
 
   @Test
+  void withdrawalInACopyOfACopyHoldsInEveryRestoredLog() throws IOException {
+    Share.Holder device = shares.get(0).holder();
+    apply(device.read("p/kept/"));
+    apply(device.read("p/gone/"));
+    String target = directory.resolve("backups").toString();
+    List<String> logs = List.of(LOG, "copy-1", "copy-2");
+    for (int i = 1; i < logs.size(); i++) {
+      home.run("backup", target).done();
+      home.run(
+              "log",
+              "restore",
+              target,
+              "--exact",
+              "--from=" + logs.get(i - 1),
+              "--as=" + logs.get(i))
+          .done();
+    }
+    String before = home.run("backup", target).done().get("backup").asText();
+    ShareOperations.append(home.client.log("copy-2"), device.withdraw("p/gone/"));
+    assertReads(device, "copy-1", "p/gone/", true);
+    assertReads(device, "copy-2", "p/gone/", false);
+    home.run("backup", target).done();
+
+    home.restore(List.of(target, "--backup=" + before));
+
+    for (String log : logs) {
+      assertReads(device, log, "p/kept/", true);
+      assertReads(device, log, "p/gone/", false);
+    }
+  }
+
+  private void assertReads(Share.Holder device, String log, String prefix, boolean allowed) {
+    for (int gateway = 0; gateway < gateways.size(); gateway++) {
+      assertThat(isAllowed(log, new Request(gateway, device, prefix, false)))
+          .as("%s in %s", prefix, log)
+          .isEqualTo(allowed);
+    }
+  }
+
+  @Test
+  void revokedCallerHasNoShareInASecondCluster() {
+    Share.Holder user = Share.with("ada");
+    Share.Holder device = shares.get(0).holder();
+    ShareOperations.append(service, user.read("p/1/"));
+    home.run("log", "move", LOG, "--to=" + away.nodes.target(), "--yes").done();
+    Supplier<Stream<Share.Access>> access =
+        () ->
+            Stream.of(service, service.clusters().get(1))
+                .map(client -> client.checkShare(List.of(user, device), "p/1/").access());
+
+    home.run("token", "revoke", "--user=ada").done();
+    assertThat(access.get()).containsOnly(Share.Access.NONE);
+    home.run("token", "register", "--user=ada").done();
+    assertThat(access.get()).containsOnly(Share.Access.READ);
+    home.run("token", "revoke", "--client=" + device.id()).done();
+    assertThat(access.get()).containsOnly(Share.Access.NONE);
+  }
+
+  @Test
   void checkerFindsStaleCaches() {
     Share.Holder device = shares.get(0).holder();
     assertStaleCacheIsFound(device.withdraw("p/a/"), device.read("p/a/"), "denied despite a share");
@@ -150,7 +215,7 @@ class SharesThroughGatewaysTest {
         .hasMessageContainingAll(finding, "gateway=1");
   }
 
-  private void restartAndRestore(World owner) throws IOException {
+  private void restartAndRestore(World owner) throws Exception {
     changeDuring(
         "node restarts",
         () -> {
@@ -165,7 +230,7 @@ class SharesThroughGatewaysTest {
     checker.check(shares);
 
     restore(owner);
-    changeRandomShare();
+    withdrawFromStreamsAfter(this::changeRandomShare);
   }
 
   private void restore(World owner) throws IOException {
@@ -193,24 +258,45 @@ class SharesThroughGatewaysTest {
     checker.check(shares);
   }
 
-  /** A stream that stays open during the move ends with a withdrawal in the new cluster. */
   private void move() throws Exception {
+    withdrawFromStreamsAfter(
+        () ->
+            changeDuring(
+                "move",
+                () -> home.run("log", "move", LOG, "--to=" + away.nodes.target(), "--yes").done()));
+  }
+
+  /** Streams that stay open during a step deliver events until a withdrawal, and no later one. */
+  private void withdrawFromStreamsAfter(Runnable step) throws Exception {
     Share.Holder device = home.pick(shares).holder();
-    apply(device.read("p/streamed/"));
-    HttpResponse<Stream<String>> stream =
+    String prefix = home.newName("p/streamed") + "/";
+    apply(device.read(prefix));
+    List<Queue<String>> streams = List.of(stream(0, device, prefix), stream(1, device, prefix));
+    step.run();
+    service.append(NewEvent.builder(prefix, "BeforeWithdrawal").build()).orThrow();
+    streams.forEach(
+        lines -> Eventually.value(lines::toString, text -> text.contains("BeforeWithdrawal")));
+
+    apply(device.withdraw(prefix));
+    Thread.sleep(1_000); // The promised second; a longer pause cannot fail the test.
+    service.append(NewEvent.builder(prefix, "AfterWithdrawal").build()).orThrow();
+
+    for (Queue<String> lines : streams) {
+      assertThat(Eventually.value(lines::toString, text -> text.contains("PERMISSION_DENIED")))
+          .doesNotContain("AfterWithdrawal");
+    }
+  }
+
+  /** Collects a stream's lines until it ends. */
+  private Queue<String> stream(int gateway, Share.Holder device, String prefix) throws Exception {
+    HttpResponse<Stream<String>> response =
         http.send(
-            call(0, device, "stream?under=p/streamed/").build(),
+            call(gateway, device, "stream?under=" + prefix).build(),
             HttpResponse.BodyHandlers.ofLines());
-    assertThat(stream.statusCode()).isEqualTo(200);
-
-    changeDuring(
-        "move", () -> home.run("log", "move", LOG, "--to=" + away.nodes.target(), "--yes").done());
-
-    apply(device.withdraw("p/streamed/"));
-    assertThat(CompletableFuture.supplyAsync(() -> stream.body().toList().toString()))
-        .succeedsWithin(Eventually.TIMEOUT)
-        .asString()
-        .contains("PERMISSION_DENIED");
+    assertThat(response.statusCode()).isEqualTo(200);
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    new Thread(() -> response.body().forEach(lines::add)).start();
+    return lines;
   }
 
   private void changeDuring(String name, Runnable fault) {
@@ -251,18 +337,25 @@ class SharesThroughGatewaysTest {
     checker.check(List.of(share));
   }
 
-  /** Retries through outages and changes of the log's identity, as a device does. */
   private boolean isAllowed(Request request) {
+    return isAllowed(LOG, request);
+  }
+
+  /** Retries through outages and changes of the log's identity, as a device does. */
+  private boolean isAllowed(String log, Request request) {
     String push =
         "{'bufferId':'%s','events':[{'clientSeq':1,'source':'%sa','type':'Set'}]}"
             .formatted(UUID.randomUUID(), request.prefix())
             .replace('\'', '"');
     HttpRequest.Builder call =
         request.writes()
-            ? call(request.gateway(), request.holder(), "push")
+            ? call(request.gateway(), request.holder(), "push?log=" + log)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(push))
-            : call(request.gateway(), request.holder(), "latest?under=" + request.prefix());
+            : call(
+                request.gateway(),
+                request.holder(),
+                "latest?log=" + log + "&under=" + request.prefix());
     HttpResponse<String> response =
         Eventually.value(
             () -> http.sendAsync(call.build(), HttpResponse.BodyHandlers.ofString()).join(),
