@@ -4,6 +4,10 @@ import io.varve.node.membership.Replicator;
 import io.varve.node.pipeline.AppendCheck.Budget;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Share;
+import io.varve.proto.v1.ShareAccess;
+import io.varve.sources.ShareRecords;
+import io.varve.statemachine.StoredShares;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -38,12 +42,37 @@ final class AdmissionCheck {
 
   /** Runs on the submitting thread, and leaves anything costly to {@link DeferredChecks}. */
   void onArrival(PendingAppend append) {
-    Optional<NotAppended> overQuota = quotas.admit(append.log(), append.isWithdrawal());
+    Optional<NotAppended> overQuota = quotas.admit(append.log(), onlyReducesShares(append));
     if (overQuota.isPresent()) {
       append.screened(
           revision(), new AppendRejection(AppendRejection.WHOLE_APPEND, overQuota.get()));
     } else {
       check(append, Budget.INLINE);
+    }
+  }
+
+  /**
+   * Whether an append only withdraws shares or makes existing ones read-only, which neither a full
+   * log nor a full disk may prevent.
+   */
+  boolean onlyReducesShares(PendingAppend append) {
+    return ShareRecords.hasShares(append.append())
+        && append.append().getEventsList().stream()
+            .allMatch(entry -> isReduction(append.log(), entry.getShare()));
+  }
+
+  private boolean isReduction(String log, Share share) {
+    if (share.getAccess() != ShareAccess.SHARE_ACCESS_READ) {
+      return share.getAccess() == ShareAccess.SHARE_ACCESS_NONE;
+    }
+    String holder = ShareRecords.source(share.getHolder());
+    try {
+      return replicator
+          .readerOf(log)
+          .flatMap(reader -> new StoredShares(reader).current(holder, share.getPrefix()))
+          .isPresent();
+    } catch (RuntimeException unreadable) {
+      return false;
     }
   }
 

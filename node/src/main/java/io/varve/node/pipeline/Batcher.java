@@ -120,7 +120,7 @@ final class Batcher {
   boolean submit(PendingAppend append) {
     append.submittedAt(options.nanoTime().getAsLong());
     Optional<String> full = replicator.full();
-    if (full.isPresent() && !append.isSystemRecords() && !append.isWithdrawal()) {
+    if (full.isPresent() && !append.isSystemRecords() && !admission.onlyReducesShares(append)) {
       giveBack(append, new NotAppended(Reason.STORAGE_FULL, full.get()));
       return false;
     }

@@ -1,8 +1,6 @@
 package io.varve.node.pipeline;
 
 import io.varve.proto.v1.Append;
-import io.varve.proto.v1.ShareAccess;
-import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -147,13 +145,6 @@ public abstract class PendingAppend {
     return append.getEventsCount() > 0
         && append.getEventsList().stream()
             .allMatch(event -> SystemSource.hasRecords(event.getSource()));
-  }
-
-  /** Whether it only withdraws shares, which neither a full log nor a full disk may prevent. */
-  final boolean isWithdrawal() {
-    return ShareRecords.hasShares(append)
-        && append.getEventsList().stream()
-            .allMatch(entry -> entry.getShare().getAccess() == ShareAccess.SHARE_ACCESS_NONE);
   }
 
   final long deadlineNanos() {

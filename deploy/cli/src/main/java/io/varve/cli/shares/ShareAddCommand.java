@@ -50,6 +50,12 @@ public final class ShareAddCommand extends EventsCommand {
     Share share =
         readOnly ? holder.required().read(prefix) : holder.required().readAndAppend(prefix);
     AppendResult result = client.append(AppendRequest.builder().share(share).build());
+    if (Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
+      output.remark(
+          Printable.line(
+              "Warning: %s does not end in a separator, so this share also covers sources such as %s0"
+                  .formatted(prefix, prefix)));
+    }
     if (readOnly && client.checkShare(List.of(share.holder()), prefix).access().mayAppend()) {
       throw CommandException.refused(
           "the share is read-only now, but its holder can append through a wider one: see 'varve share list'");

@@ -60,11 +60,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -326,9 +326,11 @@ class TenantsTest {
         assertThat(told)
             .doesNotContain(THEIRS)
             .startsWith(
-                Set.of("Describe", "GetErasureStatus").contains(call.getBareMethodName())
-                    ? "answered"
-                    : "PERMISSION_DENIED");
+                switch (call.getBareMethodName()) {
+                  case "Describe", "GetErasureStatus" -> "answered";
+                  case "CheckRevocation" -> "INVALID_ARGUMENT";
+                  default -> "PERMISSION_DENIED";
+                });
       } else {
         assertThat(told).isEqualTo(answer(tenant, node, call, NOBODYS).replace(NOBODYS, THEIRS));
         if (request(call, MINE).getDescriptorForType().findFieldByName("log") != null) {
@@ -607,6 +609,30 @@ class TenantsTest {
       administrator.log("small-too").append(event("s"));
       cluster.administer("log limit small --reset");
       Eventually.holds(() -> "the quota to be lifted", () -> append.get() == null);
+    }
+  }
+
+  @Test
+  void logOverItsQuotaReducesAndWithdrawsSharesButGivesNone() throws IOException {
+    administrator.logs().create("full");
+    Share.Holder ada = Share.with("ada");
+    try (VarveClient once =
+        cluster
+            .client(cluster.administrator)
+            .log("full")
+            .retry(RetryPolicy.defaults().withMaxAttempts(1))
+            .build()) {
+      Function<Share, Throwable> append =
+          share -> catchThrowable(() -> once.append(AppendRequest.builder().share(share).build()));
+      cluster.administer("share add p/ --user ada --log full");
+      cluster.administer("log limit full --bytes 1");
+      Eventually.holds(() -> append.apply(ada.readAndAppend("p/")) instanceof StorageFullException);
+
+      assertThat(append.apply(ada.read("p/"))).isNull();
+      assertThat(append.apply(ada.readAndAppend("p/"))).isInstanceOf(StorageFullException.class);
+      assertThat(append.apply(ada.read("q/"))).isInstanceOf(StorageFullException.class);
+      assertThat(append.apply(ada.withdraw("p/"))).isNull();
+      assertThat(append.apply(ada.read("p/"))).isInstanceOf(StorageFullException.class);
     }
   }
 

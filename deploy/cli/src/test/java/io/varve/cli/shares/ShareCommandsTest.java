@@ -45,6 +45,9 @@ class ShareCommandsTest {
           .endsWith("q/  readAndAppend");
       assertThat(run("rule set --prefix _varve/shares/ --max-count 1 --yes").err())
           .contains("must be kept");
+
+      assertThat(run("share add projects/7 --user bob").err()).contains("Warning", "projects/70");
+      assertThat(run("share add projects/7/ --user bob").err()).isEmpty();
     }
   }
 
