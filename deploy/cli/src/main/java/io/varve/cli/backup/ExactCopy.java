@@ -74,16 +74,9 @@ final class ExactCopy {
             why -> {
               throw CommandException.refused(why);
             });
-    store.logs().reader(log).sharesFrom().ifPresent(any -> cluster.requireLevel(Capability.SHARES));
-    store.logs().reader(log).timerState().ifPresent(any -> cluster.requireLevel(Capability.TIMERS));
-    if (store.logs().reader(log).timersPaused()) {
-      cluster.requireLevel(Capability.PAUSED_TIMERS);
-    }
+    store.logs().readImage(log, LogImage::capabilities).forEach(cluster::requireLevel);
     if (GroupImages.hasFormerFilters(store.reader(), store.logs(), from)) {
       cluster.requireLevel(Capability.GROUP_FILTERS);
-    }
-    if (store.logs().reader(log).indexes().wereCreated()) {
-      cluster.requireLevel(Capability.INDEXES);
     }
     if (!from.equals(as)) {
       store.restored(from).renameMarks(from, as, id -> GroupImages.idInCopy(id, as));

@@ -241,10 +241,7 @@ public final class MoveSide {
     }
   }
 
-  /**
-   * Refuses this cluster as the target of a log that has had timers or shares, unless it supports
-   * them.
-   */
+  /** Refuses this cluster as the target of a log that has used a capability, unless it has it. */
   public void requireLevel(Capability used) {
     if (!used.isIn(describe(true).getContext().getFormatLevel())) {
       throw CommandException.refused(
