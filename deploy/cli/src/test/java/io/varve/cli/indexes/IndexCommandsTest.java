@@ -136,7 +136,7 @@ class IndexCommandsTest {
     done("trim b/1 --up-to-version 1 --yes");
     done("timer set t --source d --type Sent --data {'to':'ada'} --in 1d");
     assertThat(run("index create again --data /to --wait").err())
-        .contains("1 event could not be indexed", "[5]", "have expired");
+        .contains("1 event could not be indexed", "[5]", "report a gap up to position 3");
 
     JsonNode report = done("erase --where to=ada --reason asked --yes");
 
@@ -191,7 +191,10 @@ class IndexCommandsTest {
               "log restore " + backups + " --from marked --as copy --exact --target ")) {
         assertThat(run(words + older.target()).err()).contains("the target needs format level 8");
       }
-      assertThat(run("rule set --prefix presence/ --max-age 1h --target " + older.target()).out())
+      assertThat(
+              run("rule set --prefix presence/ --max-age 1h --log default --target "
+                      + older.target())
+                  .out())
           .contains("by tag alone", "varve cluster activate");
     }
   }
