@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shares of recent callers. Before it uses them, the cache reads the log's share records since
  * its last poll, unless that began under half a second ago. So an idle log costs nothing, and a
- * busy one two reads a second. Thread-safe; never blocks.
+ * busy one a few reads a second. Thread-safe; never blocks.
  */
 public final class ShareCache {
   private static final long MAX_STALENESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -115,14 +115,29 @@ public final class ShareCache {
    * own grants do not suffice.
    *
    * @param check throws a denial
+   * @return whether the result also holds for events that the gateway reads in the next quarter of
+   *     a second
    */
-  public CompletableFuture<Void> confirm(Caller caller, Cluster log, Consumer<Caller> check) {
+  public CompletableFuture<Boolean> confirm(Caller caller, Cluster log, Consumer<Caller> check) {
     Caller withoutShares = caller.withShares(List.of());
     Function<Caller, CompletableFuture<Void>> action =
         current -> CompletableFuture.completedFuture(current).thenAccept(check);
     return action
         .apply(withoutShares)
-        .exceptionallyCompose(denied -> authorize(() -> withoutShares, log, action));
+        .thenApply(granted -> true)
+        .exceptionallyCompose(
+            denied ->
+                !mayHaveShares(caller)
+                    ? CompletableFuture.failedFuture(denied)
+                    : log.call(client -> logs.get(client, LogState::new).catchUp())
+                        .thenCompose(
+                            isCurrent ->
+                                authorize(() -> withoutShares, log, action)
+                                    .thenApply(shared -> isCurrent)));
+  }
+
+  private boolean mayHaveShares(Caller caller) {
+    return !shareable.toList().isEmpty() && caller.clientId().isPresent();
   }
 
   public static boolean isDenial(Throwable failure) {
@@ -132,7 +147,7 @@ public final class ShareCache {
 
   /** Returns a caller with its shares, in place of any that it had. */
   public CompletableFuture<Caller> withShares(Caller caller, Cluster log, boolean linearizable) {
-    if (shareable.toList().isEmpty() || caller.clientId().isEmpty()) {
+    if (!mayHaveShares(caller)) {
       return CompletableFuture.completedFuture(caller);
     }
     Function<VarveClient, CompletableFuture<Caller>> lookup =
@@ -158,6 +173,10 @@ public final class ShareCache {
     private long lastPollNanos;
     private long lastAnswerNanos = nanoTime.getAsLong() - MAX_POLL_GAP_NANOS;
 
+    private CompletableFuture<Void> catchUpPoll = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> majorityPoll = new CompletableFuture<>();
+    private long majorityPollNanos = lastAnswerNanos;
+
     LogState(VarveClient client) {
       this.client = client;
     }
@@ -178,6 +197,36 @@ public final class ShareCache {
                     .orElseGet(() -> ofClient.thenApply(List::of));
               })
           .thenApply(caller::withShares);
+    }
+
+    /**
+     * A recent poll may have asked a node that lags behind the events being sent. So this waits
+     * until the entries reach the highest position that the client has seen, unless a majority has
+     * confirmed them recently. Returns whether it has.
+     */
+    CompletableFuture<Boolean> catchUp() {
+      // After a poll the client knows a position, so this does not block.
+      return recentPoll().thenCompose(polled -> catchUpTo(client.newAppendId().knownPosition()));
+    }
+
+    private synchronized CompletableFuture<Boolean> catchUpTo(long seen) {
+      long now = nanoTime.getAsLong();
+      boolean isRecent = now - majorityPollNanos < MAX_STALENESS_NANOS;
+      boolean isCurrent =
+          isRecent && majorityPoll.isDone() && !majorityPoll.isCompletedExceptionally();
+      if (isCurrent || position >= seen) {
+        return CompletableFuture.completedFuture(isCurrent);
+      }
+      if (!isRecent) {
+        // Saves a busy log a poll per event. Nothing waits for it, so a minority still serves
+        // reads.
+        majorityPollNanos = now;
+        majorityPoll = poll(ReadConsistency.linearizable());
+      }
+      if (catchUpPoll.isDone()) {
+        catchUpPoll = poll(ReadConsistency.atLeast(seen));
+      }
+      return catchUpPoll.thenCompose(polled -> catchUpTo(seen));
     }
 
     private synchronized CompletableFuture<Void> recentPoll() {

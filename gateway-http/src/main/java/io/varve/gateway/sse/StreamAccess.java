@@ -37,7 +37,14 @@ final class StreamAccess {
   /** Completes if the events that the stream already holds may be sent, however long that takes. */
   CompletableFuture<Void> confirm() {
     long until = System.nanoTime() + CONFIRMATION_NANOS;
-    return shares.confirm(caller, log, this::require).thenRun(() -> confirmedUntilNanos = until);
+    return shares
+        .confirm(caller, log, this::require)
+        .thenAccept(
+            lasts -> {
+              if (lasts) {
+                confirmedUntilNanos = until;
+              }
+            });
   }
 
   /** Replaces and authorizes the caller. Returns its grants and shares. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.AppendRequest;
+import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.UnavailableException;
@@ -13,6 +14,7 @@ import io.varve.gateway.cluster.ShareCache;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
+import io.varve.testing.Eventually;
 import io.varve.testkit.VarveTest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -64,6 +66,38 @@ class ShareCacheTest {
         .isCompleted();
   }
 
+  /** To the cache, a node that lags looks like a withdrawal right after a poll. */
+  @Test
+  void eventAfterAWithdrawalIsNotConfirmedByARecentLocalPoll(VarveClient client) {
+    Cluster log = new Cluster(() -> client);
+    client.append(AppendRequest.builder().share(TILL.read("p/")).build());
+    assertThat(mayRead(log)).isTrue();
+    nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+    assertThat(confirm(log)).as("holds for later events").isFalse();
+
+    client.append(AppendRequest.builder().share(TILL.withdraw("p/")).build());
+    client.append(NewEvent.builder("p/1", "Secret").build());
+
+    assertThatThrownBy(() -> confirm(log)).matches(ShareCache::isDenial);
+  }
+
+  @Test
+  void majorityPollConfirmsLaterEventsForHalfASecond(VarveClient client) {
+    Cluster log = new Cluster(() -> client);
+    client.append(AppendRequest.builder().share(TILL.read("p/")).build());
+    assertThat(confirm(log)).isFalse();
+    client.append(NewEvent.builder("p/1", "Noted").build());
+
+    Eventually.holds(() -> confirm(log));
+
+    nanos.addAndGet(Duration.ofMillis(500).toNanos());
+    assertThat(confirm(log)).isFalse();
+  }
+
+  private boolean confirm(Cluster log) {
+    return cache.confirm(CALLER, log, caller -> Access.requireRead(caller, "p/1", "")).join();
+  }
+
   @Test
   void minorityServesSharesButDeniesNothing(VarveClient client) {
     client.append(AppendRequest.builder().share(TILL.read("p/")).build());
@@ -82,6 +116,8 @@ class ShareCacheTest {
     Cluster log = new Cluster(() -> minority);
 
     assertThat(mayRead(log)).isTrue();
+    client.append(NewEvent.builder("p/1", "Noted").build());
+    assertThat(confirm(log)).as("allowed, but only for the events read so far").isFalse();
     assertThatThrownBy(
             () ->
                 cache
