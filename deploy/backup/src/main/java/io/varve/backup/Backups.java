@@ -75,12 +75,19 @@ public final class Backups {
 
   /** Returns the names of all backups, including those with invalid manifests. */
   public List<String> names() throws IOException {
+    return names(/* withInaccessible= */ false);
+  }
+
+  /**
+   * Like {@link #names()}, optionally with the inaccessible files that may be renamed manifests.
+   */
+  List<String> names(boolean withInaccessible) throws IOException {
     List<String> names = new ArrayList<>();
     for (BackupTarget.Item file : target.list(MANIFESTS)) {
       String name =
           file.name().substring(MANIFESTS.length() + 1, file.name().length() - SUFFIX.length());
       if (Backup.isGeneratedName(name)
-          || (file.bytes() <= MAX_RENAMED_MANIFEST_BYTES && isManifest(name))) {
+          || (file.bytes() <= MAX_RENAMED_MANIFEST_BYTES && isManifest(name, withInaccessible))) {
         names.add(name);
       }
     }
@@ -88,10 +95,12 @@ public final class Backups {
   }
 
   /** Tells a renamed manifest, whose chunks a prune must keep, from another program's JSON. */
-  private boolean isManifest(String name) throws IOException {
+  private boolean isManifest(String name, boolean ifInaccessible) throws IOException {
     try {
       Backup unused = read(name);
       return true;
+    } catch (BrokenBackupException.Inaccessible e) {
+      return ifInaccessible;
     } catch (BrokenBackupException | NoSuchFileException e) {
       return false;
     }

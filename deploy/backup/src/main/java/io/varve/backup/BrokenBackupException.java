@@ -11,11 +11,20 @@ public sealed class BrokenBackupException extends IOException {
   }
 
   static BrokenBackupException unreadable(String file, String reason) {
-    return new BrokenBackupException(file + " is unreadable: " + reason);
+    return new Inaccessible(file + " is unreadable: " + reason);
+  }
+
+  /** The file may be intact, but its content is unknown for now. */
+  public static sealed class Inaccessible extends BrokenBackupException {
+    private static final long serialVersionUID = 1L;
+
+    Inaccessible(String message) {
+      super(message);
+    }
   }
 
   /** The file names an encryption key that the key file lacks. */
-  public static final class MissingKey extends BrokenBackupException {
+  public static final class MissingKey extends Inaccessible {
     private static final long serialVersionUID = 1L;
 
     MissingKey(String message) {

@@ -31,8 +31,8 @@ public final class Deletion {
    * Deletes the chosen backups, then all chunks that no backup of any log references.
    *
    * @return the result, or empty if nothing was deleted because a backup is in progress
-   * @throws IOException also if a remaining manifest is invalid, so that its chunks are unknown;
-   *     backups may have been deleted, but no chunks
+   * @throws IOException also if a remaining manifest is invalid or inaccessible, so that its chunks
+   *     are unknown; backups may have been deleted, but no chunks
    */
   public static Optional<Deleted> run(BackupTarget target, Choice choice) throws IOException {
     Optional<TargetLease> mark = TargetLease.deleting(target);
@@ -81,7 +81,7 @@ public final class Deletion {
 
   private static Set<String> usedChunks(Backups backups) throws IOException {
     Set<String> used = new HashSet<>();
-    for (String name : backups.names()) {
+    for (String name : backups.names(/* withInaccessible= */ true)) {
       try {
         for (BackupFile file : backups.files(name)) {
           file.chunks().forEach(chunk -> used.add(Backups.CHUNKS + "/" + chunk));

@@ -84,7 +84,8 @@ final class S3Target implements BackupTarget {
     } catch (NoSuchKeyException e) {
       throw new NoSuchFileException(name);
     } catch (InvalidObjectStateException e) {
-      throw new BrokenBackupException(name + " is archived: restore it from archive storage first");
+      throw new BrokenBackupException.Inaccessible(
+          name + " is archived: restore it from archive storage first");
     } catch (SdkException e) {
       // These can concern a single object, as when its KMS key is disabled.
       if (errorCode(e).equals(ACCESS_DENIED) || errorCode(e).startsWith("KMS.")) {

@@ -12,7 +12,7 @@ final class TargetFiles {
                   String.join(
                       "|",
                       // An operator may have renamed a manifest, so Backups decides by the content.
-                      Backups.MANIFESTS + "/[^/]+\\.json",
+                      Backups.MANIFESTS + "/.+\\.json",
                       Backups.CHUNKS + "/" + Manifest.SHA_256,
                       "(" + String.join("|", RevocationFiles.FOLDERS) + ")/" + RevocationFiles.NAME,
                       Lineage.FOLDER + "/" + Ids.REGEX + "\\." + Ids.REGEX,

@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +75,25 @@ class TargetContentsTest {
 
     assertThat(new Backups(target).names()).containsExactly("before-upgrade");
     assertThat(problems(target, new Backups(target).read("before-upgrade"))).isEmpty();
+  }
+
+  @Test
+  void inaccessibleRenamedManifestStopsTheDeletionOfChunks() throws Exception {
+    BackupTarget target = open(true);
+    String name = backUp(target, copy).name();
+    new EncryptedTarget(new DirectoryTarget(root), BackupKeys.generate())
+        .write(Backups.manifest("before-upgrade"), target.read(Backups.manifest(name)));
+    List<BackupTarget.Item> chunks = target.list(Backups.CHUNKS);
+
+    assertThatThrownBy(() -> Deletion.run(target, all -> List.of(name)))
+        .hasMessageContaining("before-upgrade.json");
+
+    assertThat(target.list(Backups.CHUNKS)).isNotEmpty().isEqualTo(chunks);
+  }
+
+  @Test
+  void bucketKeyWithASlashMayBeAManifest() {
+    assertThat(TargetFiles.isOwn("backups/keep/before-upgrade.json")).isTrue();
   }
 
   @ParameterizedTest
