@@ -199,7 +199,7 @@ abstract class ServerStream<T> extends SerialTask {
     private final int maxBytes;
     private final boolean takesMissing;
     private static final String UNCERTAIN_GAP =
-        ". A filter may have matched each expired event with its sources, types, tag names and indexed fields. Tags and fields are unknown for events that expired before format level 8 was active, or before the index was ready";
+        ". A filter may have matched each expired event with its sources, types, tag names and indexed fields. Tags and fields are unknown for events that expired before format level 8 was active, or before the index was ready. A read that asks for erasure notices also matches expired notices";
 
     private final List<StoredEvent> events = new ArrayList<>();
     private int bytes;

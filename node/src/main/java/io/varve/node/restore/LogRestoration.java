@@ -30,7 +30,7 @@ public final class LogRestoration implements AutoCloseable {
    * @param position the last restored position
    * @param cut empty unless the copy is exact
    * @param movedTo the cluster to which the log has moved, whose erasures are unknown
-   * @param lackingIndexes the indexes that were dropped after that position
+   * @param droppedIndexes the indexes that were dropped after that position
    */
   public record Result(
       long position,
@@ -38,7 +38,7 @@ public final class LogRestoration implements AutoCloseable {
       Optional<RestoreResult> cut,
       Replay.Result replayed,
       Optional<String> movedTo,
-      List<String> lackingIndexes) {}
+      List<String> droppedIndexes) {}
 
   private final Path directory;
   private final String name;

@@ -110,7 +110,7 @@ public final class Restoration {
    * @param movedInFork the logs that are served although a fork of this history has moved them
    * @param moved the restored logs that are not served, because they have moved or were sealed
    * @param pausedBefore the logs whose timers were already paused in the backup
-   * @param lackingIndexes the indexes that were dropped after the restore point, as "LOG NAME"
+   * @param droppedIndexes the indexes that were dropped after the restore point, as "LOG NAME"
    */
   public record Result(
       UUID clusterId,
@@ -124,7 +124,7 @@ public final class Restoration {
       List<String> moved,
       RestoredTimers timers,
       List<String> pausedBefore,
-      List<String> lackingIndexes) {
+      List<String> droppedIndexes) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -281,7 +281,7 @@ public final class Restoration {
     List<String> moved = replay.moves().finish();
 
     RestoredTimers timers = RestoredTimers.NONE;
-    List<String> lackingIndexes = new ArrayList<>();
+    List<String> droppedIndexes = new ArrayList<>();
     for (String name : logs.keySet()) {
       Optional<LogReader> served = find(core, name);
       if (served.isPresent()) {
@@ -289,7 +289,7 @@ public final class Restoration {
         uncut
             .get(name)
             .indexesDroppedAfter(logs.get(name).position())
-            .forEach(index -> lackingIndexes.add(name + " " + index));
+            .forEach(index -> droppedIndexes.add(name + " " + index));
       }
     }
     return new Result(
@@ -304,7 +304,7 @@ public final class Restoration {
         moved,
         timers,
         pausedBefore,
-        lackingIndexes);
+        droppedIndexes);
   }
 
   private static Optional<LogReader> find(StoreCore core, String name) {

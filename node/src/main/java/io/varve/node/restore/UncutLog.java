@@ -17,11 +17,7 @@ record UncutLog(UUID lineage, List<RawRecord> indexDrops) {
 
   static UncutLog of(LogReader log) {
     return new UncutLog(
-        RestoreRecords.lineage(log),
-        SystemRecords.raw(SystemSource.INDEXES)
-            .all(log, "")
-            .filter(drop -> log.indexes().find(drop.key()).isEmpty())
-            .toList());
+        RestoreRecords.lineage(log), SystemRecords.raw(SystemSource.INDEXES).all(log, "").toList());
   }
 
   /** The indexes that were dropped after a position. A cut there does not bring them back. */

@@ -1,5 +1,6 @@
 package io.varve.cli.backup;
 
+import com.google.common.base.Throwables;
 import io.varve.backup.BackupKeys;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupTargets;
@@ -15,6 +16,8 @@ import io.varve.cli.command.UsageException;
 import io.varve.client.text.Printable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -158,9 +161,19 @@ final class BackupTargetOptions {
     if (e instanceof BrokenBackupException) {
       return CommandException.refused(String.valueOf(e.getMessage()));
     }
-    boolean denied =
-        e instanceof AccessDeniedException || e.getCause() instanceof AccessDeniedException;
-    return CommandException.refused(
-        "cannot use " + name + ": " + e.getMessage() + (denied ? ": permission denied" : ""));
+    return CommandException.refused("cannot use " + name + ": " + e.getMessage() + reason(e));
+  }
+
+  /** The messages of these exceptions are only a path. */
+  private static String reason(IOException e) {
+    for (Throwable cause : Throwables.getCausalChain(e)) {
+      if (cause instanceof AccessDeniedException) {
+        return ": permission denied";
+      }
+      if (cause instanceof NotDirectoryException || cause instanceof FileAlreadyExistsException) {
+        return ": a file is in the way of a directory of this name";
+      }
+    }
+    return "";
   }
 }

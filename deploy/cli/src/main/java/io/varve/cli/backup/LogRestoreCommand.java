@@ -327,11 +327,11 @@ public final class LogRestoreCommand extends ClientCommand {
             output,
             out -> {
               RestoreReport.writeDoubts(out, backup, from, position, result.maySplitAppend());
-              RestoreReport.writeFollowUps(out, result.replayed(), result.lackingIndexes());
+              RestoreReport.writeFollowUps(out, result.replayed(), result.droppedIndexes());
               Json.writeTexts(out, "groupsFromStart", groups);
             },
             RestoreReport.doubts(backup, from, position, result.maySplitAppend())
-                + RestoreReport.followUps(result.replayed(), result.lackingIndexes()));
+                + RestoreReport.followUps(result.replayed(), result.droppedIndexes()));
     log.indexes().all().stream()
         .filter(index -> !index.isDropped())
         .forEach(index -> recreate(IndexMessages.index(index.definition()), client, output));

@@ -70,7 +70,7 @@ final class RestoreReport {
           Json.writeTexts(out, "movedInFork", result.movedInFork());
           Json.writeTexts(out, "moved", result.moved());
           Json.writeTexts(out, "lackingKeys", lackingKeys(result));
-          writeFollowUps(out, replayed, result.lackingIndexes());
+          writeFollowUps(out, replayed, result.droppedIndexes());
           writeTimers(out, result.timers());
           Json.writeTexts(out, "pausedBefore", result.pausedBefore());
           writeLogs(out, backup, result);
@@ -117,7 +117,7 @@ final class RestoreReport {
           writeCut(out, backup, from, log);
           Json.writeTexts(out, "lackingKeys", log.lackingKeys());
           writeWithdrawn(out, replayed);
-          writeFollowUps(out, replayed, result.lackingIndexes());
+          writeFollowUps(out, replayed, result.droppedIndexes());
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
           writeTimers(out, timers);
         },
@@ -131,7 +131,7 @@ final class RestoreReport {
             + timersText(timers, replayed.toRepeat())
             + lackingKeysText(log.lackingKeys())
             + withdrawnText(replayed)
-            + followUps(replayed, result.lackingIndexes()));
+            + followUps(replayed, result.droppedIndexes()));
   }
 
   /** Prints what would act on a copy. */
@@ -265,7 +265,7 @@ final class RestoreReport {
             result.pausedBefore())
         + timersText(result.timers(), replayed.toRepeat())
         + lackingKeysText(lackingKeys(result))
-        + followUps(replayed, result.lackingIndexes());
+        + followUps(replayed, result.droppedIndexes());
   }
 
   private static List<String> lackingKeys(Restoration.Result result) {
@@ -360,9 +360,9 @@ final class RestoreReport {
   }
 
   /** Writes what the operator has to do after any kind of restore. */
-  static void writeFollowUps(JsonGenerator out, Replay.Result replayed, List<String> lackingIndexes)
+  static void writeFollowUps(JsonGenerator out, Replay.Result replayed, List<String> droppedIndexes)
       throws IOException {
-    Json.writeTexts(out, "lackingIndexes", lackingIndexes);
+    Json.writeTexts(out, "droppedIndexes", droppedIndexes);
     out.writeArrayFieldStart("erasuresToRepeat");
     for (Replay.ToRepeat erasure : replayed.toRepeat()) {
       out.writeStartObject();
@@ -373,10 +373,10 @@ final class RestoreReport {
     out.writeEndArray();
   }
 
-  static String followUps(Replay.Result replayed, List<String> lackingIndexes) {
+  static String followUps(Replay.Result replayed, List<String> droppedIndexes) {
     return names(
-            "Indexes that were dropped after the restore point, and are not restored ('varve index create' rebuilds one)",
-            lackingIndexes)
+            "Indexes that were dropped after the restore point, and so are missing or have a later definition (see 'varve index list')",
+            droppedIndexes)
         + list(
             "Repeat these erasures, unless this backup was made after you did. They may have matched expired events that this backup still has:",
             replayed.toRepeat().stream().map(one -> one.log() + ": " + one.reason()));

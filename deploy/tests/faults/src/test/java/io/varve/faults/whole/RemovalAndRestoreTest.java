@@ -545,13 +545,13 @@ class RemovalAndRestoreTest {
     assertThat(
             restoreLog("--exact", "--until-position=" + point.lastPosition())
                 .done()
-                .get("lackingIndexes"))
-        .hasToString("[\"late\"]");
+                .get("droppedIndexes"))
+        .hasToString("[\"late\",\"recreated\"]");
     assertThat(
             world
                 .restore(List.of(target, "--until-time=" + point.recorded()))
-                .get("lackingIndexes"))
-        .hasToString("[\"tenant late\"]");
+                .get("droppedIndexes"))
+        .hasToString("[\"tenant late\",\"tenant recreated\"]");
     assertThat(tenant().indexes().list())
         .map(index -> index.definition().name())
         .containsExactlyInAnyOrder("recreated", "new");
