@@ -4,7 +4,6 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import io.varve.node.disk.NodeIdentity;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.records.RestoreRecords;
@@ -46,9 +45,7 @@ final class LogLineages {
   /** An exact copy arrives as a moved log does, so it has move records. */
   void add(MoveRecord record) {
     moved.add(record.log());
-    if (!record.move().getLineage().isEmpty()) {
-      byName.put(record.log(), NodeIdentity.uuid(record.move().getLineage()));
-    }
+    RecordSubject.of(record).lineage().ifPresent(lineage -> byName.put(record.log(), lineage));
   }
 
   void add(ErasureRecord record) {

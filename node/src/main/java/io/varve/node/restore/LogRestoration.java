@@ -18,6 +18,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Prepares one log in a temporary copy of a backup, from where it is sent to a running cluster. Not
@@ -43,7 +45,7 @@ public final class LogRestoration implements AutoCloseable {
   private final Path directory;
   private final String name;
   private final String as;
-  private final LaterRecords later;
+  private final Function<UUID, LaterRecords> later;
   private final boolean spare;
   private StoreCore store;
 
@@ -51,9 +53,11 @@ public final class LogRestoration implements AutoCloseable {
    * Opens the store.
    *
    * @param as the copy's name
+   * @param later the records to repeat, given the log's lineage
    * @param spare whether to keep the log if it was dropped later
    */
-  public LogRestoration(Path directory, String name, String as, LaterRecords later, boolean spare) {
+  public LogRestoration(
+      Path directory, String name, String as, Function<UUID, LaterRecords> later, boolean spare) {
     this.directory = directory;
     this.name = name;
     this.as = as;
@@ -106,12 +110,14 @@ public final class LogRestoration implements AutoCloseable {
       throws IOException {
     Replay replay = new Replay(store, name::equals);
     cut.ifPresent(log -> replay.cutBack(Map.of(name, log)));
-    later.read(
-        store.reader().head(),
-        event ->
-            replay.add(
-                Restoration.repeated(event),
-                log -> spare || event.getTagsList().contains(ErasureRecord.SPARED)));
+    later
+        .apply(uncut.lineage())
+        .read(
+            store.reader().head(),
+            event ->
+                replay.add(
+                    Restoration.repeated(event),
+                    log -> spare || event.getTagsList().contains(ErasureRecord.SPARED)));
     return new Result(
         position,
         maySplitAppend,

@@ -156,7 +156,11 @@ public final class LogRestoreCommand extends ClientCommand {
       try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output);
           LogRestoration source =
               new LogRestoration(
-                  scratch.store(), from, as, new LiveRevocations(target, backup, client), spare)) {
+                  scratch.store(),
+                  from,
+                  as,
+                  lineage -> new LiveRevocations(target, backup, client, lineage),
+                  spare)) {
         requireLog(source, backup);
         LogRestoration.Result result =
             exact
@@ -310,11 +314,13 @@ public final class LogRestoreCommand extends ClientCommand {
     LogReader log = source.log().orElseThrow();
     long position = result.position();
     List<String> groups = warnOfGroups(List.of(), output);
+    String remedy =
+        LogNames.isDefault(from) ? "'varve restore' keeps them." : "--exact keeps them.";
     if (log.timerState().isPresent()) {
-      output.remark("Warning: this copy leaves timers out. --exact keeps them.");
+      output.remark("Warning: this copy leaves timers out. " + remedy);
     }
     if (log.sharesFrom().isPresent()) {
-      output.remark("Warning: this copy leaves shares out. --exact keeps them.");
+      output.remark("Warning: this copy leaves shares out. " + remedy);
     }
     if (dryRun) {
       RestoreReport.printDryRun(as, List.of(), groups, RestoredTimers.NONE, output);

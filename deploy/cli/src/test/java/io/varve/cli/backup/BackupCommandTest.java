@@ -302,6 +302,9 @@ class BackupCommandTest {
     refused(cli, 2, "--keep-days must be 1 or more: -1", "backup", target(), "--keep-days", "-1");
     refused(cli, 2, "--from: ", "backup", target(), "--from", "nowhere");
     refused(cli, 1, "cannot use " + file, "backup", file.toString());
+    Path blocked = Files.createDirectory(root.resolve("blocked"));
+    Files.createFile(blocked.resolve("logs"));
+    refused(cli, 1, "logs: a file is in the way", "backup", blocked.toString());
     refused(cli, 2, "--scratch needs --data", "backup", target(), "--scratch", "x");
     refused(
         cli,

@@ -70,7 +70,7 @@ class CopiesOfCopiesTest {
   void erasureInADroppedLogReachesAllGenerations(String log) throws IOException {
     erasePerson(log);
 
-    dropAndRestore(log, name -> assertThat(sources(name)).as(name).containsExactly("kept"));
+    dropAndRestore(log, name -> assertThat(sources(log(name))).as(name).containsExactly("kept"));
   }
 
   @Test
@@ -90,6 +90,25 @@ class CopiesOfCopiesTest {
                 .hasMessageContaining("already committed as a void"));
   }
 
+  @Test
+  void secondRestoreIntoAnotherClusterRepeatsOnlyWhatItsCopyHasRemoved(@TempDir Path directory) {
+    try (InProcessNodes otherNodes = new InProcessNodes(directory, 1);
+        World other = world.another(otherNodes)) {
+      other.client.logs().create("first");
+      other.client.log("first").append(event("kept")).orThrow();
+      other.run("erase", "--log=first", "--source=kept", "--reason=asked", "--yes").done();
+      other.client.logs().drop("first");
+      other.run("log", "restore", target, "--from=first", "--as=once", "--exact").done();
+      append(other.client.log("once"), REMOVED.holder().withdraw("p/"));
+      other.run("erase", "--log=once", "--source=person", "--reason=asked", "--yes").done();
+
+      other.run("log", "restore", target, "--from=first", "--as=twice", "--exact").done();
+
+      assertThat(sources(other.client.log("twice"))).containsExactly("kept");
+      assertThat(ShareOperations.list(other.client.log("twice"))).containsExactly(KEPT);
+    }
+  }
+
   /** Checks both kinds of restore, from before the copies and from after the drop. */
   private void dropAndRestore(String dropped, Consumer<String> check) throws IOException {
     List<String> others = FAMILY.stream().filter(name -> !name.equals(dropped)).toList();
@@ -105,7 +124,7 @@ class CopiesOfCopiesTest {
 
     world.restore(List.of(target, beforeCopies, "--spare=first"));
     check.accept("first");
-    assertThat(sources("unrelated")).containsExactly("person", "kept");
+    assertThat(sources(log("unrelated"))).containsExactly("person", "kept");
     assertThat(ShareOperations.list(log("unrelated"))).containsExactlyInAnyOrder(REMOVED, KEPT);
   }
 
@@ -124,8 +143,8 @@ class CopiesOfCopiesTest {
         .done();
   }
 
-  private List<String> sources(String log) {
-    return World.read(log(log), ReadOptions.builder()).stream()
+  private static List<String> sources(VarveClient log) {
+    return World.read(log, ReadOptions.builder()).stream()
         .filter(World::isOfApplication)
         .map(Event::source)
         .toList();
