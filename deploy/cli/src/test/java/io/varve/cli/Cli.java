@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Runs the command line in this process and keeps what it printed. */
+/** Runs the command line in this process and captures its output. */
 public final class Cli {
   static final Map<String, String> STEADY_ELECTIONS =
       Map.of(
@@ -47,12 +47,12 @@ public final class Cli {
     return this;
   }
 
-  /** An environment variable that was set. */
+  /** Returns an environment variable that was set earlier. */
   public String variable(String name) {
     return Objects.requireNonNull(environment.get(name), name);
   }
 
-  /** Standard output cannot be written, for this reason. */
+  /** Makes writes to standard output fail with this message. */
   public Cli unwritable(String why) {
     outputFailure = why;
     return this;
@@ -63,7 +63,7 @@ public final class Cli {
     return failedWrites.get();
   }
 
-  /** Sets several. */
+  /** Sets several environment variables. */
   public Cli with(Map<String, String> variables) {
     environment.putAll(variables);
     return this;
@@ -74,25 +74,27 @@ public final class Cli {
     return with(STEADY_ELECTIONS);
   }
 
-  /** What stands on standard input. */
+  /** Sets the content of standard input. */
   public Cli input(String text) {
     input = text.getBytes(StandardCharsets.UTF_8);
     return this;
   }
 
-  /** Somebody watches. */
+  /** Simulates an interactive terminal. */
   public Cli terminal() {
     terminal = true;
     return this;
   }
 
-  /** Runs a command to its end. */
+  /** Runs a command to completion. */
   public Result run(String... arguments) {
     Running running = new Running();
     return running.run(arguments);
   }
 
-  /** The cluster as it describes itself once three nodes answer each other and one leads. */
+  /**
+   * Waits until all three nodes are reachable and one leads, and returns the cluster's description.
+   */
   public JsonNode wholeCluster() {
     AtomicReference<JsonNode> seen = new AtomicReference<>();
     Eventually.holds(
@@ -105,7 +107,7 @@ public final class Cli {
     return seen.get();
   }
 
-  /** Starts a command that has no end of its own. */
+  /** Starts a long-running command in the background. */
   public Running start(String... arguments) {
     Running running = new Running();
     running.result = CompletableFuture.supplyAsync(() -> running.run(arguments), Cli::thread);
@@ -118,7 +120,7 @@ public final class Cli {
     thread.start();
   }
 
-  /** How a command ended and what it printed. */
+  /** A command's exit code and output. */
   public record Result(int exit, String out, String err) {
 
     public List<String> lines() {
@@ -130,7 +132,7 @@ public final class Cli {
       return lines().stream().map(Cli::json).toList();
     }
 
-    /** The same as {@link #onlyJson}, of a command that must have succeeded. */
+    /** Asserts that the command succeeded, and returns {@link #onlyJson}. */
     public JsonNode done() {
       assertThat(exit).as(toString()).isZero();
       return onlyJson();
@@ -153,7 +155,7 @@ public final class Cli {
     }
   }
 
-  /** A command under way. */
+  /** A running command. */
   public final class Running implements Lifetime {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -197,14 +199,14 @@ public final class Cli {
       return result;
     }
 
-    /** As Ctrl-C does. */
+    /** Stops the command, as Ctrl-C does. */
     public void stop() {
       stopping = true;
       stop.run();
       stopped.countDown();
     }
 
-    /** A command that is stopped before it says how is stopped then. */
+    /** Registers the stop handler, and runs it at once if a stop was already requested. */
     @Override
     public void onStop(Runnable stop) {
       this.stop = stop;

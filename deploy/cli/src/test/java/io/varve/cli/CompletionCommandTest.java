@@ -23,7 +23,7 @@ class CompletionCommandTest {
   }
 
   @Test
-  void zshGetsItsCompatibilityLoaded() {
+  void zshScriptLoadsBashcompinit() {
     Cli.Result result = new Cli().run("completion", "zsh");
 
     assertThat(result.exit()).isZero();
@@ -33,12 +33,12 @@ class CompletionCommandTest {
   }
 
   @Test
-  void otherShellsAreUsageErrors() {
+  void unsupportedOrMissingShellIsUsageError() {
     assertThat(new Cli().run("completion", "fish").exit()).isEqualTo(2);
     assertThat(new Cli().run("completion").exit()).isEqualTo(2);
   }
 
-  /** What bash would offer for the last of these words. */
+  /** Returns bash's completions for the last of these words. */
   private String completions(String... words) throws IOException, InterruptedException {
     Path script = directory.resolve("completion.bash");
     Files.writeString(script, new Cli().run("completion", "bash").out());

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code --tls-*} and {@code --token}, against a node that looks at both. */
+/** Tests {@code --tls-*} and {@code --token} against a stub node. */
 @Tag("integration")
 class ConnectionFlagsTest {
 
@@ -60,20 +60,20 @@ class ConnectionFlagsTest {
   }
 
   @Test
-  void tlsIsSpokenToANodeThatIsTrusted() throws IOException {
+  void tlsConnectionRequiresTrustedServerCertificate() throws IOException {
     String node = node(TlsServerCredentials.create(file("server.pem"), file("server.key")));
 
     assertThat(head(node, "--tls-ca", path("server.pem")).out()).startsWith("42  recorded");
-    assertThat(unanswered(node, "--tls-ca", path("client.pem")).exit()).isEqualTo(4);
-    assertThat(unanswered(node).exit()).as("in the clear").isEqualTo(4);
+    assertThat(headWithShortDeadline(node, "--tls-ca", path("client.pem")).exit()).isEqualTo(4);
+    assertThat(headWithShortDeadline(node).exit()).as("in the clear").isEqualTo(4);
   }
 
   @Test
-  void aNodeThatAsksForACertificateGetsIt() throws IOException {
-    String node = nodeThatAsksForACertificate();
+  void mutualTlsSucceedsOnlyWithClientCertificate() throws IOException {
+    String node = mutualTlsNode();
     String[] trusting = {"--tls-ca", path("server.pem")};
 
-    assertThat(unanswered(node, trusting).exit()).isEqualTo(4);
+    assertThat(headWithShortDeadline(node, trusting).exit()).isEqualTo(4);
     assertThat(
             head(
                     node,
@@ -89,8 +89,8 @@ class ConnectionFlagsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void filesAreReadHoweverTheyWereSaved(String charset) throws IOException {
-    String node = nodeThatAsksForACertificate();
+  void pemFilesWithByteOrderMarkAreAccepted(String charset) throws IOException {
+    String node = mutualTlsNode();
     for (String file : List.of("server.pem", "client.pem", "client.key")) {
       String text = "\ufeff" + Files.readString(directory.resolve(file));
       Files.write(directory.resolve("saved-" + file), text.getBytes(Charset.forName(charset)));
@@ -110,7 +110,7 @@ class ConnectionFlagsTest {
   }
 
   @Test
-  void filesThatAreSomethingElseAreRefused() {
+  void privateKeyAsCaFileIsRejectedWithoutStackTrace() {
     Cli.Result result = head("127.0.0.1:1", "--tls-ca", path("client.key"));
 
     assertThat(result.exit()).isEqualTo(1);
@@ -120,7 +120,7 @@ class ConnectionFlagsTest {
   }
 
   @Test
-  void filesThatCannotBeReadAreUsageErrors() {
+  void missingCaFileIsUsageError() {
     Cli.Result missing = head("127.0.0.1:1", "--tls-ca", path("none.pem"));
 
     assertThat(missing.exit()).isEqualTo(2);
@@ -128,7 +128,7 @@ class ConnectionFlagsTest {
   }
 
   @Test
-  void theTokenGoesWithEveryCall() throws IOException {
+  void tokenFromFlagOrEnvironmentIsSentWithEveryCall() throws IOException {
     String node = node(InsecureServerCredentials.create());
 
     assertThat(head(node, "--token", "abc.def").exit()).isZero();
@@ -144,7 +144,7 @@ class ConnectionFlagsTest {
   }
 
   @Test
-  void aTokenThatIsNoneIsAUsageErrorAndNotRepeated() {
+  void malformedTokenIsUsageErrorAndNotEchoed() {
     Cli.Result result = head("127.0.0.1:1", "--token", "se cret\n");
 
     assertThat(result.exit()).isEqualTo(2);
@@ -155,8 +155,8 @@ class ConnectionFlagsTest {
     return headWithin("60", node, more);
   }
 
-  /** What takes as long as it may. */
-  private static Cli.Result unanswered(String node, String... more) {
+  /** Runs {@code head} with a short deadline, for calls that are expected to time out. */
+  private static Cli.Result headWithShortDeadline(String node, String... more) {
     return headWithin("1", node, more);
   }
 
@@ -167,7 +167,7 @@ class ConnectionFlagsTest {
     return new Cli().run(arguments.toArray(String[]::new));
   }
 
-  private String nodeThatAsksForACertificate() throws IOException {
+  private String mutualTlsNode() throws IOException {
     return node(
         TlsServerCredentials.newBuilder()
             .keyManager(file("server.pem"), file("server.key"))
@@ -203,7 +203,7 @@ class ConnectionFlagsTest {
     return "127.0.0.1:" + server.getPort();
   }
 
-  /** Notes what each call says who it is. */
+  /** Records each call's authorization header. */
   private record Looking(List<String> authorizations) implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -38,9 +38,8 @@ class DocumentationTest {
 
   @TempDir Path directory;
 
-  /** CI runs these two as they stand; here it is checked that it does. */
   @Test
-  void theTwoCommandsAreThoseThatCiRuns() throws IOException {
+  void readmeDemoAndTestCommandsMatchCi() throws IOException {
     List<String> blocks = blocks(README, "sh");
     String ci = Files.readString(ROOT.resolve(".ci/run"));
 
@@ -85,7 +84,7 @@ class DocumentationTest {
   }
 
   @Test
-  void theNodesConfigurationIsOne() throws IOException {
+  void documentedNodeConfigIsValid() throws IOException {
     Path file = Files.writeString(directory.resolve("node.yaml"), blocks(CLI, "yaml").get(0));
 
     NodeConfig config = NodeConfig.load(file);
@@ -201,9 +200,8 @@ class DocumentationTest {
         .collect(Collectors.toSet());
   }
 
-  /** The page's table, imported with the page's command, becomes the page's event. */
   @Test
-  void tablesAreReadAsThePageSays() throws IOException {
+  void documentedCsvImportProducesDocumentedEvent() throws IOException {
     String section = Files.readString(CLI).split("### Tables\n", 2)[1];
     Matcher example =
         Pattern.compile(

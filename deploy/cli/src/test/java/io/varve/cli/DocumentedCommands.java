@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the commands of a page as a shell does, with {@code ./varve} as this build of it. */
+/** Runs a manual page's commands in a shell, where {@code ./varve} launches this build. */
 public final class DocumentedCommands {
   private final Path directory;
 
   /**
-   * Commands that run in a directory.
+   * Writes the launcher into the working directory.
    *
-   * @param directory where; gets a launcher
+   * @param directory the commands' working directory
    */
   public DocumentedCommands(Path directory) throws IOException {
     this.directory = directory;
@@ -57,7 +57,9 @@ public final class DocumentedCommands {
     return output;
   }
 
-  /** Runs all commands of a page in one shell, beside a new demo, and returns what they printed. */
+  /**
+   * Runs all commands of a page in one shell against a new demo cluster, and returns their output.
+   */
   public String runBesideDemo(String page) throws Exception {
     DemoPorts ports = ReservedPorts.forDemo();
     String typed =

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exit codes that a healthy cluster does not give; the others are tested with each command. */
+/**
+ * Tests the exit codes that a healthy cluster does not cause. Each command's tests cover the
+ * others.
+ */
 @Tag("integration")
 class ExitCodesTest {
 
@@ -53,7 +56,7 @@ class ExitCodesTest {
         "cluster transfer-leader",
         "bench append --in-flight 1 --seconds 1"
       })
-  void withoutAClusterCommandsEndAsUnavailable(String command) {
+  void commandsExitAsUnavailableWithoutCluster(String command) {
     String nobody = Ports.reserveAddress();
 
     Cli.Result result =
@@ -85,7 +88,7 @@ class ExitCodesTest {
   }
 
   @Test
-  void anAppendWhoseAnswerIsLostEndsAsUnknownAndSaysHowToLearnTheTruth() throws Exception {
+  void lostAppendResponseExitsAsOutcomeUnknownWithRetryHint() throws Exception {
     Server silent = node(Optional.empty());
     try {
       Cli.Result result =
@@ -97,7 +100,7 @@ class ExitCodesTest {
                   "--type",
                   "T",
                   "--json",
-                  // Time to connect and to send, of which the answer then takes the rest.
+                  // Long enough to connect and send. The rest is spent waiting for the response.
                   "--deadline",
                   "5",
                   "--target",
@@ -113,9 +116,9 @@ class ExitCodesTest {
     }
   }
 
-  /** Without a known position the CLI says 0: the log may have forgotten the id since. */
+  /** The known position defaults to 0, so the id may have left the dedup window. */
   @Test
-  void anIdThatMayHaveBeenForgottenIsRefusedAndSaysWhatToPass() throws Exception {
+  void fateUnknownErrorSuggestsKnownPositionFlag() throws Exception {
     Server forgetful =
         node(
             Optional.of(
@@ -147,7 +150,10 @@ class ExitCodesTest {
     }
   }
 
-  /** A node that knows its head and answers every append with the same error, or never. */
+  /**
+   * Starts a stub node that reports its head, and fails every append with {@code error}, or never
+   * responds if that is empty.
+   */
   private static Server node(Optional<Error> error) throws IOException {
     ByteString identity = ByteString.copyFrom(new byte[16]);
     int[] port = new int[1];

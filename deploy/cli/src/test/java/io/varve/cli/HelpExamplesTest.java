@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every command teaches by example, and every example is one that the command line takes. */
+/** Checks that these commands have examples in their help, and that the examples parse. */
 class HelpExamplesTest {
 
   @ParameterizedTest
@@ -49,7 +49,7 @@ class HelpExamplesTest {
         "token list",
         "bench gateway"
       })
-  void examplesAreTaken(String command) throws Exception {
+  void helpExamplesParse(String command) throws Exception {
     List<String> examples =
         new Cli()
             .run((command + " --help").split(" ")).lines().stream()
@@ -60,14 +60,14 @@ class HelpExamplesTest {
     for (String example : examples) {
       List<String> words = new ArrayList<>(words(example.split(" [|>#] | >|  #", 2)[0]));
       assertThat(words.remove(0)).isEqualTo("varve");
-      // Everything is read, and nothing done.
+      // With --help, the arguments are parsed but the command does not run.
       words.add("--help");
       Cli.Result result = new Cli().run(words.toArray(String[]::new));
       assertThat(result.exit()).as(example + "\n" + result.err()).isZero();
     }
   }
 
-  /** What a shell makes of a line. */
+  /** Splits a line into words with bash. */
   private static List<String> words(String line) throws IOException, InterruptedException {
     Process process = new ProcessBuilder("bash", "-c", "printf '%s\\0' " + line).start();
     process.getOutputStream().close();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class HelpTest {
   @Test
-  void loadsNeitherServersNorTheNetwork() {
+  void helpLoadsNoServerOrNetworkClasses() {
     List<String> command = QuickJava.command(List.of("-verbose:class", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of(Varve.class.getName(), "--help"));
 

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/** What a server answers to a GET, for tests that wait for it. */
+/** Fetches the status of a GET request, for tests that poll a server. */
 public final class HttpStatus {
   private HttpStatus() {}
 
-  /** The status; 0 = nobody answers. */
+  /** Returns the status code, or 0 if the request fails. */
   public static int of(String url) {
     try {
       HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();

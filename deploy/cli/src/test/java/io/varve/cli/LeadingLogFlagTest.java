@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SharedCluster.class)
 class LeadingLogFlagTest {
   @Test
-  void logIsChosenBeforeAndBetweenCommandNames(Cli cli) {
+  void logFlagIsAcceptedBeforeAndBetweenCommandNames(Cli cli) {
     assertThat(run(cli, "log create read").exit()).isZero();
 
     assertThat(run(cli, "--log read append --source leading --type Chosen").exit()).isZero();
@@ -27,7 +27,7 @@ class LeadingLogFlagTest {
   }
 
   @Test
-  void valuesMaySpellSubcommands(Cli cli) {
+  void optionValueMayEqualSubcommandName(Cli cli) {
     assertThat(run(cli, "erase --source status --json").done().get("events").asInt()).isZero();
   }
 

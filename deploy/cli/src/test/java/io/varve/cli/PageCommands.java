@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The blocks of {@code varve} commands of a page, run in this process. Arguments have no blanks.
+ * Runs a page's blocks of {@code varve} commands in this process. Arguments must not contain
+ * spaces.
  */
 public final class PageCommands {
   private final Path page;
   private final Path directory;
 
   /**
-   * The files that the page names come to lie in a directory; its backups in {@code backups} there.
+   * Maps the page's files into {@code directory}, and its backup target to {@code backups} there.
    */
   public PageCommands(String page, Path directory) {
     this.page = Checkout.file(page);
@@ -30,7 +31,7 @@ public final class PageCommands {
     return run(cli, block, line -> line);
   }
 
-  /** The same, with each line adapted first. */
+  /** Runs a block after applying {@code adapt} to each line. */
   public List<String> run(Cli cli, int block, UnaryOperator<String> adapt) throws IOException {
     List<String> printed = new ArrayList<>();
     for (String line : Markdown.blocks(page, "sh").get(block).strip().split("\n", -1)) {

@@ -7,7 +7,7 @@ import io.varve.testing.Ports;
 public final class ReservedPorts {
   private ReservedPorts() {}
 
-  /** Those of three nodes and a gateway, reserved as {@link Ports} does it. */
+  /** Reserves ports for three nodes and a gateway through {@link Ports}. */
   public static DemoPorts forDemo() {
     return new DemoPorts(Ports.reserveRange(3 * DemoPorts.NODES + 1));
   }

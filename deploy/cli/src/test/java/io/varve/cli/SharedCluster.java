@@ -15,9 +15,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Gives a test class a command line whose default target is a cluster of three nodes in this
- * process. The class has the cluster to itself, and the next class gets it afterwards. So tests use
- * sources of their own and leave the nodes alone.
+ * Gives a test class a command line that targets an in-process cluster of three nodes. One class at
+ * a time uses a cluster, and later classes reuse it, so tests must use their own sources and must
+ * not disturb the nodes.
  */
 public final class SharedCluster implements ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -53,7 +53,7 @@ public final class SharedCluster implements ParameterResolver {
         .getOrComputeIfAbsent(Loan.class, key -> new Loan(pool), Loan.class);
   }
 
-  /** The clusters that no class has now. Closed by JUnit after the last test. */
+  /** The idle clusters. Closed by JUnit after the last test. */
   private static final class Pool implements AutoCloseable {
     private final Queue<Started> free = new ConcurrentLinkedQueue<>();
 

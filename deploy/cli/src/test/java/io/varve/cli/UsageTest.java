@@ -40,7 +40,7 @@ class UsageTest {
         "bench subscribe --help",
         "--json head -h"
       })
-  void helpIsDoneAndStandsOnStandardOutput(String line) {
+  void helpPrintsUsageToStdoutAndExitsZero(String line) {
     Cli.Result result = new Cli().run(line.split(" "));
 
     assertThat(result.exit()).isZero();
@@ -49,7 +49,7 @@ class UsageTest {
   }
 
   @Test
-  void theVersionIsPrintedWithoutACommand() {
+  void versionFlagWorksWithoutCommand() {
     Cli.Result result = new Cli().run("--version");
 
     assertThat(result.exit()).isZero();
@@ -58,7 +58,7 @@ class UsageTest {
   }
 
   @Test
-  void aLogFormatThatDoesNotExistIsRefused() {
+  void unknownLogFormatIsRejected() {
     Cli.Result result = new Cli().with("VARVE_LOG_FORMAT", "jsn").run("head");
 
     assertThat(result.exit()).isEqualTo(2);
@@ -103,7 +103,7 @@ class UsageTest {
             "--scope: a scope cannot have \"exceptTypes\"",
             append("--scope", "{\"exceptTypes\":[\"T\"],\"after\":0}")),
         mistake("--data is not JSON", append("--data", "{")),
-        // What the JVM makes of bytes that are no text.
+        // The JVM decodes invalid bytes as U+FFFD.
         mistake("'K\uFFFDln' is not valid in this locale's encoding", "source", "K\uFFFDln"),
         mistake("--known-position needs --append-id", append("--known-position", "1")),
         mistake("Invalid value for option '--append-id'", append("--append-id", "x")),
@@ -152,7 +152,7 @@ class UsageTest {
 
   @ParameterizedTest
   @MethodSource("mistakes")
-  void mistakesAreUsageErrorsThatSayWhatIsWrong(String why, String[] arguments) {
+  void invalidArgumentsAreUsageErrorsWithReason(String why, String[] arguments) {
     Cli.Result result = new Cli().run(arguments);
 
     assertThat(result.err()).startsWith("varve: ").contains(why).contains("--help'");
@@ -161,7 +161,7 @@ class UsageTest {
   }
 
   @Test
-  void withJsonMistakesAreResultsToo() {
+  void usageErrorIsPrintedAsJsonWithJsonFlag() {
     Cli.Result result = new Cli().run("--json", "read", "--limit", "0");
 
     assertThat(result.exit()).isEqualTo(2);

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Dependencies point one way, as docs/architecture.md says: {@code proto ← statemachine ← node ←
+ * Enforces the dependency directions of docs/architecture.md: {@code proto ← statemachine ← node ←
  * deploy} and {@code proto ← client ← gateway-http ← deploy}. The core is deterministic, Ratis and
- * RocksDB stay in their rooms, and no gRPC type shows in the client's public signatures.
+ * RocksDB are confined to their packages, and the client's public signatures expose no gRPC type.
  */
 @Tag("integration")
 class ModuleDirectionsTest {
@@ -51,7 +51,7 @@ class ModuleDirectionsTest {
   private static final String ROCKSDB = "org.rocksdb..";
   private static final String[] WIRE = {"io.grpc..", "io.netty.."};
 
-  /** Nothing under these names may be called from the core: clocks, chance, environment, locale. */
+  /** Methods that the core must not call: clocks, randomness, environment and locale. */
   private static final Set<String> IMPURE_CALLS =
       Set.of(
           "java.lang.System.currentTimeMillis",
@@ -71,7 +71,7 @@ class ModuleDirectionsTest {
           "java.time.ZoneId.systemDefault",
           "java.nio.charset.Charset.defaultCharset");
 
-  /** Nothing at all of these types may be used by the core. */
+  /** Types that the core must not use. */
   private static final Set<String> IMPURE_TYPES =
       Set.of(
           "java.util.Random",
@@ -91,25 +91,25 @@ class ModuleDirectionsTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> productionKeepsEveryRule() {
+  Stream<DynamicTest> productionCodeSatisfiesEveryRule() {
     return rules().map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> check(rule)));
   }
 
   @Test
-  void everyModuleWasSeen() {
+  void classesOfEveryModuleAreImported() {
     for (String module : List.of(PROTO, CORE, CORE_RATIS, NODE, NODE_RAFT, CLIENT, GATEWAY, CLI)) {
       assertThat(production.that(resideInAPackage(module))).as(module).isNotEmpty();
     }
   }
 
-  /** A checker that never convicted anybody proves nothing: these classes break the rules. */
+  /** Shows that the rules can fail, with classes that break them on purpose. */
   @Test
-  void offendersAreConvicted() {
+  void rulesDetectSeededViolations() {
     JavaClasses offenders =
         new ClassFileImporter()
             .importPackages("io.varve.statemachine.offender", "io.varve.client.offender");
 
-    assertThat(offences(CORE_IS_PURE, offenders))
+    assertThat(violations(CORE_IS_PURE, offenders))
         .contains(
             "java.lang.System.nanoTime",
             "java.time.Instant.now",
@@ -119,12 +119,12 @@ class ModuleDirectionsTest {
             "java.lang.String.format",
             "java.lang.String.toLowerCase")
         .doesNotContain("ImpureCore.pure(");
-    assertThat(offences(CORE_SEES_NO_RATIS, offenders)).contains("org.apache.ratis");
-    assertThat(offences(CORE_SEES_NO_WIRE, offenders)).contains("io.grpc", "LogServiceGrpc");
-    assertThat(offences(CORE_SEES_ONLY_PROTO, offenders)).contains("io.varve.node");
-    assertThat(offences(CLIENT_SEES_NO_SERVER, offenders)).contains("org.rocksdb");
-    assertThat(offences(CLIENT_SEES_ONLY_PROTO, offenders)).contains("io.varve.statemachine");
-    assertThat(offences(CLIENT_HIDES_GRPC, offenders)).contains("io.grpc.Channel");
+    assertThat(violations(CORE_SEES_NO_RATIS, offenders)).contains("org.apache.ratis");
+    assertThat(violations(CORE_SEES_NO_WIRE, offenders)).contains("io.grpc", "LogServiceGrpc");
+    assertThat(violations(CORE_SEES_ONLY_PROTO, offenders)).contains("io.varve.node");
+    assertThat(violations(CLIENT_SEES_NO_SERVER, offenders)).contains("org.rocksdb");
+    assertThat(violations(CLIENT_SEES_ONLY_PROTO, offenders)).contains("io.varve.statemachine");
+    assertThat(violations(CLIENT_HIDES_GRPC, offenders)).contains("io.grpc.Channel");
     assertThat(ImpureCore.class).isNotNull();
   }
 
@@ -192,7 +192,7 @@ class ModuleDirectionsTest {
                   .or(resideInAPackage(PROTO).and(simpleNameEndingWith("Grpc"))))
           .as("statemachine knows neither gRPC nor Netty");
 
-  private static final ArchRule NODE_KEEPS_RATIS_IN_ITS_ROOM =
+  private static final ArchRule NODE_CONFINES_RATIS =
       noClasses()
           .that(resideInAPackage(NODE).and(not(resideInAPackage(NODE_RAFT))))
           .should()
@@ -251,7 +251,7 @@ class ModuleDirectionsTest {
         GATEWAY_SEES_ONLY_CLIENT,
         CORE_SEES_NO_RATIS,
         CORE_SEES_NO_WIRE,
-        NODE_KEEPS_RATIS_IN_ITS_ROOM,
+        NODE_CONFINES_RATIS,
         NODE_SEES_NO_ROCKSDB,
         CLIENT_SEES_NO_SERVER,
         CLI_SEES_NO_RATIS,
@@ -263,7 +263,7 @@ class ModuleDirectionsTest {
     rule.check(production);
   }
 
-  private static String offences(ArchRule rule, JavaClasses classes) {
+  private static String violations(ArchRule rule, JavaClasses classes) {
     return String.join("\n", rule.evaluate(classes).getFailureReport().getDetails());
   }
 
@@ -299,11 +299,11 @@ class ModuleDirectionsTest {
     if (IMPURE_TYPES.contains(owner) || IMPURE_CALLS.contains(owner + "." + name)) {
       return true;
     }
-    // Instant.now(), LocalDate.now() and their kin read the clock.
+    // Instant.now(), LocalDate.now() and similar methods read the clock.
     if (owner.startsWith("java.time.") && name.equals("now")) {
       return true;
     }
-    // Without a locale these take the machine's.
+    // Without a locale argument, these use the default locale.
     if (owner.equals("java.lang.String")) {
       return switch (name) {
         case "format" -> parameters == 2;

@@ -1,4 +1,4 @@
-/** Which module may know which, enforced. */
+/** Tests of the allowed dependencies between modules. */
 @NullMarked
 package io.varve.architecture;
 

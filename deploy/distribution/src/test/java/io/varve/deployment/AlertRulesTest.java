@@ -24,13 +24,13 @@ class AlertRulesTest {
 
   @Tag("system")
   @Test
-  void eachIsSilentWhileAllIsWellAndFiresWhenNot() {
+  void alertRulesPassPromtoolTests() {
     assertThat(Programs.run(List.of("promtool", "test", "rules", CASES.toString())))
         .contains("SUCCESS");
   }
 
   @Test
-  void eachHasACaseAndASectionThatSaysWhatToDo() throws IOException {
+  void everyAlertHasTestCaseAndRunbookSection() throws IOException {
     for (JsonNode rule :
         new ObjectMapper(new YAMLFactory())
             .readTree(RULES.toFile())
@@ -44,7 +44,7 @@ class AlertRulesTest {
   }
 
   @Test
-  void rulesAndDashboardNameOnlyMetricsThatTheManualLists() throws IOException {
+  void rulesAndDashboardUseOnlyDocumentedMetrics() throws IOException {
     String manual =
         Files.readString(Checkout.file("docs/metrics.md"))
             + Files.readString(Checkout.file("docs/gateway.md"));
@@ -60,7 +60,7 @@ class AlertRulesTest {
   }
 
   @Test
-  void theChartHasTheSameRules() {
+  void chartHasIdenticalCopyOfRules() {
     assertThat(Checkout.file("k8s/chart/alerts.yaml"))
         .as("a chart can read only its own files: copy it anew")
         .hasSameTextualContentAs(RULES);

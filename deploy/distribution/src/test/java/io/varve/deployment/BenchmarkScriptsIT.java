@@ -24,8 +24,8 @@ class BenchmarkScriptsIT {
   private static final String LAUNCHER = Checkout.file("deploy/target/varve/varve").toString();
 
   @Test
-  void compareWithBaseline() {
-    assertFigures(
+  void compareScriptPrintsAppendMetricsAndBaselineRatio() {
+    assertMetrics(
         run(
             "compare --peers --rounds 1 --seconds 1 --parts appends wide logs sources new_sources --baseline",
             LAUNCHER),
@@ -37,8 +37,8 @@ class BenchmarkScriptsIT {
   }
 
   @Test
-  void compareOtherParts() {
-    assertFigures(
+  void compareScriptPrintsMetricsOfRemainingParts() {
+    assertMetrics(
         run(
             "compare --peers --rounds 1 --seconds 1 --parts starts batches reads catch_up latency gateway subscribers"),
         "three nodes restarted, s",
@@ -51,8 +51,8 @@ class BenchmarkScriptsIT {
   }
 
   @Test
-  void commandsWithBaseline() {
-    assertFigures(
+  void commandsScriptPrintsPostgresAndBaselineRatios() {
+    assertMetrics(
         run("commands --sources 100 --operations 50 --rounds 1 --baseline", LAUNCHER),
         "load a hot source: Varve ÷ PostgreSQL",
         "load any source: Varve ÷ baseline",
@@ -67,8 +67,8 @@ class BenchmarkScriptsIT {
   }
 
   @Test
-  void verifyWithBaseline() {
-    assertFigures(
+  void recoveryVerifyScriptPrintsBaselineRatio() {
+    assertMetrics(
         run("recovery verify --events 1000 --rounds 1 --baseline", LAUNCHER),
         "events a second ÷ baseline:");
   }
@@ -96,11 +96,11 @@ class BenchmarkScriptsIT {
           python --callers 2 --rounds 1 --seconds 0.1      | ratio:
           typescript --rounds 1 --seconds 2 --warmup 1     | ratio:
           """)
-  void printsItsLastFigure(String command, String figure) {
-    assertFigures(run(command), figure);
+  void scriptPrintsItsFinalMetric(String command, String metric) {
+    assertMetrics(run(command), metric);
   }
 
-  private static void assertFigures(String output, String... names) {
+  private static void assertMetrics(String output, String... names) {
     for (String name : names) {
       assertThat(output).containsPattern(Pattern.quote(name) + "\\s\\d");
     }

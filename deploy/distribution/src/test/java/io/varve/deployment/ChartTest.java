@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@code helm template} makes of the chart, and that the Kustomize files say the same. */
+/** Tests the output of {@code helm template}, and that the Kustomize files match it. */
 @Tag("system")
 class ChartTest {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
@@ -91,15 +91,15 @@ class ChartTest {
 
   @ParameterizedTest
   @MethodSource("directories")
-  void theKustomizeFilesMakeTheSameObjects(String directories, String values) throws Exception {
+  void kustomizeAndChartRenderSameObjects(String directories, String values) throws Exception {
     List<JsonNode> kustomized = new ArrayList<>();
     for (String name : directories.split(" ", -1)) {
       kustomized.addAll(Manifest.rendered("kubectl kustomize k8s/" + name).objects());
     }
 
-    assertThat(essence(kustomized))
+    assertThat(normalized(kustomized))
         .containsExactlyInAnyOrderElementsOf(
-            essence(chart("varve", values + " --skip-tests").objects()));
+            normalized(chart("varve", values + " --skip-tests").objects()));
   }
 
   @ParameterizedTest
@@ -112,14 +112,14 @@ class ChartTest {
     String values =
         GIVEN + VOLUME + ",backup.keySecret=varve-backup-key," + setting + "=/backups/varve";
 
-    assertThat(essence(List.of(chart("varve", values).named(kind, "varve-" + job))))
+    assertThat(normalized(List.of(chart("varve", values).named(kind, "varve-" + job))))
         .anyMatch(line -> line.contains("--key-file=/etc/varve-backup-key/backup.key"))
         .containsExactlyInAnyOrderElementsOf(
-            essence(Manifest.rendered("kubectl kustomize " + directory).ofKind(kind)));
+            normalized(Manifest.rendered("kubectl kustomize " + directory).ofKind(kind)));
   }
 
-  /** Every value by its path, without what each tool adds for itself. */
-  private static List<String> essence(List<JsonNode> objects) throws IOException {
+  /** Flattens the objects to one line per value, without tool-specific metadata. */
+  private static List<String> normalized(List<JsonNode> objects) throws IOException {
     List<String> lines = new ArrayList<>();
     for (JsonNode object : objects) {
       flatten(
@@ -135,7 +135,7 @@ class ChartTest {
     return lines.stream()
         .filter(ofSync.asPredicate().negate())
         .filter(ofHelm.asMatchPredicate().negate())
-        // Kustomize puts a hash behind the name of a ConfigMap.
+        // Kustomize appends a hash to the name of a ConfigMap.
         .map(line -> line.replaceAll("(varve(-gateway)?)-[2456789bcdfghkmt]{10}\\b", "$1"))
         .toList();
   }
@@ -158,7 +158,7 @@ class ChartTest {
   }
 
   @Test
-  void withEveryPartItsObjectsAreKnownAndTheProgramsTakeTheirFiles() throws Exception {
+  void fullChartRendersValidObjectsAndLoadableConfigs() throws Exception {
     Manifest all = chart("orders", EVERYTHING);
     for (JsonNode object : all.objects()) {
       Manifest.requireKnown(object);
@@ -311,8 +311,8 @@ class ChartTest {
             .formatted(directory, values.replace(",", ",varve."));
 
     assertThat(Manifest.rendered(parent + false).objects()).isEmpty();
-    assertThat(essence(Manifest.rendered(parent + true).objects()))
-        .isEqualTo(essence(chart("log", GIVEN + "," + EVERYTHING).objects()));
+    assertThat(normalized(Manifest.rendered(parent + true).objects()))
+        .isEqualTo(normalized(chart("log", GIVEN + "," + EVERYTHING).objects()));
   }
 
   @Test
@@ -349,7 +349,7 @@ class ChartTest {
   }
 
   @Test
-  void opensslTakesTheNodesCertificateByEveryName() throws Exception {
+  void nodeCertificateVerifiesForEveryHostName() throws Exception {
     Manifest made = chart("varve", "tls.extraNames={db.example.com}");
     Path authority = write(made, "ConfigMap", "varve-trust", "ca.crt");
     Path certificate = write(made, "Secret", "varve-tls", "tls.crt");
@@ -382,7 +382,7 @@ class ChartTest {
   }
 
   @Test
-  void certManagerIsAskedForTheSecretsThatPodsMount() throws Exception {
+  void certManagerModeRendersCertificateForEachTlsSecret() throws Exception {
     Manifest made = chart("varve", "tls.mode=certManager,tls.issuerRef.name=mine,tls.trust=bundle");
 
     assertThat(made.ofKind("Certificate"))
@@ -395,7 +395,7 @@ class ChartTest {
   }
 
   @Test
-  void theAlertsAreNarrowedToTheRelease() throws Exception {
+  void alertsAreScopedToRelease() throws Exception {
     JsonNode rules = chart("orders", EVERYTHING).only("PrometheusRule");
     Path file =
         Files.writeString(
@@ -431,7 +431,7 @@ class ChartTest {
     "varve, nodes.podLabels.app\\.kubernetes\\.io/name=x, app.kubernetes.io/name",
     "1st.db, nodes.replicas=3, beginning with a letter"
   })
-  void whatCannotWorkIsRefusedByName(String release, String value, String words) throws Exception {
+  void invalidValuesAreRejectedWithReason(String release, String value, String words) throws Exception {
     ProgramRun run =
         ProgramRun.of(Checkout.ROOT, Eventually.TIMEOUT, template(release, value).split(" "));
 

@@ -43,7 +43,8 @@ class ComposeIT {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * Nothing is pulled, no name is looked up outside, and Grafana's queries are asked in its place.
+   * Avoids image pulls and external DNS lookups, and disables Grafana, whose queries the test runs
+   * itself.
    */
   private static final String OVERRIDE =
       """
@@ -84,21 +85,21 @@ class ComposeIT {
         + " --file deploy/compose.yaml --file override.yaml";
   }
 
-  private String type(String block) {
+  private String runBlock(String block) {
     return place.run(block.replace("docker compose --file deploy/compose.yaml", compose()));
   }
 
   @Test
-  void itFormsSecuredAndServesWhateverHappensToOneNode() throws Exception {
+  void securedClusterServesThroughPartitionKillAndRestartOfEachNode() throws Exception {
     List<String> page = Workplace.blocks("containers.md", "sh");
     assertThat(page).hasSize(4).first().asString().contains("docker build");
     try {
-      type(page.get(1));
+      runBlock(page.get(1));
       for (String service : List.of("node-1", "node-2", "node-3", "gateway-1", "gateway-2")) {
         containers.put(service, place.run(compose() + " ps --quiet " + service));
         Engine.awaitHealth(containers.get(service), "healthy");
       }
-      assertThat(type(page.get(2))).contains("appended at position", "leader node-");
+      assertThat(runBlock(page.get(2))).contains("appended at position", "leader node-");
       assertThat(
               place.run(
                   ". deploy/secrets/administrator.sh; ! VARVE_TOKEN= ./varve head --target localhost:4520"))
@@ -113,14 +114,14 @@ class ComposeIT {
               "deploy/secrets/client",
               token)) {
         assertMonitored();
-        NODES.forEach(this::breakInThreeWays);
+        NODES.forEach(this::partitionKillAndRestart);
         service.assertUndisturbed();
       }
       varve("verify");
     } finally {
       Files.writeString(
           Path.of("target", "compose.log"), place.run(compose() + " logs --no-color"));
-      type(page.get(3));
+      runBlock(page.get(3));
     }
   }
 
@@ -132,7 +133,7 @@ class ComposeIT {
             + String.join(" ", words));
   }
 
-  private void breakInThreeWays(String node) {
+  private void partitionKillAndRestart(String node) {
     String container = containers.get(node);
     String network = place.name + "_default";
     // The loss of a leader is what callers notice most.
@@ -157,9 +158,7 @@ class ComposeIT {
     Engine.awaitHealth(container, "healthy");
   }
 
-  /**
-   * Every query of the dashboard finds something, and every metric that an alert names is there.
-   */
+  /** Asserts that every dashboard query returns data, and that every metric in an alert exists. */
   private void assertMonitored() throws IOException {
     Path monitoring = Checkout.file("deploy/monitoring");
     List<String> queries = new ArrayList<>(List.of("sum(up) == 5"));

@@ -30,8 +30,8 @@ import org.testcontainers.lifecycle.Startables;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Three nodes in three containers on a network of their own, where they know each other by name.
- * From outside, each is reached at a port of this machine that the engine chooses.
+ * Three nodes in containers on a private network, where they resolve each other by name. The engine
+ * publishes each node's client port on the host.
  */
 final class ContainerCluster implements AutoCloseable {
   static final int SIZE = 3;
@@ -49,7 +49,7 @@ final class ContainerCluster implements AutoCloseable {
   ContainerCluster() throws IOException {
     config = Files.createTempFile("varve-cluster-", ".yaml");
     Files.writeString(config, yaml());
-    // For the image's own user.
+    // The image's user must be able to read the file.
     Files.setPosixFilePermissions(config, PosixFilePermissions.fromString("rw-r--r--"));
   }
 
@@ -96,7 +96,7 @@ final class ContainerCluster implements AutoCloseable {
     return Integer.parseInt(id.substring("node-".length())) - 1;
   }
 
-  /** One file for all nodes; which of them each is, it is told by its environment. */
+  /** Returns the configuration that all nodes share. Each gets its node id from the environment. */
   private static String yaml() {
     StringBuilder yaml = new StringBuilder();
     yaml.append("dataDirectory: /var/lib/varve\n");
@@ -111,7 +111,7 @@ final class ContainerCluster implements AutoCloseable {
     return yaml.toString();
   }
 
-  /** Where a node is reached from outside. Changes when its container starts again. */
+  /** Returns a node's address on the host, which changes when its container restarts. */
   String address(int node) {
     Ports.Binding[] bindings =
         Objects.requireNonNull(
@@ -123,7 +123,10 @@ final class ContainerCluster implements AutoCloseable {
     return "127.0.0.1:" + bindings[0].getHostPortSpec();
   }
 
-  /** A client of these nodes; the addresses by which they know each other mean nothing here. */
+  /**
+   * Creates a client without address discovery, since the host cannot resolve the advertised
+   * addresses.
+   */
   VarveClient client(Integer... reached) {
     return VarveClient.builder()
         .targets(List.of(reached).stream().map(this::address).toList())
@@ -132,14 +135,14 @@ final class ContainerCluster implements AutoCloseable {
         .build();
   }
 
-  /** The node that leads, as the client's node sees it; waits until it knows one. */
+  /** Waits until the client's node knows a leader, and returns the leader's index. */
   static int leader(VarveClient client) {
     return index(
         Eventually.value(
             "a leader", READY_LIMIT, () -> client.describe().leaderId().filter(id -> true)));
   }
 
-  /** Kills a node's process and proves it. */
+  /** Sends SIGKILL to a node, and checks its exit code. */
   void kill(int node) {
     docker.killContainerCmd(nodes.get(node).getContainerId()).withSignal("KILL").exec();
     Eventually.holds("node " + id(node) + " is dead", READY_LIMIT, () -> !running(node));
@@ -154,7 +157,7 @@ final class ContainerCluster implements AutoCloseable {
     docker.startContainerCmd(nodes.get(node).getContainerId()).exec();
   }
 
-  /** Stops a node as an engine does, by SIGTERM, and tells how its process ended. */
+  /** Stops a node with SIGTERM, and returns its exit code. */
   long stop(int node) {
     docker
         .stopContainerCmd(nodes.get(node).getContainerId())
@@ -163,7 +166,7 @@ final class ContainerCluster implements AutoCloseable {
     return exitCode(node);
   }
 
-  /** What a program in a node's container prints. */
+  /** Runs a command in a node's container, and returns its output. */
   String execute(int node, String... command) throws Exception {
     var result = nodes.get(node).execInContainer(command);
     if (result.getExitCode() != 0) {
@@ -172,14 +175,14 @@ final class ContainerCluster implements AutoCloseable {
     return result.getStdout();
   }
 
-  /** Whether all nodes are members that answer and that have come to at least this position. */
+  /** Returns whether all nodes are reachable members whose head is at least {@code position}. */
   static boolean whole(ClusterDescription cluster, long position) {
     return cluster.members().size() == SIZE
         && cluster.members().stream()
             .allMatch(member -> member.reachable() && member.head() >= position);
   }
 
-  /** What every node has logged. */
+  /** Returns the logs of all nodes. */
   String logs() {
     return logs.stream()
         .map(ToStringConsumer::toUtf8String)

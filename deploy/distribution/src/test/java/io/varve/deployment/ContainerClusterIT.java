@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster of three containers of the image: it forms, loses its leader's container under load,
- * keeps what it acknowledged, and takes the container back.
+ * Runs three containers of the image, and kills the leader's under load. The cluster must keep all
+ * acknowledged events, and the node must rejoin.
  */
 @Tag("system")
 class ContainerClusterIT {
@@ -46,10 +46,10 @@ class ContainerClusterIT {
     try (ContainerCluster cluster = new ContainerCluster()) {
       try {
         cluster.start();
-        isConfined(cluster);
+        assertConfined(cluster);
         assertThat(cluster.execute(0, "cat", "/opt/varve/THIRD-PARTY.txt")).contains("RocksDB");
         assertThat(cluster.execute(0, "cat", "/opt/varve/docs/runbook.md")).contains("# No leader");
-        losesItsLeader(cluster);
+        assertSurvivesLeaderLoss(cluster);
       } catch (Exception | Error e) {
         System.err.println(cluster.logs());
         throw e;
@@ -57,7 +57,7 @@ class ContainerClusterIT {
     }
   }
 
-  private static void isConfined(ContainerCluster cluster) throws Exception {
+  private static void assertConfined(ContainerCluster cluster) throws Exception {
     assertThat(cluster.execute(0, "id", "-u")).isEqualTo("10001\n");
     VersionTest.assertVersionAndCommit(cluster.execute(0, "varve", "--version"));
     assertThat(cluster.execute(0, "varve", "head", "--deadline", "60", "--json"))
@@ -65,7 +65,7 @@ class ContainerClusterIT {
     assertThat(cluster.execute(0, "ls", "-A", "/tmp")).as("what a kill would leave").isEmpty();
   }
 
-  private static void losesItsLeader(ContainerCluster cluster) throws Exception {
+  private static void assertSurvivesLeaderLoss(ContainerCluster cluster) throws Exception {
     int lost;
     Map<Long, String> acknowledged;
     try (VarveClient client = cluster.client(0, 1, 2);

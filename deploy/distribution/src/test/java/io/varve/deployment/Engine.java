@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
 
-/** The container engine that the tests use, and the image they try. */
+/** The container engine that the tests use, and the image under test. */
 final class Engine {
-  /** The image under test: built anew, and removed by {@link #removeImage}. */
+  /** The image under test, built for each run and removed by {@link #removeImage}. */
   static final String IMAGE = "varve-under-test:latest";
 
   private static final Path DEPLOY = Checkout.file("deploy");
 
   private Engine() {}
 
-  /** Fails the test where no engine runs. */
+  /** Fails the test if Docker is not running. */
   static void require() {
     assertThat(DockerClientFactory.instance().isDockerAvailable())
         .as("this test needs a running Docker engine")
@@ -47,14 +47,14 @@ final class Engine {
     docker("rmi", "--force", image);
   }
 
-  /** Runs a command of docker's that must succeed; returns what it printed. */
+  /** Runs a docker command that must succeed, and returns its output. */
   static String docker(String... words) {
     return Programs.run(Stream.concat(Stream.of("docker"), Stream.of(words)).toList()).strip();
   }
 
   /**
-   * Testcontainers' own wait asks without a pause, which takes more of the machine than the nodes
-   * get.
+   * Waits for a health status. Testcontainers' own wait polls without a pause, and uses more CPU
+   * than the nodes get.
    */
   static void awaitHealth(String container, String status) {
     Eventually.holds(

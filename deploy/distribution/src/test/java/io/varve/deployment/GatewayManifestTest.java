@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Renders {@code k8s/gateway} with {@code kubectl kustomize} and holds its parts against each
- * other, against the cluster of {@code k8s/base}, the image and the configuration.
+ * Renders {@code k8s/gateway} with {@code kubectl kustomize}, and checks that its objects are
+ * consistent with each other, {@code k8s/base}, the image and the configuration.
  */
 @Tag("system")
 class GatewayManifestTest {
 
-  /** As docs/gateway.md says it. */
+  /** The command in docs/gateway.md. */
   private static final String RENDER = "kubectl kustomize k8s/gateway";
 
   private static Manifest gateway = Manifest.empty();
@@ -43,13 +43,13 @@ class GatewayManifestTest {
   }
 
   @Test
-  void thePageSaysWhatIsTriedHere() throws IOException {
+  void renderCommandMatchesManual() throws IOException {
     assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
         .contains("    " + RENDER + " | kubectl apply --filename -\n");
   }
 
   @Test
-  void itIsADeploymentWithItsServiceItsConfigurationAndItsBudget() {
+  void rendersDeploymentServiceConfigMapAndDisruptionBudget() {
     assertThat(gateway.objects())
         .extracting(object -> object.path("kind").asText())
         .containsExactlyInAnyOrder("Deployment", "Service", "ConfigMap", "PodDisruptionBudget");
@@ -58,7 +58,7 @@ class GatewayManifestTest {
   }
 
   @Test
-  void everySelectorMeetsThePodsAndNoneOfTheNodes() {
+  void selectorsMatchGatewayPodsButNotNodes() {
     JsonNode labels = deployment().at("/spec/template/metadata/labels");
     assertThat(labels).isNotEmpty();
     for (JsonNode object : gateway.objects()) {
@@ -79,7 +79,7 @@ class GatewayManifestTest {
   }
 
   @Test
-  void theConfigurationNamesTheNodesOfTheCluster() throws IOException {
+  void configTargetsEveryNode() throws IOException {
     GatewayConfig config = config();
     JsonNode nodes = base.only("StatefulSet");
     String name = nodes.at("/metadata/name").asText();
@@ -101,7 +101,7 @@ class GatewayManifestTest {
   }
 
   @Test
-  void probesAndTheServiceAskThePortItListensOn() throws IOException {
+  void probesAndServiceUseListenPort() throws IOException {
     GatewayConfig config = config();
     assertThat(config.listen().getAddress().isAnyLocalAddress()).isTrue();
     assertThat(config.listen().getPort()).isEqualTo(4580);
@@ -119,7 +119,7 @@ class GatewayManifestTest {
   }
 
   @Test
-  void theImageAndTheManifestAgree() throws IOException {
+  void manifestMatchesDockerfile() throws IOException {
     String image = Files.readString(ROOT.resolve("deploy/Dockerfile"));
 
     assertThat(image)
@@ -136,7 +136,7 @@ class GatewayManifestTest {
   }
 
   @Test
-  void whatItReadsIsMounted() throws IOException {
+  void configAndSigningKeysAreMounted() throws IOException {
     JsonNode config = gateway.only("ConfigMap");
     Path keys = config().identity().signingKeys().orElseThrow();
 
@@ -153,13 +153,13 @@ class GatewayManifestTest {
             volume ->
                 volume.at("/name").asText().equals("keys")
                     && volume.at("/secret/secretName").asText().equals("varve-gateway-keys"));
-    // The page's command that makes the secret names it and the file so.
+    // The manual's command must use the same secret name and file name.
     assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
         .contains("secret generic varve-gateway-keys --from-file " + keys.getFileName() + "\n");
   }
 
   @Test
-  void gatewaysShowTheTokenThatNodesAskForIfTheSecretIsThere() throws IOException {
+  void gatewaysAndNodesReadTokensFromSameOptionalSecret() throws IOException {
     JsonNode shown = variable(container(), "VARVE_CLUSTER_TOKEN");
     JsonNode asked =
         variable(
@@ -191,16 +191,17 @@ class GatewayManifestTest {
   }
 
   @Test
-  void itHasTheTimeToStopThatItTakes() throws IOException {
-    // Streams are handed over, then what is under way ends: each may take the drain.
-    Duration most = config().drain().multipliedBy(2).plusSeconds(1);
+  void terminationGracePeriodExceedsDrainTime() throws IOException {
+    // Streams are handed over, then in-flight requests finish. Each phase may take the drain
+    // timeout.
+    Duration maxShutdown = config().drain().multipliedBy(2).plusSeconds(1);
 
     assertThat(pod().path("terminationGracePeriodSeconds").asLong())
-        .isGreaterThan(most.toSeconds());
+        .isGreaterThan(maxShutdown.toSeconds());
   }
 
   @Test
-  void nothingRunsWithMoreRightsThanItNeeds() {
+  void podRunsWithLeastPrivilege() {
     assertThat(pod().at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
     JsonNode context = container().path("securityContext");
     assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Network;
 
 /**
- * Three machines on which the commands of docs/installation.md run as they stand there: they become
- * a cluster, with a gateway, are upgraded, and get rid of it again.
+ * Runs the commands of docs/installation.md on three machines: installs a cluster with a gateway,
+ * upgrades a node, and uninstalls one.
  */
 @Tag("system")
 class InstallationPageIT {
@@ -37,7 +37,7 @@ class InstallationPageIT {
       """;
 
   @Test
-  void thePackagesHaveTheNativeLibrariesOfOnePlatform() throws IOException {
+  void packagesContainNativeLibrariesOfOnePlatform() throws IOException {
     Path lib = Checkout.file("deploy/target/packages-parts/varve/lib");
     List<String> inJars = new ArrayList<>();
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "*.jar")) {
@@ -58,7 +58,7 @@ class InstallationPageIT {
   }
 
   @Test
-  void threeMachinesBecomeAClusterAndGetRidOfIt() throws IOException {
+  void documentedInstallUpgradeAndRemovalWork() throws IOException {
     Machine.require();
     Iterator<String> commands = Markdown.blocks(PAGE, "sh").iterator();
     assertThat(commands.next()).as("run by this build").startsWith("mvn -B -DskipTests");

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Renders {@code k8s/base} with {@code kubectl kustomize} and holds its parts against each other
- * and against the image.
+ * Renders {@code k8s/base} with {@code kubectl kustomize}, and checks that its objects are
+ * consistent with each other and with the image.
  */
 @Tag("system")
 class KubernetesManifestTest {
@@ -43,9 +43,9 @@ class KubernetesManifestTest {
     manifest = Manifest.rendered(RENDER);
   }
 
-  /** In a copy of the repository's manifests, where the manual has the reader put it. */
+  /** Places the overlay beside a copy of the manifests, as the manual instructs. */
   @Test
-  void theManualsOverlayNamesTheImageOfAllPods() throws IOException, InterruptedException {
+  void documentedOverlaySetsImageOfAllPods() throws IOException, InterruptedException {
     Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/kustomize.md")));
     assertThat(overlay.find()).isTrue();
     try (Stream<Path> files = Files.walk(ROOT.resolve("k8s"))) {
@@ -66,7 +66,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void itIsAStatefulSetWithItsServicesItsConfigurationAndItsBudget() {
+  void rendersStatefulSetServicesConfigMapAndDisruptionBudget() {
     assertThat(manifest.objects())
         .extracting(object -> object.path("kind").asText())
         .containsExactlyInAnyOrder(
@@ -74,7 +74,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void thePodsAreTheMembersOfTheConfiguration() throws IOException {
+  void configuredMembersMatchPods() throws IOException {
     int replicas = statefulSet().path("spec").path("replicas").asInt();
     String name = statefulSet().path("metadata").path("name").asText();
     String service = statefulSet().path("spec").path("serviceName").asText();
@@ -90,7 +90,7 @@ class KubernetesManifestTest {
       assertThat(config.members().get(pod).clientAddress()).isEqualTo(id + "." + service + ":4520");
       assertThat(config.members().get(pod).peerAddress()).isEqualTo(id + "." + service + ":4521");
       assertThat(config.listen().text()).isEqualTo("0.0.0.0:4520");
-      // Its own name may still lead to the former pod's address.
+      // The pod's own DNS name may still resolve to its predecessor's address.
       assertThat(config.peerListen()).map(HostAndPort::text).contains("0.0.0.0:4521");
     }
     assertThat(container().path("env").get(0).path("name").asText()).isEqualTo("VARVE_NODE_ID");
@@ -98,9 +98,9 @@ class KubernetesManifestTest {
         .isEqualTo("metadata.name");
   }
 
-  /** Scaled to more replicas, the set has pods that the configuration does not name. */
+  /** After scaling up, the StatefulSet has pods that are not configured members. */
   @Test
-  void furtherPodsJoinTheMembers() throws IOException {
+  void additionalPodsAreConfiguredToJoin() throws IOException {
     Map<String, String> environment = new HashMap<>();
     for (JsonNode variable : container().path("env")) {
       if (variable.has("value")) {
@@ -129,7 +129,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void theNodesFindEachOtherBeforeTheyAreReady() {
+  void podsStartInParallelAndResolveBeforeReady() {
     String name = statefulSet().path("spec").path("serviceName").asText();
     JsonNode service = manifest.named("Service", name).path("spec");
 
@@ -139,7 +139,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void everySelectorMeetsThePods() {
+  void selectorsMatchPodLabels() {
     JsonNode labels = podLabels();
     for (JsonNode object : manifest.objects()) {
       switch (object.path("kind").asText()) {
@@ -160,7 +160,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void probesAskTheAdminPort() throws IOException {
+  void probesUseAdminPort() throws IOException {
     assertThat(container().at("/livenessProbe/httpGet/path").asText()).isEqualTo("/live");
     assertThat(container().at("/startupProbe/httpGet/path").asText()).isEqualTo("/live");
     assertThat(container().at("/readinessProbe/httpGet/path").asText()).isEqualTo("/ready");
@@ -174,7 +174,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void theImageAndTheManifestAgree() throws IOException {
+  void manifestMatchesDockerfile() throws IOException {
     String image = Files.readString(ROOT.resolve("deploy/Dockerfile"));
 
     assertThat(image)
@@ -196,7 +196,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void nothingRunsWithMoreRightsThanItNeeds() {
+  void podRunsWithLeastPrivilege() {
     assertThat(pod().at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
     JsonNode context = container().path("securityContext");
     assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();
@@ -207,7 +207,7 @@ class KubernetesManifestTest {
   }
 
   @Test
-  void theConfigurationsNameChangesWithItsContent() {
+  void podMountsConfigMapWithHashSuffix() {
     JsonNode config = manifest.only("ConfigMap");
 
     assertThat(config.at("/metadata/name").asText()).matches("varve-[a-z0-9]+");

@@ -43,7 +43,7 @@ class KubernetesPageIT {
   @AutoClose private Operator operator;
 
   @BeforeEach
-  void sitDown(@TempDir Path directory) {
+  void createOperator(@TempDir Path directory) {
     operator = new Operator(directory);
   }
 
@@ -52,7 +52,7 @@ class KubernetesPageIT {
   }
 
   @Test
-  void theChartIsInstalledRunAndRestored() throws Exception {
+  void chartIsInstalledOperatedAndRestored() throws Exception {
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
         Workplace.blocks(PAGE, "yaml").get(0).replace("registry.example.com/varve:1", image)
@@ -83,7 +83,7 @@ class KubernetesPageIT {
       installASecondRelease();
       follow(PAGE, "Restart or upgrade", 0);
       drain(leaderAwayFrom(service));
-      changeTheAuthority(service);
+      rotateCertificateAuthority(service);
       kill(leaderAwayFrom(service));
       pushAndStream();
       scale();
@@ -126,7 +126,7 @@ class KubernetesPageIT {
     }
   }
 
-  /** By curl, so that OpenSSL judges the certificate. */
+  /** Uses curl, so that OpenSSL validates the certificate. */
   private void pushAndStream() throws Exception {
     String note = UUID.randomUUID().toString();
     try (AutoCloseable tunnel = operator.forward("deployment/varve-gateway", 4580)) {
@@ -166,7 +166,7 @@ class KubernetesPageIT {
     operator.type("helm uninstall other --wait");
   }
 
-  /** The pod that leads, on another machine than the service. */
+  /** Transfers leadership until the leader is not on the service's machine, and returns its pod. */
   private String leaderAwayFrom(ServicePod service) throws IOException {
     while (true) {
       String leader =
@@ -190,7 +190,7 @@ class KubernetesPageIT {
         .contains("pod/" + pod + " evicted");
   }
 
-  private void changeTheAuthority(ServicePod service) throws IOException {
+  private void rotateCertificateAuthority(ServicePod service) throws IOException {
     operator.type("cp -r client former");
     assertThat(operator.attempt(UPGRADE + "--set 'tls.authorities={second}'"))
         .contains("nobody trusts the authority 'second' yet");
@@ -206,10 +206,10 @@ class KubernetesPageIT {
         .contains("unable to get local issuer");
   }
 
-  /** Waits until pods have the trust and the certificate that the cluster has for them. */
+  /** Waits until the pods' mounted CA bundle and certificate match the ConfigMap and the Secret. */
   private void awaitFiles(String name, String secret) {
     String pods = "--selector app.kubernetes.io/name=" + name;
-    // A kubelet looks at once when its pod changes.
+    // Changing a pod makes the kubelet refresh its volumes at once.
     operator.type("kubectl annotate pods --overwrite " + pods + " looked=" + UUID.randomUUID());
     operator.await(
         """
@@ -303,7 +303,7 @@ class KubernetesPageIT {
   }
 
   @Test
-  void aClusterOfTheReleasedKustomizeFilesIsUpgradedAndRestored() throws Exception {
+  void releasedKustomizeDeploymentIsUpgradedAndRestored() throws Exception {
     String released = Operator.property("releasedImage");
     operator.enter("shop");
     operator.type(

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The launcher, with a stand-in for Java that says how it was called, and one for Maven. */
+/** Tests the launcher with stubs for Java and Maven that report their arguments. */
 @Tag("integration")
 class LauncherTest {
   @TempDir Path directory;
@@ -63,7 +63,7 @@ class LauncherTest {
     assertThat(builds())
         .hasSize(1)
         .allMatch(build -> build.startsWith(tree + ": -q -B "))
-        // What it does not run (tests, the test kit, the examples) it does not build.
+        // The launcher builds only what it runs: no tests, test kit or examples.
         .allMatch(build -> build.contains(" -Dmaven.test.skip=true "))
         .allMatch(build -> build.endsWith(" -pl deploy -am package"));
 
@@ -94,7 +94,7 @@ class LauncherTest {
 
   @Tag("system")
   @Test
-  void twoAtOnceBuildOnce() throws Exception {
+  void concurrentLaunchesBuildOnce() throws Exception {
     Programs.find("flock");
     CompletableFuture<Run> other = CompletableFuture.supplyAsync(() -> runQuietly("head"));
     Run one = run("head");
@@ -105,7 +105,7 @@ class LauncherTest {
   }
 
   @Test
-  void aBuildThatFailsIsShownAndNothingRuns() throws Exception {
+  void failedBuildIsReportedAndNothingRuns() throws Exception {
     Files.writeString(directory.resolve("broken"), "");
 
     Run run = run("head");
@@ -116,7 +116,7 @@ class LauncherTest {
   }
 
   @Test
-  void argumentsArriveAsTheyAreFromAnywhere() throws Exception {
+  void argumentsArePassedUnchangedFromAnyDirectory() throws Exception {
     Run run = run("append", "--data", "{\"a b\": \"*\"}", "--tag", "", "$HOME");
 
     assertThat(run.lines())
@@ -129,13 +129,15 @@ class LauncherTest {
         .contains("-Djava.library.path=" + tree.toRealPath() + "/deploy/target/varve/lib/native")
         .anyMatch(flag -> flag.startsWith("-Xmx"))
         .doesNotContain("-Dvarve.terminal=true")
-        // IPv6 addresses could be neither listened on nor reached.
+        // This flag would disable IPv6.
         .doesNotContain("-Djava.net.preferIPv4Stack=true")
         .noneMatch(flag -> flag.startsWith("--enable-native-access"));
     assertThat(run.exit).isZero();
   }
 
-  /** The JVM of this test may not be able to name these characters: a script does. */
+  /**
+   * Passes the arguments through a script, since this JVM's locale may be unable to encode them.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -144,7 +146,7 @@ class LauncherTest {
         "LC_ALL= LC_CTYPE= LANG=xx_XX.UTF-8",
         "LC_ALL=C.UTF-8"
       })
-  void textIsWhatWasTypedInAnyLocale(String locale) throws Exception {
+  void nonAsciiArgumentsSurviveAnyLocale(String locale) throws Exception {
     printArgumentsWithARealJvm();
     script(
         directory.resolve("caller"),
@@ -156,7 +158,7 @@ class LauncherTest {
   }
 
   @Test
-  void withoutAnyUtf8LocaleOnlyAsciiIsTaken() throws Exception {
+  void nonAsciiArgumentsAreRejectedWithoutUtf8Locale() throws Exception {
     Path programs = Files.createDirectories(directory.resolve("programs"));
     script(programs.resolve("locale"), "[ \"$1\" = -a ] && echo C POSIX || echo ANSI_X3.4-1968");
     String launcher = "PATH='" + programs + "':\"$PATH\" '" + tree + "/varve' append ";
@@ -191,7 +193,7 @@ class LauncherTest {
   }
 
   @Test
-  void aDistributionNeedsNoMavenAndNoSourceTree() throws Exception {
+  void distributionNeedsNoMavenOrSourceTree() throws Exception {
     Path distribution = Files.createDirectories(directory.resolve("dist"));
     Files.copy(tree.resolve("varve"), distribution.resolve("varve"));
     Files.createDirectories(distribution.resolve("lib"));
@@ -205,7 +207,7 @@ class LauncherTest {
   }
 
   @Test
-  void cachesAreUsedWhileTheyFitTheJarsAndTheJava() throws Exception {
+  void classCachesAreUsedOnlyWithMatchingJarsAndJavaVersion() throws Exception {
     Path lib = Files.createDirectories(tree.resolve("deploy/target/varve/lib")).toRealPath();
     Path jar = Files.writeString(lib.resolve("varve-node-1.jar"), "");
     String archive = "-XX:SharedArchiveFile=" + lib + "/cache/java-17/";
@@ -254,7 +256,7 @@ class LauncherTest {
   }
 
   @Test
-  void theUsersFlagsComeLast() throws Exception {
+  void userJvmFlagsOverrideDefaults() throws Exception {
     environment.put("VARVE_JAVA_OPTS", "-Xmx7g -Dx=y");
 
     List<String> lines = run("demo").lines();
@@ -264,7 +266,7 @@ class LauncherTest {
   }
 
   @Test
-  void theCommandDecidesOnMemoryAndLogging() throws Exception {
+  void heapSizeAndLogLevelDependOnCommand() throws Exception {
     assertThat(run("--json", "head", "--target", "demo").lines()).contains("-Xmx256m");
     assertThat(run("demo").lines())
         .contains("-Xmx2g")
@@ -315,7 +317,7 @@ class LauncherTest {
   /** macOS has a stub in /usr/bin; version managers have a directory of shims. */
   @ParameterizedTest
   @CsvSource({"usr/bin, false", "usr/bin, true", "a=manager/shims, false"})
-  void stubIsAskedForItsJdk(String stubs, boolean inJavaHome) throws Exception {
+  void javaShimIsResolvedToItsJdk(String stubs, boolean inJavaHome) throws Exception {
     Path bin = Files.createDirectories(directory.resolve(stubs));
     script(bin.resolve("javac"), "exit 1");
     script(
@@ -335,7 +337,7 @@ class LauncherTest {
   }
 
   @Test
-  void aSmallNodeCollectsGarbageInParallelUnlessTheUserChoosesOtherwise() throws Exception {
+  void smallNodeUsesParallelGcUnlessOverridden() throws Exception {
     assertThat(run("node", "--config", "x").lines()).contains("-XX:+UseParallelGC", "-Xmn1m");
 
     environment.put("VARVE_JAVA_OPTS", "-XX:+UseG1GC");
@@ -346,7 +348,7 @@ class LauncherTest {
   }
 
   @Test
-  void aNodeWithAGigabyteOfHeapCollectsInShortPauses() throws Exception {
+  void nodeWithOneGibHeapUsesG1() throws Exception {
     Path java = jdk.resolve("bin/java");
     Files.writeString(java, Files.readString(java).replace("${!#}", "1024"));
     assertThat(run("node").lines())
@@ -355,7 +357,7 @@ class LauncherTest {
   }
 
   @Test
-  void newerJavaIsToldThatNativeCodeIsMeant() throws Exception {
+  void newerJavaGetsNativeAccessFlags() throws Exception {
     environment.put("JAVA_HOME", jdk("newer", "25.0.1").toString());
 
     assertThat(run("head").lines())
@@ -363,7 +365,7 @@ class LauncherTest {
   }
 
   @Test
-  void olderJavaIsPassedOver() throws Exception {
+  void outdatedJavaHomeIsIgnored() throws Exception {
     environment.put("JAVA_HOME", jdk("older", "1.8.0_402").toString());
     environment.put("PATH", jdk + "/bin:" + System.getenv("PATH"));
 
@@ -374,14 +376,14 @@ class LauncherTest {
   }
 
   @Test
-  void theJvmReplacesTheLauncherSoThatSignalsReachIt() throws Exception {
+  void launcherExecsJvm() throws Exception {
     script(jdk.resolve("bin/java"), "echo $$ $PPID");
     run("head");
     script(directory.resolve("caller"), "'" + tree + "/varve' head & echo $!; wait");
 
     List<String> lines = execute(directory.resolve("caller")).out.lines().sorted().toList();
 
-    // Java's own process id is the one its caller started, and its parent is the caller.
+    // Java must have the process id that the caller started, so that signals reach it.
     assertThat(lines).hasSize(2);
     assertThat(lines.get(1)).startsWith(lines.get(0) + " ");
   }
@@ -439,7 +441,7 @@ class LauncherTest {
         Files.readString(err, StandardCharsets.UTF_8));
   }
 
-  /** How the launcher ended and what it printed. */
+  /** The launcher's exit code and output. */
   private record Run(int exit, String out, String err) {
     List<String> lines() {
       return List.of(out.split("\n", -1));

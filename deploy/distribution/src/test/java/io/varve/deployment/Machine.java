@@ -19,8 +19,8 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A Debian machine with Java and a running systemd, as a container of {@code varve.docker.base}. A
- * shell runs in it as root, in a directory of this machine's that it may only read.
+ * A Debian machine with Java and a running systemd, as a container of {@code varve.docker.base}.
+ * Scripts run in it as root, in a host directory that is mounted read-only.
  */
 final class Machine implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -41,7 +41,7 @@ final class Machine implements AutoCloseable {
             .withCreateContainerCmdModifier(this::letSystemdRun);
   }
 
-  /** It mounts file systems, and puts each service into a control group. */
+  /** Allows systemd to mount file systems and to put each service into a control group. */
   private void letSystemdRun(CreateContainerCmd command) {
     Objects.requireNonNull(command.getHostConfig())
         .withCapAdd(Capability.SYS_ADMIN)
@@ -53,10 +53,10 @@ final class Machine implements AutoCloseable {
             new Bind(directory.toString(), new Volume(DIRECTORY), AccessMode.ro));
   }
 
-  /** Returns when systemd has started what there is. */
+  /** Starts the container, and waits until systemd has finished booting. */
   void start() {
     container.start();
-    // Root needs no sudo, but the commands of a page have it.
+    // Root needs no sudo, but the manual's commands use it.
     run("printf '#!/bin/sh\\nexec \"$@\"\\n' >/usr/bin/sudo && chmod 755 /usr/bin/sudo");
     Eventually.holds(
         "systemd runs",
@@ -71,13 +71,13 @@ final class Machine implements AutoCloseable {
     return result.getStdout();
   }
 
-  /** Returns when a script has ended with 0, which it is run for every second, inside. */
+  /** Retries a script in the container every second, until it succeeds. */
   void await(String script) {
     String loop = "until it_holds; do [ $((left -= 1)) -gt 0 ] || exit 1; sleep 1; done";
     run("left=" + LIMIT.toSeconds() + "\nit_holds() {\n" + script + "\n}\n" + loop);
   }
 
-  /** What the services have logged. */
+  /** Returns the journal of the Varve services. */
   String log() {
     return execute("journalctl --no-pager --unit 'varve*'").getStdout();
   }
@@ -98,7 +98,7 @@ final class Machine implements AutoCloseable {
     container.stop();
   }
 
-  /** Fails the test where there can be no machines. */
+  /** Fails the test unless Docker and a base image are available. */
   static void require() {
     Engine.require();
     assertThat(System.getProperty("varve.docker.base", ""))

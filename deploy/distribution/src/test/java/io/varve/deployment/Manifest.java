@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What {@code kubectl kustomize} or {@code helm template} prints, for tests.
+ * The parsed output of {@code kubectl kustomize} or {@code helm template}.
  *
  * @param objects the objects, in the order they are printed
  */
@@ -28,15 +28,15 @@ public record Manifest(List<JsonNode> objects) {
     objects = List.copyOf(objects);
   }
 
-  /** Nothing. */
+  /** Returns a manifest without objects. */
   public static Manifest empty() {
     return new Manifest(List.of());
   }
 
   /**
-   * What a command prints at the root of the repository.
+   * Runs a command at the root of the repository, and parses its output.
    *
-   * @param command the command, its words separated by blanks
+   * @param command the command, with its arguments separated by spaces
    */
   public static Manifest rendered(String command) throws IOException, InterruptedException {
     Process process =
@@ -51,7 +51,7 @@ public record Manifest(List<JsonNode> objects) {
     return parse(new String(rendered, StandardCharsets.UTF_8));
   }
 
-  /** The objects of a text in YAML. */
+  /** Parses a stream of YAML documents. */
   static Manifest parse(String yaml) {
     try {
       return new Manifest(
@@ -63,7 +63,7 @@ public record Manifest(List<JsonNode> objects) {
     }
   }
 
-  /** Reads an object by Kubernetes' own models, which refuse a field that they do not have. */
+  /** Validates an object against the Kubernetes model classes, which reject unknown fields. */
   static void requireKnown(JsonNode object) throws Exception {
     String kind = object.path("kind").asText();
     Class<?> operators =

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Somebody who types the manual's commands against the Kubernetes that a property names, in
- * namespaces of their own. What a page calls {@code shop} gets a random name.
+ * Runs the manual's commands in temporary namespaces of the Kubernetes cluster that a system
+ * property selects. The manual's namespace {@code shop} gets a random name.
  */
 @SuppressWarnings("try") // an interrupt while closing ends the test anyway
 final class Operator implements AutoCloseable {
@@ -30,7 +30,7 @@ final class Operator implements AutoCloseable {
 
   Operator(Path directory) {
     this.directory = directory;
-    // A copy, since the pages change the current namespace.
+    // Copy the kubeconfig, since the manual's commands change the current namespace.
     type(
         """
         kubectl --kubeconfig '%1$s' config view --flatten --minify >given && mv given kubeconfig
@@ -54,7 +54,7 @@ final class Operator implements AutoCloseable {
     return Markdown.blocks(Checkout.file("docs/" + page), heading, "sh");
   }
 
-  /** With the name that {@code shop} has in this run. */
+  /** Replaces {@code shop} with this run's namespace. */
   String named(String text) {
     return text.replaceAll("\\bshop\\b", namespace);
   }
@@ -72,7 +72,7 @@ final class Operator implements AutoCloseable {
     return Programs.run(shell("exec </dev/null\n" + script)).strip();
   }
 
-  /** The same, and logs it with the time that it took. */
+  /** Runs a script that must succeed, and logs it with its output and duration. */
   String step(String script) {
     long start = System.nanoTime();
     System.out.printf("%s $ %s%n", Instant.now(), script.strip());
@@ -93,12 +93,12 @@ final class Operator implements AutoCloseable {
         script, TIMEOUT, () -> attempt(script + " || { sleep 2; false; }").endsWith("exit 0"));
   }
 
-  /** Runs a script at the end, before those that were given earlier. */
+  /** Registers a cleanup script. These run on close, in reverse order. */
   void afterwards(String script) {
     afterwards.push(() -> type(script));
   }
 
-  /** Makes a namespace with the strictest Pod Security, and goes there. */
+  /** Creates a namespace with the restricted Pod Security level, and switches to it. */
   void enter(String name) {
     type(
         """
@@ -109,7 +109,7 @@ final class Operator implements AutoCloseable {
             .formatted(name));
   }
 
-  /** Opens a tunnel, until it is closed. */
+  /** Forwards a port until the result is closed. */
   AutoCloseable forward(String to, int port) throws IOException {
     Path log = directory.resolve("tunnel-" + port);
     Process tunnel =
@@ -127,7 +127,7 @@ final class Operator implements AutoCloseable {
     return type("kubectl get pod " + pod + " --output jsonpath={..spec.nodeName}");
   }
 
-  /** Makes the claim for backups, on a given volume; empty = on a new one. */
+  /** Creates the claim for backups on the given volume, or on a new one if the name is empty. */
   void claimBackups(String volume) {
     type(
         """
@@ -159,7 +159,7 @@ final class Operator implements AutoCloseable {
     claimBackups(volume);
   }
 
-  /** Prints how the pods are, and undoes what was done to the cluster. */
+  /** Prints the pods' status and logs, and runs the cleanup steps. */
   @Override
   public void close() throws Exception {
     System.out.println(

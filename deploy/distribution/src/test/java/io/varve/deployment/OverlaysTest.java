@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every directory of k8s/, read by Kubernetes' own models, which refuse a field that they do not
- * have.
+ * Validates each directory of k8s/ against the Kubernetes model classes, which reject unknown
+ * fields.
  */
 @Tag("system")
 class OverlaysTest {
@@ -31,7 +31,7 @@ class OverlaysTest {
 
   @ParameterizedTest
   @MethodSource("directories")
-  void everyObjectIsOneThatKubernetesKnows(Path directory) throws Exception {
+  void everyObjectMatchesKubernetesSchema(Path directory) throws Exception {
     for (JsonNode object : Manifest.rendered("kubectl kustomize k8s/" + directory).objects()) {
       Manifest.requireKnown(object);
       ObjectNode misspelt = object.deepCopy();
@@ -42,7 +42,7 @@ class OverlaysTest {
   }
 
   @Test
-  void onlyNodesReachRaftAndPoliciesNamePortsThatPodsHave() throws Exception {
+  void networkPoliciesMatchPodPortsAndRestrictRaftToNodes() throws Exception {
     Manifest production = Manifest.rendered("kubectl kustomize k8s/production");
     for (JsonNode set : List.of(production.only("StatefulSet"), production.only("Deployment"))) {
       JsonNode policy = production.named("NetworkPolicy", set.at("/metadata/name").asText());

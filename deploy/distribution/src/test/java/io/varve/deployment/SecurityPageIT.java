@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Network;
 
 /**
- * Follows docs/security.md on three machines with systemd; the first is the operator's own, too.
+ * Follows docs/security.md on three machines with systemd. The first is also the operator's
+ * workstation.
  */
 @Tag("system")
 class SecurityPageIT {

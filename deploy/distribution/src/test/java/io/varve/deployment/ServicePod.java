@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A service in a pod, which appends, reads back and follows until it is asked how that went. */
+/** A client service in a pod, which appends, reads back and subscribes until it is stopped. */
 final class ServicePod implements AutoCloseable {
   private final Operator operator;
   private final String kubectl;
   private final CallersProcess callers;
 
   /**
-   * Starts it with the certificate in the operator's directory {@code client}.
+   * Starts the service with the certificate in the operator's directory {@code client}.
    *
-   * @param image whose Java client it uses
+   * @param image the image that provides the Java client
    */
   ServicePod(Operator operator, String namespace, String image, String target, String token)
       throws IOException {
@@ -46,7 +46,7 @@ final class ServicePod implements AutoCloseable {
           "%s cp '%s' service:%s".formatted(kubectl, entry, classPath.get(classPath.size() - 1)));
     }
     renewCertificate();
-    // The client's deadline decides what has failed: how long a call takes depends on the machine.
+    // Only the client's deadline fails a call, since latency depends on the machine.
     String java =
         "exec %s exec --stdin service -- env VARVE_TOKEN=%s java %s -XX:+UseSerialGC -Xmx128m -Dvarve.callers.slowestSeconds=60 -Djava.library.path=/opt/varve/lib/native -cp '%s' %s %s /tmp/client"
             .formatted(
@@ -59,7 +59,7 @@ final class ServicePod implements AutoCloseable {
     callers = new CallersProcess(operator.shell(java), operator.directory.resolve("service.log"));
   }
 
-  /** Gives it the files that the operator has now. */
+  /** Copies the operator's current certificate files into the pod. */
   void renewCertificate() {
     operator.type(
         "tar --create client | "

@@ -16,11 +16,12 @@ import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 
 /**
- * What an operator has who follows a page: a clone, a shell, the image, and a service that calls.
+ * An operator's environment for following the manual: a clone, a shell, the image and a client
+ * service.
  */
 final class Workplace implements AutoCloseable {
 
-  /** Six JVMs share the machine, and their compilers would take all of it. */
+  /** Limits JIT compilation, which would use all the CPU that six JVMs share. */
   static final String FRUGAL_JVM = "-XX:TieredStopAtLevel=1";
 
   final Path directory;
@@ -86,7 +87,7 @@ final class Workplace implements AutoCloseable {
     return new CallersProcess(command, directory.resolve("service.log"));
   }
 
-  /** What {@link CallersProcess} needs beside the image's jars. */
+  /** Returns the class path that {@link CallersProcess} needs in addition to the image's jars. */
   static List<String> callersClassPath() {
     return Stream.of(
             CallersProcess.class,

@@ -14,8 +14,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writers that append until they are told to stop. Each owns a source and expects the version it
- * knows, so that an append that was lost, or landed twice, is a conflict at the next.
+ * Writers that append until stopped. Each owns a source and sets an expected version, so a lost or
+ * duplicated append makes the next one conflict.
  */
 final class Writers implements AutoCloseable {
   private static final int SETTLE_MINUTES = 3;
@@ -26,7 +26,7 @@ final class Writers implements AutoCloseable {
   private final Map<Long, String> acknowledged = new ConcurrentSkipListMap<>();
   private volatile boolean stopped;
 
-  /** Starts at once. */
+  /** Starts the writers. */
   Writers(VarveClient client, int writers) {
     this.client = client;
     this.threads = Executors.newFixedThreadPool(writers);
@@ -36,18 +36,18 @@ final class Writers implements AutoCloseable {
     }
   }
 
-  /** What has been acknowledged so far: event ids by position. */
+  /** Returns the ids of the acknowledged events, by position. */
   Map<Long, String> acknowledged() {
     return acknowledged;
   }
 
-  /** Whether so many have been acknowledged; fails when a writer has failed. */
+  /** Returns whether {@code count} appends are acknowledged. Throws if a writer has failed. */
   boolean reached(long count) {
     running.stream().filter(Future::isDone).forEach(Writers::rethrow);
     return acknowledged.size() >= count;
   }
 
-  /** Lets every writer have its answer. */
+  /** Stops the writers, and waits for their in-flight appends. */
   void stop() throws Exception {
     stopped = true;
     for (Future<?> future : running) {

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster with a {@code clientDomain}, and a command line that knows none of its names. */
+/**
+ * Tests a cluster with a {@code clientDomain} from a command line that cannot resolve its host
+ * names.
+ */
 @Tag("integration")
 class FromOutsideTest {
   @TempDir Path directory;
@@ -43,8 +46,8 @@ class FromOutsideTest {
   }
 
   @Test
-  @Timeout(400) // Its four command lines take 150 s beside the other tests.
-  void longNamesAreToldOnceTheCertificateHasThemAndEveryCommandCopesWithoutThem() throws Exception {
+  @Timeout(400) // The four processes take 150 s when other tests run in parallel.
+  void clientDomainNeedsCertificateAndCliHandlesUnresolvableHosts() throws Exception {
     try (SecuredNodes cluster = new SecuredNodes(directory, FromOutsideTest::byName);
         VarveClient client = cluster.client(cluster.administrator).learnAddresses(false).build()) {
       assertThat(client.describe().members())
@@ -54,7 +57,7 @@ class FromOutsideTest {
 
       cluster.makeCertificates("*.shop.svc");
 
-      ClusterDescription told =
+      ClusterDescription advertised =
           Eventually.value(
               client::describe,
               now ->
@@ -64,7 +67,7 @@ class FromOutsideTest {
                       && now.members().stream()
                           .anyMatch(member -> member.role() == ClusterDescription.Role.FOLLOWER));
       int follower =
-          told.members().stream()
+          advertised.members().stream()
               .map(ClusterDescription.Member::role)
               .toList()
               .indexOf(ClusterDescription.Role.FOLLOWER);
@@ -81,7 +84,9 @@ class FromOutsideTest {
     }
   }
 
-  /** Runs a command in a process for which no name resolves; returns what it said, and its code. */
+  /**
+   * Runs a command in a process that resolves only localhost, and returns its output and exit code.
+   */
   private String outside(Map<String, String> variables, String words) throws IOException {
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
     List<String> command =

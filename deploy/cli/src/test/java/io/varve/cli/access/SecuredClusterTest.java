@@ -77,7 +77,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Three nodes with TLS and tokens: who is served, and in which words the others are refused. */
+/**
+ * Tests authentication, authorization and their error messages on three nodes with TLS and tokens.
+ */
 @Tag("integration")
 class SecuredClusterTest {
   private static final Duration HOUR = Duration.ofHours(1);
@@ -113,7 +115,7 @@ class SecuredClusterTest {
 
   private static void assertRefused(VarveClient.Builder builder, Class<?> kind, String words) {
     try (VarveClient client = builder.build()) {
-      // A client that retries says what it met last, which on a slow machine may be its deadline.
+      // A retrying client reports its last error, which on a slow machine may be a timeout.
       Eventually.value(
           () -> catchThrowable(() -> client.append(event("refused"))),
           failure -> kind.isInstance(failure) && failure.getMessage().contains(words));
@@ -128,7 +130,7 @@ class SecuredClusterTest {
     "foreign, is signed by an authority that is not trusted",
     "expired, expired at"
   })
-  void aCallerWithoutAGoodCertificateIsToldWhyAndSoIsTheLog(String certificate, String words)
+  void invalidClientCertificateIsRejectedAndReasonIsLogged(String certificate, String words)
       throws Exception {
     TlsOptions tls = certificate.equals("none") ? cluster.trusting() : cluster.showing(certificate);
     assertRefused(
@@ -140,7 +142,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void theManualsClientConnects() throws Exception {
+  void documentedTlsClientConnects() throws Exception {
     Path secrets = cluster.secrets;
     String target = cluster.nodes.addresses();
     String token = cluster.administrator;
@@ -159,7 +161,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void aClientSaysWhyItDoesNotConnect() {
+  void clientReportsUntrustedServerAndMissingTls() {
     Duration soon = Duration.ofSeconds(1);
     assertRefused(
         cluster
@@ -175,7 +177,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void aClientRefusesTheCertificateOfAnotherHost() throws Exception {
+  void clientRejectsServerCertificateOfAnotherHost() throws Exception {
     Path other = cluster.secrets.resolve("client");
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -197,7 +199,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void onlyNodesSpeakToThePeerServiceAndToRaft() {
+  void peerServiceAndRaftRequireNodeCertificate() {
     String api = cluster.nodes.address(0);
     String raft = cluster.nodes.peerAddress(0);
     assertThatThrownBy(() -> probe(administrator, api))
@@ -224,7 +226,7 @@ class SecuredClusterTest {
 
   @ParameterizedTest
   @CsvSource({"client, is not a node", "expired, expired at", "missing, tls.crt does not exist"})
-  void aNodeThatOthersWouldRefuseDoesNotStart(String name, String words) throws IOException {
+  void nodeWithInvalidCertificateDoesNotStart(String name, String words) throws IOException {
     Cli.Result result =
         new Cli()
             .with("VARVE_TLS_CERTIFICATE_CHAIN", cluster.secrets + "/" + name + "/tls.crt")
@@ -236,7 +238,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void aTokenIsNeededAndAllowsWhatItSays() throws IOException {
+  void tokenIsRequiredAndLimitedToItsRightsAndPrefix() throws IOException {
     assertRefused(
         VarveClient.builder().target(cluster.nodes.addresses()).tls(cluster.showing("client")),
         UnauthenticatedException.class,
@@ -275,7 +277,7 @@ class SecuredClusterTest {
         .contains("already");
   }
 
-  /** A new token that every node knows. */
+  /** Creates a token, and waits until every node has it. */
   private static String token(String words) throws IOException {
     String token = cluster.administer("access create " + words);
     long head = administrator.head().position();
@@ -296,7 +298,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void aRevocationEndsOpenStreamsOnEveryNode() throws Exception {
+  void revocationClosesOpenStreamsOnEveryNode() throws Exception {
     String token = token("leaving --rights read,append");
     List<VarveClient> clients = List.of(at(0, token), at(1, token), at(2, token));
     Queue<Event> seen = new ConcurrentLinkedQueue<>();
@@ -350,7 +352,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void aTokenEndsAtItsTime() throws IOException {
+  void expiredTokenIsRejected() throws IOException {
     try (VarveClient client = cluster.client(token("brief --rights read --expires 1s")).build()) {
       Eventually.value(
           () -> String.valueOf(catchThrowable(client::head)),
@@ -359,7 +361,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void aNodeWithoutALeaderTakesOnlyConfiguredTokensAndAWipedOneGetsIn() throws Exception {
+  void leaderlessNodeAcceptsOnlyConfiguredTokensAndWipedNodeRejoins() throws Exception {
     String token = token("patient --rights read");
     String[] head = {"head", "--local", "--deadline", "1", "--target", cluster.nodes.address(0)};
     cluster.nodes.stop(1);
@@ -383,7 +385,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void everyCallThatAStoppingNodeCarriedOutIsAudited() throws Exception {
+  void callsExecutedDuringShutdownAreAudited() throws Exception {
     List<ListenableFuture<CreateLogsResponse>> calls = new ArrayList<>();
     try (VarveClient client = at(0, cluster.administrator)) {
       var stub =
@@ -404,7 +406,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void operatorsCommandsWorkAndAreRecorded() throws Exception {
+  void adminCommandIsAuditedAndDoctorBundleOmitsTokens() throws Exception {
     Cli ops = cluster.cli().with("VARVE_TOKEN", token("ops --rights administer"));
     assertThat(ops.run("cluster", "transfer-leader", "--deadline", "60").exit()).isZero();
     Eventually.value(
@@ -427,7 +429,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void theRightToBackUpAllowsThatAndNothingElse() throws Exception {
+  void backupRightAllowsOnlyBackups() throws Exception {
     for (String token : List.of(BACKUP, token("nightly --rights backup"))) {
       long noted = administrator.version("_varve/backups");
       Cli job = cluster.cli().with("VARVE_TOKEN", token);
@@ -444,7 +446,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void metricsSayWhenCertificateAndAuthorityEnd() throws Exception {
+  void metricsReportCertificateAndCaExpiry() throws Exception {
     assertThat(daysLeft(metrics(), "varve_certificate")).isBetween(363L, 365L);
     assertThat(daysLeft(metrics(), "varve_authority")).isBetween(3_648L, 3_650L);
   }
@@ -458,14 +460,14 @@ class SecuredClusterTest {
   }
 
   @Test
-  void probesNeedNoTlsAndMetricsDo() throws Exception {
+  void livenessProbeAllowsPlainHttpButMetricsRequireTls() throws Exception {
     String admin = "http://" + cluster.nodes.adminAddress(0);
     assertThat(get(cluster.trusting(), admin + "/live").statusCode()).isEqualTo(200);
     assertThat(get(cluster.trusting(), admin + "/metrics").statusCode()).isEqualTo(403);
   }
 
   @Test
-  void aGatewayIsServedAndEveryPortTakesNewFilesWithoutARestart() throws Exception {
+  void gatewayUsesMutualTlsAndAllPortsReloadCertificates() throws Exception {
     String address = Ports.reserveAddress();
     CliNodes nodes = cluster.nodes;
     Path yaml =
@@ -494,9 +496,9 @@ class SecuredClusterTest {
       String stats = "https://" + address + "/v1/stats";
       Eventually.holds(
           () -> get(cluster.showing("client"), stats).body().contains("\"id\":\"n1\""));
-      String figures = get(cluster.showing("client"), "https://" + address + "/metrics").body();
-      assertThat(daysLeft(figures, "varve_gateway_certificate")).isBetween(363L, 365L);
-      assertThat(daysLeft(figures, "varve_gateway_authority")).isBetween(3_648L, 3_650L);
+      String gatewayMetrics = get(cluster.showing("client"), "https://" + address + "/metrics").body();
+      assertThat(daysLeft(gatewayMetrics, "varve_gateway_certificate")).isBetween(363L, 365L);
+      assertThat(daysLeft(gatewayMetrics, "varve_gateway_authority")).isBetween(3_648L, 3_650L);
       assertThatThrownBy(() -> get(cluster.trusting(), stats)).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> get(cluster.showing("foreign"), stats))
           .isInstanceOf(IOException.class);
@@ -505,18 +507,18 @@ class SecuredClusterTest {
           cluster.secrets.resolve("node/ca.crt"),
           Files.readAllBytes(cluster.secrets.resolve("foreign/ca.crt")),
           StandardOpenOption.APPEND);
-      awaitStatusOfStranger(200);
+      awaitStatusForForeignCertificate(200);
 
       Map<String, Certificate> before = new HashMap<>();
       for (String port :
           List.of(address, nodes.address(0), nodes.peerAddress(0), nodes.adminAddress(0))) {
-        before.put(port, shownAt(port));
+        before.put(port, certificateAt(port));
       }
       cluster.makeCertificates();
       before.forEach(
           (port, old) ->
-              Eventually.holds("a new certificate at " + port, () -> !shownAt(port).equals(old)));
-      awaitStatusOfStranger(403);
+              Eventually.holds("a new certificate at " + port, () -> !certificateAt(port).equals(old)));
+      awaitStatusForForeignCertificate(403);
       cluster.administer("append --source renewed --type Written");
     } finally {
       gateway.stop();
@@ -524,14 +526,14 @@ class SecuredClusterTest {
     }
   }
 
-  private static void awaitStatusOfStranger(int status) {
+  private static void awaitStatusForForeignCertificate(int status) {
     for (int node = 0; node < 3; node++) {
       String metrics = "https://" + cluster.nodes.adminAddress(node) + "/metrics";
       Eventually.holds(() -> get(cluster.showing("foreign"), metrics).statusCode() == status);
     }
   }
 
-  private static Certificate shownAt(String address) throws IOException {
+  private static Certificate certificateAt(String address) throws IOException {
     HostAndPort at = HostAndPort.parse(address);
     try (SSLSocket socket =
         (SSLSocket)
@@ -555,7 +557,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void theDoctorNamesAnExpiredCertificateAndDoesNotAdviseAStart() throws Exception {
+  void doctorReportsExpiredCertificateWithoutAdvisingNodeStart() throws Exception {
     Cli.Result result =
         cluster
             .cli()

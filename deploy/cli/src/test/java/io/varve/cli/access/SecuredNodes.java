@@ -21,7 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
-/** Three nodes in this process with what {@code varve certs} makes, and what they log. */
+/**
+ * Three in-process nodes, secured with the output of {@code varve certs}, whose log is captured.
+ */
 public final class SecuredNodes implements AutoCloseable {
   final Path secrets;
   public final CliNodes nodes;
@@ -34,7 +36,7 @@ public final class SecuredNodes implements AutoCloseable {
     this(directory, any -> Map.of());
   }
 
-  /** With more variables for each node. */
+  /** Starts the nodes with additional environment variables. */
   SecuredNodes(Path directory, Function<CliNodes, Map<String, String>> more) throws IOException {
     logged.list = new CopyOnWriteArrayList<>();
     logged.start();
@@ -58,7 +60,7 @@ public final class SecuredNodes implements AutoCloseable {
     assertThat(made.exit()).as(made.toString()).isZero();
   }
 
-  /** What one of the files with variables sets. */
+  /** Parses an environment file in the secrets directory. */
   Map<String, String> variables(String file) throws IOException {
     return variables(secrets.resolve(file));
   }
@@ -91,12 +93,15 @@ public final class SecuredNodes implements AutoCloseable {
     return result.out().strip();
   }
 
-  /** Trusts the cluster, and shows no certificate. */
+  /** Returns options that trust the cluster and present no client certificate. */
   TlsOptions trusting() {
     return TlsOptions.trusting(secrets.resolve("client/ca.crt"));
   }
 
-  /** The same with the certificate in one directory of the secrets. */
+  /**
+   * Returns options that trust the cluster and present the certificate in this subdirectory of the
+   * secrets.
+   */
   TlsOptions showing(String name) {
     return trusting()
         .withCertificate(secrets.resolve(name + "/tls.crt"), secrets.resolve(name + "/tls.key"));

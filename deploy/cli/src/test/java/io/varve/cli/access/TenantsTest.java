@@ -77,13 +77,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tenants on a secured cluster of three: a caller of one log learns nothing of another. */
+/**
+ * Tests tenant isolation on three secured nodes: a caller of one log learns nothing about another.
+ */
 @Timeout(180)
 @Tag("integration")
 class TenantsTest {
   private static final String MINE = "tenant-mine";
   private static final String THEIRS = "tenant-theirs";
-  private static final String NOBODYS = "tenant-nobodys";
+  private static final String NONEXISTENT = "tenant-nobodys";
 
   @TempDir static Path directory;
   private static SecuredNodes cluster;
@@ -97,7 +99,7 @@ class TenantsTest {
     cluster.administer("log create " + MINE + " " + THEIRS);
     administrator.log(THEIRS).append(event("secret"));
     administrator.log(MINE).append(event("own"));
-    tenant = holder("mine --rights gateway,erase,rules,indexes --log " + MINE);
+    tenant = clientWithNewToken("mine --rights gateway,erase,rules,indexes --log " + MINE);
     administrator.log(MINE).indexes().ensure(Eventually.TIMEOUT, Index.eventId("id"));
   }
 
@@ -108,7 +110,7 @@ class TenantsTest {
     cluster.close();
   }
 
-  private static VarveClient holder(String token) throws IOException {
+  private static VarveClient clientWithNewToken(String token) throws IOException {
     return cluster.client(cluster.administer("access create " + token)).build();
   }
 
@@ -121,7 +123,7 @@ class TenantsTest {
     cluster.administer("log create shared");
     Share.Holder ada = Share.with("ada");
     AppendRequest give = AppendRequest.builder().share(ada.read("own/1/")).build();
-    try (VarveClient client = holder("sharer --rights share --prefix own/ --log shared")) {
+    try (VarveClient client = clientWithNewToken("sharer --rights share --prefix own/ --log shared")) {
       VarveClient log = client.log("shared");
       log.append(give).orThrow();
       assertThat(log.listShares(ListSharesOptions.all().under("own/")).stream())
@@ -156,7 +158,7 @@ class TenantsTest {
   @Test
   void timersNeedTheRightsOfTheirSource() throws IOException {
     cluster.administer("log create timed");
-    try (VarveClient client = holder("timed --rights read,append --prefix own/ --log timed")) {
+    try (VarveClient client = clientWithNewToken("timed --rights read,append --prefix own/ --log timed")) {
       VarveClient log = client.log("timed");
       log.append(
               AppendRequest.builder()
@@ -181,8 +183,8 @@ class TenantsTest {
 
   @Test
   void indexesNeedTheirRightToChangeAndAllSourcesToList() throws IOException {
-    try (VarveClient service = holder("searcher --rights read,append --log " + MINE);
-        VarveClient narrow = holder("narrow-searcher --rights read --prefix own --log " + MINE)) {
+    try (VarveClient service = clientWithNewToken("searcher --rights read,append --log " + MINE);
+        VarveClient narrow = clientWithNewToken("narrow-searcher --rights read --prefix own --log " + MINE)) {
       VarveClient log = service.log(MINE);
       assertThat(log.indexes().list()).hasSize(1);
       assertThatThrownBy(() -> log.indexes().create(Index.eventId("other")))
@@ -202,7 +204,7 @@ class TenantsTest {
     String log = "audited";
     cluster.administer("log create " + log);
     try (VarveClient client =
-        holder("auditee --rights read,append,erase,rules,groups --log " + log)) {
+        clientWithNewToken("auditee --rights read,append,erase,rules,groups --log " + log)) {
       VarveClient own = client.log(log);
       own.append(event("person-7"));
       own.append(event("person-7"));
@@ -241,7 +243,7 @@ class TenantsTest {
         .flatMap(service -> service.getMethods().stream());
   }
 
-  /** A request that would be served if its log were the caller's. */
+  /** Builds a request that is valid if the caller has access to the log. */
   private static Message request(MethodDescriptor<?, ?> call, String log) throws IOException {
     Message.Builder request =
         ((Message)
@@ -289,7 +291,7 @@ class TenantsTest {
     return request.build();
   }
 
-  /** The first answer of a node, or how the call ended, as text. */
+  /** Returns a node's first response, or the call's final status, as text. */
   @SuppressWarnings("unchecked")
   private static String answer(
       VarveClient caller, int node, MethodDescriptor<?, ?> method, String log) throws IOException {
@@ -319,11 +321,11 @@ class TenantsTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void anotherTenantsLogLooksLikeNoLogOnEveryNode(MethodDescriptor<?, ?> call) throws IOException {
+  void otherTenantsLogIsIndistinguishableFromMissingLog(MethodDescriptor<?, ?> call) throws IOException {
     for (int node = 0; node < 3; node++) {
-      String told = answer(tenant, node, call, THEIRS);
+      String response = answer(tenant, node, call, THEIRS);
       if (request(call, THEIRS).getSerializedSize() == 0) {
-        assertThat(told)
+        assertThat(response)
             .doesNotContain(THEIRS)
             .startsWith(
                 switch (call.getBareMethodName()) {
@@ -332,9 +334,9 @@ class TenantsTest {
                   default -> "PERMISSION_DENIED";
                 });
       } else {
-        assertThat(told).isEqualTo(answer(tenant, node, call, NOBODYS).replace(NOBODYS, THEIRS));
+        assertThat(response).isEqualTo(answer(tenant, node, call, NONEXISTENT).replace(NONEXISTENT, THEIRS));
         if (request(call, MINE).getDescriptorForType().findFieldByName("log") != null) {
-          assertThat(told).contains("there is no log named");
+          assertThat(response).contains("there is no log named");
           assertThat(answer(tenant, node, call, "")).contains("is for the logs [" + MINE + "]");
           assertThat(answer(tenant, node, call, MINE))
               .as("its own log")
@@ -349,8 +351,8 @@ class TenantsTest {
 
   @Tag("smoke")
   @Test
-  void aTokenThatNamesNoLogIsForTheDefaultOne() throws IOException {
-    try (VarveClient plain = holder("plain --rights read,append")) {
+  void tokenWithoutLogIsLimitedToDefaultLog() throws IOException {
+    try (VarveClient plain = clientWithNewToken("plain --rights read,append")) {
       plain.append(event("plain"));
 
       assertThat(plain.logs().list("")).extracting(LogDescription::name).containsExactly("default");
@@ -361,9 +363,9 @@ class TenantsTest {
   }
 
   @Test
-  void makingAndDroppingAreRightsOfTheirOwn() throws IOException {
-    try (VarveClient maker = holder("maker --rights create-logs --log trial-");
-        VarveClient dropper = holder("dropper --rights drop-logs --log trial-")) {
+  void creatingAndDroppingLogsRequireSeparateRights() throws IOException {
+    try (VarveClient maker = clientWithNewToken("maker --rights create-logs --log trial-");
+        VarveClient dropper = clientWithNewToken("dropper --rights drop-logs --log trial-")) {
       for (int node = 0; node < 3; node++) {
         assertThat(answer(maker, node, ClusterServiceGrpc.getCreateLogsMethod(), "trial-" + node))
             .contains("created");
@@ -388,12 +390,12 @@ class TenantsTest {
   }
 
   @Test
-  void erasingAndRulesAreRightsOfTheirOwn() throws IOException {
+  void erasureAndRetentionRulesRequireSeparateRights() throws IOException {
     administrator.logs().create("letting");
     administrator.log("letting").append(event("person"));
     Erasures.Selection person = new Erasures.Selection.Source("person");
-    try (VarveClient all = holder("busy --rights gateway,drop-logs --log letting");
-        VarveClient eraser = holder("eraser --rights read,erase --log letting")) {
+    try (VarveClient all = clientWithNewToken("busy --rights gateway,drop-logs --log letting");
+        VarveClient eraser = clientWithNewToken("eraser --rights read,erase --log letting")) {
       assertThatThrownBy(() -> all.log("letting").erasures().erase(person, "asked"))
           .isInstanceOf(PermissionDeniedException.class);
       assertThatThrownBy(() -> all.log("letting").rules().trim("person", 1))
@@ -412,7 +414,7 @@ class TenantsTest {
   }
 
   @Test
-  void aGroupOfManyLogsGivesATenantItsOwnOnEveryNode() throws IOException {
+  void multiLogGroupExposesOnlyTenantsOwnLogOnEveryNode() throws IOException {
     administrator.logs().create(List.of("shared-a", "shared-b"));
     administrator.groups().ofPrefix("shared-").create("all", GroupSettings.defaults());
     administrator.log("shared-b").groups().create("theirs", GroupSettings.defaults());
@@ -427,7 +429,7 @@ class TenantsTest {
             .containsExactly("own" + node);
         assertThat(shared.describe("all").waiting()).isEqualTo(node + 1);
         try (VarveClient neighbour =
-                holder("neighbour" + node + " --rights consume --log shared-b");
+                clientWithNewToken("neighbour" + node + " --rights consume --log shared-b");
             DeliveryStream theirs =
                 neighbour.groups().ofPrefix("shared-").join("all", "theirs", 1);
             DeliveryStream ours = shared.join("all", "ours", 1)) {
@@ -448,7 +450,7 @@ class TenantsTest {
             .hasMessageContaining("lacks the right 'groups'");
       }
     }
-    try (VarveClient manager = holder("manager --rights read,groups --log shared-a")) {
+    try (VarveClient manager = clientWithNewToken("manager --rights read,groups --log shared-a")) {
       Groups shared = manager.groups().ofPrefix("shared-");
       assertThat(manager.log("shared-a").groups().create("own", GroupSettings.defaults())).isTrue();
       assertThatThrownBy(() -> shared.delete("all"))
@@ -475,7 +477,7 @@ class TenantsTest {
   }
 
   @Test
-  void doctorWarnsWithoutAGroupRightAndListNeedsNoOther() throws IOException {
+  void groupListAndDoctorGroupCheckUseGroupsRight() throws IOException {
     String reader = cluster.administer("access create looker --rights read");
     String manager = cluster.administer("access create lister --rights groups --log " + MINE);
 
@@ -491,7 +493,7 @@ class TenantsTest {
   }
 
   @Test
-  void schemasNeedTheirRightAndHoldAtOnceThroughEveryNode() throws IOException {
+  void schemaChangesRequireSchemasRightAndApplyImmediatelyOnEveryNode() throws IOException {
     administrator.logs().create(List.of("typed-a", "typed-b"));
     String token = cluster.administer("access create typist --rights append,schemas --log typed-a");
     for (int node = 0; node < 3; node++) {
@@ -512,7 +514,7 @@ class TenantsTest {
             .hasMessageContaining("do not cover all of that prefix");
       }
     }
-    try (VarveClient writer = holder("untyped --rights read,append --log typed-")) {
+    try (VarveClient writer = clientWithNewToken("untyped --rights read,append --log typed-")) {
       Schemas schemas = writer.log("typed-a").schemas();
       assertThat(schemas.list()).hasSize(3);
       assertThat(schemas.check().checked()).isZero();
@@ -534,7 +536,7 @@ class TenantsTest {
   }
 
   @Test
-  void aNewLogIsThereAtOnceOnEveryNode() throws IOException {
+  void newLogIsImmediatelyUsableOnEveryNode() throws IOException {
     for (int round = 0; round < 12; round++) {
       String log = "fresh-" + round;
       administrator.logs().create(log);
@@ -547,7 +549,7 @@ class TenantsTest {
   }
 
   @Test
-  void aDroppedLogEndsItsSubscriptionsAndKeepsItsName() throws Exception {
+  void droppingLogEndsSubscriptionsAndReservesItsName() throws Exception {
     administrator.logs().create("leaving");
     VarveClient leaving = administrator.log("leaving");
     BlockingQueue<Event> seen = new LinkedBlockingQueue<>();
@@ -571,7 +573,7 @@ class TenantsTest {
   }
 
   @Test
-  void aLogOverItsQuotaTakesNothingMoreAndCanBeDropped() throws IOException {
+  void logOverQuotaRejectsAppendsAndCanBeDropped() throws IOException {
     administrator.logs().create("hoarder");
     byte[] data = new byte[100_000];
     Random random = new Random(1);
@@ -596,7 +598,7 @@ class TenantsTest {
   }
 
   @Test
-  void aLogsOwnQuotaHoldsForItAlone() throws IOException {
+  void perLogQuotaDoesNotAffectOtherLogs() throws IOException {
     administrator.logs().create(List.of("small", "small-too"));
     cluster.administer("log limit small --bytes 1");
     try (VarveClient once =
@@ -613,7 +615,7 @@ class TenantsTest {
   }
 
   @Test
-  void logOverItsQuotaReducesAndWithdrawsSharesButGivesNone() throws IOException {
+  void logOverQuotaAllowsOnlyReducingOrWithdrawingShares() throws IOException {
     administrator.logs().create("full");
     Share.Holder ada = Share.with("ada");
     try (VarveClient once =
@@ -637,9 +639,9 @@ class TenantsTest {
   }
 
   @Test
-  void aWatchTellsOfTheCallersLogsAlone() throws Exception {
+  void watchReportsOnlyCallersLogs() throws Exception {
     administrator.logs().create(List.of("seen-1", "unseen"));
-    try (VarveClient watcher = holder("watcher --rights read --log seen-");
+    try (VarveClient watcher = clientWithNewToken("watcher --rights read --log seen-");
         LogWatch watch = watcher.logs().watch("")) {
       assertThat(watch.next().moved()).extracting(LogDescription::name).containsExactly("seen-1");
       administrator.log("unseen").append(event("s"));
@@ -658,7 +660,7 @@ class TenantsTest {
   }
 
   @Test
-  void aProjectionFollowsItsLogAlone() {
+  void projectionReceivesOnlyEventsOfItsLog() {
     administrator.logs().create("projected");
     VarveClient projected = administrator.log("projected");
     List<String> seen = new CopyOnWriteArrayList<>();
@@ -676,7 +678,7 @@ class TenantsTest {
   }
 
   @Test
-  void moreLogsThanAPageOrAConnectionHoldsShareOneClient() {
+  void oneClientHandlesMoreLogsThanPageAndConnectionLimits() {
     List<String> names = IntStream.range(0, 1_100).mapToObj(n -> "many-%04d".formatted(n)).toList();
     assertThat(administrator.logs().create(names)).isEqualTo(names);
 

@@ -44,7 +44,7 @@ class TypeScriptPageTest {
   }
 
   @Test
-  void theExamplesWork() throws Exception {
+  void documentedExamplesWork() throws Exception {
     String archive = "varve-client-" + System.getProperty("varve.version") + ".tgz";
     assertThat(PAGE).content().contains(archive);
     NodePackages.add(packed.resolve(archive).toString(), directory);
@@ -109,7 +109,7 @@ class TypeScriptPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nodes", "projections", "shares", "indexes"})
-  void whatTheExamplesLeaveOutWorksToo(String subject) throws Exception {
+  void integrationSuitePassesAgainstRealNodes(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();
 
@@ -127,7 +127,7 @@ class TypeScriptPageTest {
   }
 
   @Test
-  void clientFollowsLogThereAndBack() throws Exception {
+  void clientFollowsLogMovedToAnotherClusterAndBack() throws Exception {
     try (TestCluster first = TestCluster.whole(directory.resolve("first"), 1);
         TestCluster second = TestCluster.whole(directory.resolve("second"), 1)) {
       first.start().awaitReady();

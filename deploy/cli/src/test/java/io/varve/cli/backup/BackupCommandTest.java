@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a cluster that serves, and checks what became of it. */
+/** Backs up a running cluster, and checks the backups. */
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
 class BackupCommandTest {
@@ -67,9 +67,11 @@ class BackupCommandTest {
         .asLong();
   }
 
-  /** In a store that others write to, a compaction may replace the tables between two backups. */
+  /**
+   * Uses its own cluster: in a shared one, a compaction may replace the tables between two backups.
+   */
   @Test
-  void aBackupHoldsWhatWasAcknowledgedAndTheNextOnlyAddsWhatIsNew() throws Exception {
+  void backupContainsAcknowledgedEventsAndNextIsIncremental() throws Exception {
     try (CliNodes nodes = new CliNodes(root)) {
       nodes.startAll();
       backUpTwice(nodes.cli());
@@ -125,7 +127,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void backupsAtOnceAndUnderLoadAreWhole(Cli cli) throws Exception {
+  void concurrentBackupsUnderLoadPassVerification(Cli cli) throws Exception {
     AtomicBoolean stop = new AtomicBoolean();
     CompletableFuture<Long> appended =
         CompletableFuture.supplyAsync(
@@ -153,7 +155,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void everyNodeKnowsOfABackupAndNoneKeepsItsCopy(Cli cli, TestCluster cluster) {
+  void everyNodeReportsLastBackupTimeAndKeepsNoTemporaryCopy(Cli cli, TestCluster cluster) {
     long before = Instant.now().getEpochSecond();
 
     done(cli.run("backup", target(), "--json"));
@@ -168,7 +170,7 @@ class BackupCommandTest {
     try (Stream<Path> files = Files.walk(data)) {
       return files.filter(file -> file.getParent().endsWith("copies")).count();
     } catch (IOException | UncheckedIOException e) {
-      return -1; // Something was deleted meanwhile.
+      return -1; // A file was deleted during the walk.
     }
   }
 
@@ -204,7 +206,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void nodeWithACorruptTableIsPassedOver() throws Exception {
+  void nodeWithCorruptTableIsSkipped() throws Exception {
     try (CliNodes nodes = new CliNodes(root)) {
       nodes.startAll();
       Cli cli = nodes.cli();
@@ -238,7 +240,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aDamagedBackupIsNamed(Cli cli) throws IOException {
+  void verifyReportsCorruptFile(Cli cli) throws IOException {
     done(cli.run("backup", target(), "--json"));
     Path largest;
     try (Stream<Path> files = Files.list(root.resolve("target/files"))) {
@@ -255,7 +257,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aManifestThatMightBeTheNewestAndCannotBeReadFailsTheCheck(Cli cli) throws IOException {
+  void verifyFailsIfPossiblyNewestManifestIsUnreadable(Cli cli) throws IOException {
     done(cli.run("backup", target(), "--json"));
     String cut = "29990101T000000.000Z-1";
     Files.writeString(root.resolve("target/backups/" + cut + ".json"), "{");
@@ -267,7 +269,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aClockThatIsAheadMakesNoBackupOld(Cli cli, TestCluster cluster) throws Exception {
+  void clockAheadDoesNotExpireEarlierBackups(Cli cli, TestCluster cluster) throws Exception {
     String address = cluster.address("node-1");
     String good = done(cli.run("backup", target(), "--json")).get("backup").asText();
     try (BackupTarget at = BackupTargets.open(target(), Map.of(), S3Options.DEFAULTS);
@@ -294,7 +296,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void whatIsWrongWithACallIsNamed(Cli cli) throws IOException {
+  void invalidArgumentsAreReportedWithoutCreatingTarget(Cli cli) throws IOException {
     Path file = Files.writeString(root.resolve("file"), "");
 
     refused(cli, 2, "TARGET is missing", "backup");

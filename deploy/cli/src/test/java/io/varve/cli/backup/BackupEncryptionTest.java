@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs docs/backup-encryption.md, and the mistakes that it names. */
+/** Runs docs/backup-encryption.md, including its error cases. */
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
 class BackupEncryptionTest {
@@ -46,7 +46,7 @@ class BackupEncryptionTest {
   }
 
   @Test
-  void manualsCommandsWork(Cli cli) throws Exception {
+  void documentedCommandsWork(Cli cli) throws Exception {
     run(cli, 0, "append --source encrypted-page --type Restored");
     PageCommands page = new PageCommands("docs/backup-encryption.md", root);
     try (CliNodes restored = new CliNodes(root)) {

@@ -18,27 +18,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what docs/backup.md shows. */
+/** Runs the examples of docs/backup.md. */
 @ExtendWith(SharedCluster.class)
 class BackupPageTest {
   private static final Path PAGE = Checkout.file("docs/backup.md");
-  private static final String PLACE = "/mnt/backups/varve";
+  private static final String DOCUMENTED_TARGET = "/mnt/backups/varve";
 
   @TempDir Path directory;
 
-  /** As a shell runs it, with backups in a directory of this test's. */
+  /** Runs a script in a shell, with the backup target in the test's directory. */
   private String run(String script, TestCluster cluster) throws Exception {
     String here = directory.resolve("backups").toString();
     return new DocumentedCommands(directory)
         .run(
-            script.replace(PLACE, here),
+            script.replace(DOCUMENTED_TARGET, here),
             Map.of(
                 "VARVE_TARGET", cluster.target(), "PATH", directory + ":" + System.getenv("PATH")));
   }
 
   @Tag("system")
   @Test
-  void theCommandsWork(TestCluster cluster) throws Exception {
+  void documentedCommandsWork(TestCluster cluster) throws Exception {
     String printed = run(String.join("\n", blocks(PAGE, "sh").subList(0, 3)), cluster);
 
     assertThat(printed).contains(" is complete: ").contains("BACKUP").contains("sound: backup ");
@@ -46,7 +46,7 @@ class BackupPageTest {
 
   @Tag("system")
   @Test
-  void theTimerIsOneAndRunsABackup(TestCluster cluster) throws Exception {
+  void systemdUnitsAreValidAndTheirCommandTakesBackup(TestCluster cluster) throws Exception {
     List<String> units = blocks(PAGE, "ini");
     String command =
         units

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two ways to a backup that {@code docs/reliability.md} names, and what is new after each. */
+/** Tests the two backup methods of {@code docs/reliability.md}, and what each preserves. */
 @Tag("integration")
 class BackupTest {
 
-  /** What an event has anew when it was imported. */
-  private static final List<String> NEW = List.of("clientId", "bufferId", "clientSeq");
+  /** The event fields that an import does not preserve. */
+  private static final List<String> ORIGIN_FIELDS = List.of("clientId", "bufferId", "clientSeq");
 
   @TempDir Path directory;
 
   @Test
-  void exportedEventsMakeTheSameLogElsewhere() throws Exception {
+  void exportAndImportReproduceEventsUnderNewLogIdentity() throws Exception {
     String file = directory.resolve("backup.jsonl").toString();
     String identity;
     List<JsonNode> before;
@@ -55,7 +55,7 @@ class BackupTest {
   }
 
   @Test
-  void copiesOfAllDirectoriesBringBackWhatWas() throws Exception {
+  void copyOfAllDataDirectoriesRestoresEventsAndLogIdentity() throws Exception {
     Path data = directory.resolve("data");
     try (TestCluster cluster = TestCluster.whole(data, 3).start().awaitReady()) {
       Cli cli = client(cluster);
@@ -104,7 +104,7 @@ class BackupTest {
 
   private static List<JsonNode> log(Cli cli) {
     return cli.run("read", "--json").json().stream()
-        .<JsonNode>map(event -> ((ObjectNode) event).remove(NEW))
+        .<JsonNode>map(event -> ((ObjectNode) event).remove(ORIGIN_FIELDS))
         .toList();
   }
 

@@ -60,7 +60,7 @@ class BackupToS3Test {
 
   @Tag("system")
   @Test
-  void theManualsCommandsWork(TestCluster cluster, @TempDir Path directory) throws Exception {
+  void documentedCommandsWork(TestCluster cluster, @TempDir Path directory) throws Exception {
     store.s3.createBucket(bucket -> bucket.bucket("company-backups"));
     String commands =
         Markdown.blocks(Checkout.file("docs/backup.md"), "sh").stream()
@@ -76,7 +76,7 @@ class BackupToS3Test {
   }
 
   @Test
-  void aDamagedFileIsNamed(Cli unconfigured) {
+  void verifyReportsMissingObject(Cli unconfigured) {
     Cli cli = configured(unconfigured);
     done(cli.run("backup", TARGET, "--json"));
     String key =
@@ -95,7 +95,7 @@ class BackupToS3Test {
   }
 
   @Test
-  void whatTheStoreRefusesIsSaid(Cli unconfigured) {
+  void missingBucketAndWrongSecretAreReported(Cli unconfigured) {
     Cli cli = configured(unconfigured);
     refused(cli, 1, "NoSuchBucket", "s3://nowhere/varve");
     refused(
@@ -105,9 +105,9 @@ class BackupToS3Test {
         TARGET);
   }
 
-  /** Before anybody is asked anything. */
+  /** These checks run before any request. */
   @Test
-  void whatTheEnvironmentLacksIsSaid(Cli cli) {
+  void incompleteEnvironmentOrInvalidTargetIsUsageError(Cli cli) {
     refused(cli, 2, "TARGET: missing environment variable AWS_ACCESS_KEY_ID", TARGET);
     cli.with("AWS_ACCESS_KEY_ID", "a-key");
     refused(cli, 2, "TARGET: missing environment variable AWS_SECRET_ACCESS_KEY", TARGET);

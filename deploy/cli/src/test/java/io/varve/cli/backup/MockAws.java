@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plays a bucket named {@code backups} and whoever gives out a role's keys, on loopback. It shows
- * what a real store cannot be made to do, and checks no signature.
+ * Mocks a bucket named {@code backups} and the role credential endpoints, on loopback. It simulates
+ * behavior that cannot be triggered in a real store, and checks no signatures.
  */
 final class MockAws implements AutoCloseable {
   static final String ROLE_KEY = "ROLEKEY";
@@ -48,7 +48,7 @@ final class MockAws implements AutoCloseable {
   /** How many of the next requests to the bucket are answered with 503. */
   final AtomicInteger failures = new AtomicInteger();
 
-  /** Of each request to the bucket: its host, its path and who signed it. */
+  /** The host, path and authorization header of each request to the bucket. */
   final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
   /** The bucket's policy: a write must have signed exactly these encryption headers. */
@@ -97,7 +97,7 @@ final class MockAws implements AutoCloseable {
     } else if (call.getRequestMethod().equals("PUT")) {
       put(call, key, body);
     } else if (call.getRequestMethod().equals("DELETE")) {
-      // As when the answer to an earlier attempt was lost.
+      // Simulates a retry after the response to an earlier attempt was lost.
       objects.remove(key);
       error(call, 404, "NoSuchKey");
     } else if (call.getRequestMethod().equals("HEAD")) {

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Disks are lost under a service and a device that go on with what they had: its repeated append is
- * answered as before, and the device's buffer lands once.
+ * Tests disk loss while a service and a device keep their state. The service's retried append gets
+ * its original result, and the device's buffered events are committed once.
  */
 @Timeout(240)
 @Tag("integration")
@@ -60,7 +60,7 @@ class RestoreAfterLossTest {
   private JsonNode backup;
   private String chainHash = "";
 
-  /** Takes a backup under load; then the device goes offline and is used on. */
+  /** Takes a backup under load. The device then goes offline and keeps appending. */
   @BeforeEach
   void useAndBackUp() throws Exception {
     nodes = new CliNodes(root);
@@ -152,18 +152,18 @@ class RestoreAfterLossTest {
   }
 
   @Test
-  void oneDisk() throws Exception {
+  void losingOneDiskLosesNoEvents() throws Exception {
     lose(1);
 
     nodes.startAll();
 
     assertThat(chainHash(backup.get("head").asLong())).isEqualTo(chainHash);
-    assertEverythingGoesOn(acknowledged.size(), IntStream.rangeClosed(1, 20));
+    assertClientsContinue(acknowledged.size(), IntStream.rangeClosed(1, 20));
   }
 
-  /** The one that is left still has everything: it is backed up as it is. */
+  /** The surviving node has every event, and is backed up without a quorum. */
   @Test
-  void theDisksOfAMajority() throws Exception {
+  void restoreFromSurvivorAfterMajorityLossLosesNoEvents() throws Exception {
     assertThat(cli.run("verify").exit()).isZero();
     lose(2);
     nodes.start(0);
@@ -175,11 +175,11 @@ class RestoreAfterLossTest {
 
     restore();
 
-    assertEverythingGoesOn(acknowledged.size(), IntStream.rangeClosed(1, 20));
+    assertClientsContinue(acknowledged.size(), IntStream.rangeClosed(1, 20));
   }
 
   @Test
-  void allDisks() throws Exception {
+  void restoreAfterLosingAllDisksLosesOnlyEventsAfterBackup() throws Exception {
     lose(3);
 
     JsonNode restored = restore();
@@ -188,10 +188,11 @@ class RestoreAfterLossTest {
     long kept =
         acknowledged.stream().filter(a -> a.position() <= backup.get("head").asLong()).count();
     assertThat(kept).isBetween(20L, acknowledged.size() - 20L);
-    // What landed after the backup is neither there nor in the device's buffer, which says so.
+    // Events committed after the backup are in neither the log nor the device's buffer, which
+    // reports the loss.
     List<Long> lost = new CopyOnWriteArrayList<>();
     device.onMove(move -> lost.add(move.lost()));
-    assertEverythingGoesOn(
+    assertClientsContinue(
         (int) kept, IntStream.concat(IntStream.rangeClosed(1, 10), IntStream.rangeClosed(16, 20)));
     assertThat(lost).containsExactly(5L);
   }
@@ -231,13 +232,13 @@ class RestoreAfterLossTest {
   }
 
   /**
-   * As its users see it.
+   * Asserts that the service and the device can continue.
    *
    * @param kept how many of the service's appends are in the log
-   * @param measured what the device has measured and is in the log in the end
+   * @param measured the device's measurements that must end up in the log
    */
-  private void assertEverythingGoesOn(int kept, IntStream measured) throws Exception {
-    // The service does not know yet that the log is another one, and repeats what it did last.
+  private void assertClientsContinue(int kept, IntStream measured) throws Exception {
+    // The service, unaware that the log identity may have changed, retries earlier appends.
     for (int number : new int[] {1, kept}) {
       Acknowledged before = acknowledged.get(number - 1);
       AppendResult.Appended again = appended(before.request());

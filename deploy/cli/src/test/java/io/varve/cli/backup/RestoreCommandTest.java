@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a cluster that serves, and founds another one on the backup. */
+/** Backs up a running cluster, and bootstraps another from the backup. */
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
 class RestoreCommandTest {
@@ -51,7 +51,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void aBackupIsTheBeginningOfANewCluster(Cli cli) throws Exception {
+  void restoreBootstrapsNewClusterFromBackup(Cli cli) throws Exception {
     String source = "restore-" + UUID.randomUUID();
     String id = UUID.randomUUID().toString();
     JsonNode original = done(append(cli, source, id));
@@ -75,7 +75,7 @@ class RestoreCommandTest {
     nodes.start(1);
     nodes.awaitReads(1);
     Cli restored = nodes.cli();
-    // An attempt that is under way at the deadline has an unknown outcome, and says less.
+    // An attempt in flight at the deadline has an unknown outcome, and a less specific message.
     Eventually.value(
         () -> {
           Cli.Result early =
@@ -103,7 +103,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void aBackupHoldsAllLogsAndATimeTakesEachBack() throws Exception {
+  void pointInTimeRestoreAppliesToEveryLog() throws Exception {
     try (CliNodes former = new CliNodes(Files.createDirectory(root.resolve("former")))) {
       former.startAll();
       Cli cli = former.cli();
@@ -134,7 +134,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void whoWasRevokedAfterTheRestoredStateStaysRevoked(Cli cli) throws Exception {
+  void clientRevokedAfterBackupStaysRevokedAfterRestore(Cli cli) throws Exception {
     String client = ClientKeyPair.generate().publicKey().clientId();
     String before = done(cli.run("backup", target(), "--json")).get("backup").asText();
     done(cli.run("token", "revoke", "--client=" + client, "--json"));
@@ -170,7 +170,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void saysWhyItCannotRestore(Cli cli) throws Exception {
+  void failedRestoreReportsReason(Cli cli) throws Exception {
     assertThat(refusal("--backup", "none")).isEqualTo("there is no backup named none");
     assertThat(refusal()).isEqualTo("there is no backup");
     append(cli, "restore-" + UUID.randomUUID(), UUID.randomUUID().toString());

@@ -22,17 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Does what docs/restore.md shows. */
+/** Runs the examples of docs/restore.md. */
 @ExtendWith(SharedCluster.class)
 @Tag("system")
 class RestorePageTest {
   private static final Path PAGE = Checkout.file("docs/restore.md");
-  private static final String PLACE = "/mnt/backups/varve";
+  private static final String DOCUMENTED_TARGET = "/mnt/backups/varve";
 
   @TempDir Path directory;
 
   @Test
-  void theCommandsFoundACluster(Cli cli, TestCluster cluster) throws Exception {
+  void documentedCommandsBootstrapCluster(Cli cli, TestCluster cluster) throws Exception {
     String source = "page-" + UUID.randomUUID();
     String backups = directory.resolve("backups").toString();
     assertThat(cli.run("append", "--source", source, "--type", "T").exit()).isZero();
@@ -41,7 +41,7 @@ class RestorePageTest {
     String backup =
         shown
             .get(2)
-            .replace(PLACE, backups)
+            .replace(DOCUMENTED_TARGET, backups)
             .replace("node-3.example:4520", cluster.address("node-3"));
     run(backup);
 
@@ -50,7 +50,7 @@ class RestorePageTest {
         Files.copy(nodes.config(node), directory.resolve("node-" + (node + 1) + ".yaml"));
       }
 
-      assertThat(run(blocks(PAGE, "sh").get(0).replace(PLACE, backups)))
+      assertThat(run(blocks(PAGE, "sh").get(0).replace(DOCUMENTED_TARGET, backups)))
           .contains(" is restored up to position ")
           .contains("Start n1 now, then n2, n3 with empty data directories.");
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Stores that fail for a while, archive, or want a role's keys. Everybody asked is a {@link
- * MockAws}.
+ * Tests transient failures, archived objects and role credentials in S3. All requests go to a
+ * {@link MockAws}.
  */
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -54,20 +54,20 @@ class S3AsOperatedTest {
   }
 
   @Test
-  void aStoreThatFailsIsTriedAgainUntilTheAttemptsAreUsedUp() {
+  void transientErrorsAreRetriedUpToMaxAttempts() {
     aws.failures.set(4);
-    Cli.Result patient = cli.run("backup", TARGET, "--json");
-    assertThat(patient.done().get("outcome").asText()).isEqualTo("complete");
-    assertThat(patient.err()).contains("attempt 5 of 22 in 2.0 s");
+    Cli.Result retried = cli.run("backup", TARGET, "--json");
+    assertThat(retried.done().get("outcome").asText()).isEqualTo("complete");
+    assertThat(retried.err()).contains("attempt 5 of 22 in 2.0 s");
 
     aws.failures.set(2);
-    Cli.Result hasty = cli.with("AWS_MAX_ATTEMPTS", "2").run("backup", "list", TARGET);
-    assertThat(hasty.exit()).isOne();
-    assertThat(hasty.err()).contains("the store returned SlowDown");
+    Cli.Result exhausted = cli.with("AWS_MAX_ATTEMPTS", "2").run("backup", "list", TARGET);
+    assertThat(exhausted.exit()).isOne();
+    assertThat(exhausted.err()).contains("the store returned SlowDown");
   }
 
   @Test
-  void whatIsGoneAlreadyIsDeleted() {
+  void pruningTreatsNoSuchKeyAsDeleted() {
     JsonNode first = cli.run("backup", TARGET, "--json").done();
 
     assertThat(cli.run("backup", TARGET, "--keep=1", "--json").done().get("deleted"))
@@ -76,7 +76,7 @@ class S3AsOperatedTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void archivedChunksAreNamedAndReplaced(boolean tiered) {
+  void archivedChunksAreReportedAndReplaced(boolean tiered) {
     aws.tiered = tiered;
     cli.run("backup", TARGET, "--json").done();
     aws.objects.keySet().stream().filter(key -> key.contains("/files/")).forEach(aws.archived::add);
@@ -181,7 +181,7 @@ class S3AsOperatedTest {
   }
 
   @Test
-  void aWebIdentityIsExchangedForKeys() throws IOException {
+  void webIdentityTokenIsExchangedForCredentials() throws IOException {
     Path token = Files.writeString(directory.resolve("token"), "a-token");
     cli.with("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups");
     assertThat(cli.run("backup", "list", TARGET, "--s3-credentials=web-identity").err())
@@ -195,11 +195,11 @@ class S3AsOperatedTest {
     assertThat(aws.requests).isNotEmpty().allMatch(request -> request.contains(MockAws.ROLE_KEY));
   }
 
-  /** In a process, since the library reads these addresses from the real environment. */
+  /** Uses a subprocess, because the SDK reads these addresses from the real environment. */
   @Tag("system")
   @ParameterizedTest
   @ValueSource(strings = {"container", "instance"})
-  void aRoleIsAskedForItsKeysAndTheBucketNamedInTheHost(String kind) throws IOException {
+  void roleCredentialsWorkWithVirtualHostedAddressing(String kind) throws IOException {
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 backups.store.test\n");
     List<String> command =
         new ArrayList<>(

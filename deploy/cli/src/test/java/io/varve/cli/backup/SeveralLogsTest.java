@@ -42,7 +42,7 @@ class SeveralLogsTest {
     return "--config=" + cluster.configFile("n1");
   }
 
-  /** Runs a single node and these commands, backs it up, and takes its disk away. */
+  /** Starts a single node, runs these commands, backs the node up, and wipes its disk. */
   private Cli.Result backUpAfter(String... commands) {
     try {
       cluster.start().awaitReady();
@@ -65,7 +65,7 @@ class SeveralLogsTest {
   }
 
   @Test
-  void aNodeThatBeganAnewDoesNotHideTheBackupsOfItsOldLog() throws Exception {
+  void backupOfWipedNodeDoesNotHideBackupsOfItsOldLog() throws Exception {
     JsonNode old = backUpAfter("append --source=precious --type=T").done();
     Cli.Result empty = backUpAfter();
     assertThat(empty.err()).contains("the target holds backups of another: " + name(old));
@@ -84,7 +84,7 @@ class SeveralLogsTest {
 
   @Tag("integration")
   @Test
-  void aRestoredLogIsNewerThanItsAncestorAndItsRevocationsHoldForBoth() throws Exception {
+  void restoredLogSupersedesAncestorAndItsRevocationsApplyToBoth() throws Exception {
     String append = "append --source=s --type=T";
     JsonNode first = backUpAfter(append, append, append, append, append).done();
     cli.run("restore", target(), config(), "--until-position=1", "--json").done();

@@ -20,7 +20,7 @@ class BenchAppendCommandTest {
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 1", "true, 7"})
-  void printsExactlyThePromisedFields(boolean conditional, int events, Cli cli) {
+  void jsonReportHasExactlyTheExpectedFields(boolean conditional, int events, Cli cli) {
     long before = head(cli);
 
     Cli.Result result =
@@ -105,7 +105,7 @@ class BenchAppendCommandTest {
   }
 
   @Test
-  void forPeopleItIsReadable(Cli cli) {
+  void textReportShowsThroughputLatencyAndErrors(Cli cli) {
     assertThat(
             cli.run("bench", "append", "--in-flight", "2", "--seconds", "0.2", "--warmup", "0")
                 .out())
@@ -115,7 +115,7 @@ class BenchAppendCommandTest {
   }
 
   @Test
-  void aPacedLoadOnOneSourceWithSubscribers(Cli cli) {
+  void rateLimitedLoadHonorsShapeAndSubscriberFlags(Cli cli) {
     JsonNode answer =
         cli.run(
                 ("bench append --json --seconds 3 --warmup 0 --rate 50 --spread hot --sources 1 --conditional-share 0"
@@ -146,7 +146,7 @@ class BenchAppendCommandTest {
     "--tags, 33",
     "--subscribers, 257"
   })
-  void aWrongValueIsNamed(String flag, String value, Cli cli) {
+  void invalidFlagValueIsUsageError(String flag, String value, Cli cli) {
     Cli.Result result = cli.run("bench", "append", flag, value);
     assertThat(result.exit()).isEqualTo(2);
     assertThat(result.err()).contains(flag, "must be");

@@ -35,7 +35,7 @@ class BenchGatewayCommandTest {
 
   @ParameterizedTest
   @CsvSource({"keys, 1", "open, 5"})
-  void printsExactlyThePromisedFields(String mode, int events, TestCluster cluster, Cli cli) {
+  void jsonReportHasExactlyTheExpectedFields(String mode, int events, TestCluster cluster, Cli cli) {
     long before = head(cli);
     IdentityOptions identity =
         mode.equals("open") ? IdentityOptions.open() : keys(Grants.everything());
@@ -104,7 +104,7 @@ class BenchGatewayCommandTest {
   }
 
   @Test
-  void everyClientHasASourceThatItMayAppendTo(TestCluster cluster, Cli cli) {
+  void eachClientAppendsUnderItsGrantedPrefix(TestCluster cluster, Cli cli) {
     long before = head(cli);
     IdentityOptions identity = keys(new Grants(List.of("b/{client}/"), List.of("b/{client}/")));
     try (Gateway gateway = gateway(cluster, identity)) {
@@ -131,14 +131,14 @@ class BenchGatewayCommandTest {
       assertThat(event.get("source").asText())
           .startsWith("b/" + event.get("clientId").asText() + "/bench-");
     }
-    assertThat(landed(cli, before))
+    assertThat(committedPerClient(cli, before))
         .hasSize(2)
         .allSatisfy((client, n) -> assertThat(n % 3).isZero());
   }
 
-  /** Its clients go on where they were, and what is sent again lands once. */
+  /** Clients resume where they stopped, and resent events are committed once. */
   @Test
-  void aGatewayThatGoesAndComesCostsErrorsAndNothingElse(TestCluster cluster, Cli cli)
+  void gatewayRestartCausesErrorsButNoGapsOrDuplicates(TestCluster cluster, Cli cli)
       throws Exception {
     long before = head(cli);
     IdentityOptions identity = keys(Grants.everything());
@@ -163,7 +163,7 @@ class BenchGatewayCommandTest {
               "--warmup",
               "0",
               "--json");
-      Eventually.holds(() -> landed(cli, before).size() == 3 || bench.result().isDone());
+      Eventually.holds(() -> committedPerClient(cli, before).size() == 3 || bench.result().isDone());
       assertThat(bench.result()).as(bench::err).isNotDone();
     }
     InetSocketAddress again = Ports.awaitFree(port);
@@ -176,11 +176,11 @@ class BenchGatewayCommandTest {
       assertThat(result.exit()).as(result.err()).isZero();
       assertThat(result.onlyJson().get("errors").asLong()).isPositive();
     }
-    assertThat(landed(cli, before)).hasSize(3);
+    assertThat(committedPerClient(cli, before)).hasSize(3);
   }
 
   @Test
-  void forPeopleItIsReadable(TestCluster cluster, Cli cli) {
+  void textReportShowsThroughputLatencyAndErrors(TestCluster cluster, Cli cli) {
     try (Gateway gateway = gateway(cluster, IdentityOptions.open())) {
       assertThat(
               cli.run(
@@ -205,7 +205,7 @@ class BenchGatewayCommandTest {
   }
 
   @Test
-  void aGatewayThatLetsNobodyInSaysSo(TestCluster cluster, Cli cli) {
+  void disabledSelfRegistrationAndMissingReadGrantAreReported(TestCluster cluster, Cli cli) {
     try (Gateway gateway =
         gateway(cluster, keys(Grants.everything()).withSelfRegistration(false))) {
       Cli.Result result = cli.run("bench", "gateway", "--http", gateway.uri().toString());
@@ -225,7 +225,7 @@ class BenchGatewayCommandTest {
   }
 
   @Test
-  void whereNoGatewayAnswersItSaysSo(TestCluster cluster, Cli cli) throws Exception {
+  void unreachableOrNonGatewayAddressIsReported(TestCluster cluster, Cli cli) throws Exception {
     int nobody = Ports.reserve();
 
     Cli.Result nothing = cli.run("bench", "gateway", "--http", "http://127.0.0.1:" + nobody);
@@ -250,7 +250,7 @@ class BenchGatewayCommandTest {
         "--seconds 0",
         "--deadline 0"
       })
-  void whatCannotBeIsAUsageError(String flags, Cli cli) {
+  void invalidFlagValueIsUsageError(String flags, Cli cli) {
     assertThat(cli.run(("bench gateway " + flags).split(" ", -1)).exit()).isEqualTo(2);
   }
 
@@ -280,8 +280,10 @@ class BenchGatewayCommandTest {
         .json();
   }
 
-  /** How many numbers of each client's buffer have landed: each once, and in order. */
-  private static Map<String, Long> landed(Cli cli, long after) {
+  /**
+   * Counts each client's committed events, and asserts that their sequence numbers are consecutive.
+   */
+  private static Map<String, Long> committedPerClient(Cli cli, long after) {
     Map<String, Long> last = new HashMap<>();
     for (JsonNode event : benchEvents(cli, after)) {
       String client = event.get("clientId").asText();

@@ -28,7 +28,7 @@ class BenchReadCommandTest {
     JsonNode answer = result.onlyJson();
     assertThat(answer.get("scenario").asText()).isEqualTo("read");
     assertThat(answer.get("in_flight").asInt()).isEqualTo(4);
-    // The two are counted one after the other, while reads go on.
+    // The two counters are sampled one after the other, while reads continue.
     assertThat(answer.get("ops_per_s").asLong())
         .isPositive()
         .isCloseTo(answer.get("events_per_s").asLong(), withinPercentage(10));
@@ -37,7 +37,7 @@ class BenchReadCommandTest {
   }
 
   @Test
-  void forPeopleItSaysHowFreshTheReadsWere(Cli cli) {
+  void textReportShowsReadConsistency(Cli cli) {
     cli.run("append", "--source", "read-bench", "--type", "T");
 
     assertThat(cli.run("bench", "read", "--seconds", "0.2", "--warmup", "0").out())
@@ -45,7 +45,7 @@ class BenchReadCommandTest {
   }
 
   @Test
-  void everyRunHasItsResult(Cli cli) {
+  void runsFlagPrintsOneResultPerRun(Cli cli) {
     cli.run("append", "--source", "read-bench", "--type", "T");
 
     assertThat(

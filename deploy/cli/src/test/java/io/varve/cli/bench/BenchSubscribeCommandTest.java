@@ -13,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class BenchSubscribeCommandTest {
 
-  /** A log of its own, so that catching up takes as little as it can. */
+  /** Uses its own small log, so that catching up is fast. */
   @Test
-  void catchesUpAgainAndAgain(@TempDir Path directory) {
+  void subscribersCatchUpRepeatedly(@TempDir Path directory) {
     Cli.Result result;
     try (TestCluster node = TestCluster.whole(directory, 1).start().awaitReady()) {
       Cli cli = new Cli().with("VARVE_TARGET", node.target());

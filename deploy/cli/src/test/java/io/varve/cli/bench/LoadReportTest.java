@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LoadReportTest {
 
   @Test
-  void aDetectedWarmUpIsShownSecondBySecond() {
+  void automaticWarmUpIsReportedPerSecond() {
     LoadResult result =
         new LoadResult(atRate(30), Optional.empty(), List.of(atRate(10), atRate(20)));
 

@@ -29,7 +29,7 @@ class ClusterDescribeCommandTest {
   }
 
   @Test
-  void forPeopleItIsATable(Cli cli) {
+  void textOutputIsMemberTable(Cli cli) {
     cli.wholeCluster();
 
     assertThat(cli.run("cluster", "describe").lines())

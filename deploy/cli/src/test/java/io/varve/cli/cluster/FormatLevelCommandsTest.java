@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the newest format level brings, on a new cluster, which begins with it. */
+/** Tests features of the newest format level on a new cluster, which starts at that level. */
 @Timeout(120)
 class FormatLevelCommandsTest {
   private static final String EVENT =
@@ -34,7 +34,7 @@ class FormatLevelCommandsTest {
   }
 
   @Test
-  void aNewClusterHasTheNewestLevelAndKeepsTheTimesOfAnotherLog() {
+  void newClusterHasNewestLevelAndImportKeepsRecordedTimes() {
     JsonNode described = cli.run("cluster", "describe", "--json").onlyJson();
     assertThat(described.get("formatLevel").asInt()).isEqualTo(8);
     assertThat(described.get("newestFormatLevel").asInt()).isEqualTo(8);

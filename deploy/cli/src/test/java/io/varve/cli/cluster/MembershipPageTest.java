@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what docs/membership.md says, on a cluster of this machine. */
+/** Runs the examples of docs/membership.md on a local cluster. */
 @Timeout(180)
 @Tag("integration")
 class MembershipPageTest {
@@ -33,7 +33,7 @@ class MembershipPageTest {
   @TempDir Path directory;
   private final List<Cli.Running> nodes = new ArrayList<>();
 
-  /** The page's addresses, and which of this machine stand for them. */
+  /** Maps the page's addresses to local ones. */
   private final Map<String, String> addresses = new HashMap<>();
 
   private TestCluster cluster;
@@ -60,12 +60,12 @@ class MembershipPageTest {
     return new Cli().with("VARVE_TARGET", cluster.target());
   }
 
-  private String here(String text) {
+  private String withLocalAddresses(String text) {
     String local = text;
     for (Map.Entry<String, String> address : addresses.entrySet()) {
       local = local.replace(address.getKey(), address.getValue());
     }
-    // Nothing but this machine is spoken to.
+    // The test must connect only to this machine.
     assertThat(local).doesNotContain("10.0.0.");
     return local;
   }
@@ -73,7 +73,7 @@ class MembershipPageTest {
   private String[] command(int block) throws IOException {
     String line = Markdown.blocks(PAGE, "sh").get(block).strip();
     assertThat(line).startsWith("varve ").doesNotContain("\n");
-    return here(line).substring("varve ".length()).split(" ");
+    return withLocalAddresses(line).substring("varve ".length()).split(" ");
   }
 
   private Cli.Result run(int block) throws IOException {
@@ -90,7 +90,7 @@ class MembershipPageTest {
             .replace("node-4", id)
             .replace("10.0.0.4", "10.0.0." + id.substring("node-".length()))
             .replace("/var/lib/varve", directory.resolve(id).toString());
-    Path file = Files.writeString(directory.resolve(id + ".yaml"), here(yaml));
+    Path file = Files.writeString(directory.resolve(id + ".yaml"), withLocalAddresses(yaml));
     String[] command = command(0);
     assertThat(command).containsExactly("node", "--config", "node-4.yaml");
     command[2] = file.toString();
@@ -114,7 +114,7 @@ class MembershipPageTest {
   }
 
   @Test
-  void membersComeAndGoAsThePageSays() throws IOException {
+  void documentedMembershipChangesWork() throws IOException {
     startNode("node-4");
     awaitMembers("node-1", "node-2", "node-3", "node-4");
     assertThat(run(1).out()).isEqualTo("removed node-4\n");
@@ -123,7 +123,7 @@ class MembershipPageTest {
     startNode("node-5");
     assertThat(run(2).out()).isEqualTo("replaced node-3 by node-5\n");
     awaitMembers("node-1", "node-2", "node-5");
-    // A lost answer is no reason to worry.
+    // The command is idempotent, so it can be retried after a lost response.
     assertThat(run(2).out()).isEqualTo("replaced node-3 by node-5\n");
 
     String leader = cli().run("cluster", "describe", "--json").onlyJson().get("leaderId").asText();
@@ -136,9 +136,9 @@ class MembershipPageTest {
     Eventually.holds("node-6 to vote", () -> roles().get("node-6").equals("follower"));
   }
 
-  /** The log holds who its members are; a copy of it must not carry them into another cluster. */
+  /** The log records the membership, which an import must not carry into another cluster. */
   @Test
-  void onlyTheClusterWritesItsMembersDown() {
+  void appendAndImportCannotWriteMembershipRecords() {
     String copy =
         """
         {"source":"_varve/members","type":"MemberRemoved","key":"node-3","data":{}}
@@ -159,7 +159,7 @@ class MembershipPageTest {
   }
 
   @Test
-  void whatCannotBeDoneIsRefusedWithTheReasonAndExitCode1() {
+  void invalidMembershipChangesAreRejectedWithReason() {
     Cli.Result unknown = cli().run("cluster", "remove", "node-9", "--json");
     assertThat(unknown.exit()).isEqualTo(1);
     assertThat(unknown.onlyJson().get("code").asText()).isEqualTo("FAILED_PRECONDITION");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A refill at a limited speed, as the {@code cluster} commands show it. */
+/** Tests how the {@code cluster} commands report a throttled snapshot transfer (refill). */
 @Timeout(180)
 @Tag("integration")
 class RefillProgressTest {
@@ -21,7 +21,7 @@ class RefillProgressTest {
   @TempDir Path directory;
 
   @Test
-  void transferLeaderNamesTheRefillThatItWaitsFor() {
+  void transferLeaderReportsWaitingForSnapshotTransfer() {
     try (TestCluster cluster =
         TestCluster.whole(
             directory, 3, config -> config.withRaft(raft -> raft.withRefillBytesPerSecond(MIB)))) {
@@ -47,7 +47,7 @@ class RefillProgressTest {
   }
 
   @Test
-  void aSlowRefillShowsHowFarItIs() {
+  void describeShowsSnapshotTransferProgress() {
     try (TestCluster cluster =
         TestCluster.whole(
             directory,

@@ -42,7 +42,7 @@ class StandbyPageTest {
   @TempDir Path directory;
 
   @Test
-  void takeoverKeepsWhatHadReachedTheStandby() throws IOException {
+  void takeoverKeepsEventsReplicatedToStandby() throws IOException {
     Iterator<String> steps = Markdown.blocks(Checkout.file("docs/standby.md"), "sh").iterator();
     try (TestCluster old = TestCluster.whole(directory, 1).start();
         TestCluster next =

@@ -30,7 +30,7 @@ class DurationFlagsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "-1", "NaN", "Infinity", "1e30", "36526d", "0.5d", "1D", "1000000000d"})
-  void rejectsWhatWouldOverflowOrBeMisread(String text) {
+  void rejectsMalformedOrOutOfRangeDurations(String text) {
     assertThat(DurationFlags.parseOrSeconds(text)).isEmpty();
   }
 }

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Output that cannot be written fails the command, and users' text in it stays text. */
+/** Tests write failures on standard output, and the escaping of user-supplied text. */
 @ExtendWith(SharedCluster.class)
 class OutputTest {
-  private static final String STEERING = "\033[31m\u009b\u202e\nforged";
+  private static final String CONTROL_TEXT = "\033[31m\u009b\u202e\nforged";
   private static final String ESCAPED = "\\u001b[31m\\u009b\\u202e";
 
   private final String source = "output-" + UUID.randomUUID();
@@ -33,7 +33,7 @@ class OutputTest {
     "--help, 5",
     "export, 1"
   })
-  void aFullDiskFailsIt(String command, int exit, Cli cli) {
+  void fullDiskOnStdoutFailsCommand(String command, int exit, Cli cli) {
     cli.run("append", "--json", "--source", source, "--type", "T").done();
 
     Cli.Result result = cli.unwritable("No space left on device").run(command.split(" "));
@@ -43,7 +43,7 @@ class OutputTest {
   }
 
   @Test
-  void aReaderThatHasHadEnoughFailsOnlyAnExport(Cli cli) {
+  void brokenPipeFailsExportButNotRead(Cli cli) {
     cli.run("append", "--json", "--source", source, "--type", "T").done();
     cli.unwritable("Broken pipe");
 
@@ -53,7 +53,7 @@ class OutputTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"read --source", "tail --source", "export --source", "latest"})
-  void aClosedPipeStopsReading(String command, Cli cli) {
+  void brokenPipeStopsReading(String command, Cli cli) {
     appendBacklog(cli);
 
     cli.unwritable("Broken pipe").run((command + " " + source).split(" "));
@@ -62,7 +62,7 @@ class OutputTest {
   }
 
   @Test
-  void aClosedPipeStopsAConsumerWithoutAcknowledging(Cli cli, Cli piped) {
+  void brokenPipeStopsConsumerWithoutAcknowledging(Cli cli, Cli piped) {
     appendBacklog(cli);
     cli.run("group", "create", source, "--source", source, "--json").done();
 
@@ -85,18 +85,18 @@ class OutputTest {
   }
 
   @Test
-  void nothingThatUsersWroteSteersTheTerminal(Cli cli) {
-    String name = source + STEERING;
+  void controlCharactersInUserTextAreEscaped(Cli cli) {
+    String name = source + CONTROL_TEXT;
     String[] append = {
       "append",
       "--source",
       name,
       "--type",
-      STEERING,
+      CONTROL_TEXT,
       "--key",
-      STEERING,
+      CONTROL_TEXT,
       "--content-type",
-      STEERING,
+      CONTROL_TEXT,
       "--data",
       "x"
     };
@@ -106,7 +106,7 @@ class OutputTest {
               out.writeStringField("source", source);
               out.writeStringField("type", "T");
               out.writeFieldName("tags");
-              out.writeArray(new String[] {STEERING, STEERING}, 0, 2);
+              out.writeArray(new String[] {CONTROL_TEXT, CONTROL_TEXT}, 0, 2);
             });
     for (Cli.Result result :
         List.of(
@@ -117,7 +117,7 @@ class OutputTest {
             cli.run("latest", name),
             cli.run("append", "--source", name, "--type", "T", "--expected-version", "0"),
             cli.run(
-                "append", "--source", source, "--type", "T", "--tag", STEERING, "--tag", STEERING),
+                "append", "--source", source, "--type", "T", "--tag", CONTROL_TEXT, "--tag", CONTROL_TEXT),
             cli.input(twice).run("import", "--as", source))) {
       assertThat(result.out() + result.err())
           .containsIgnoringCase(ESCAPED)

@@ -27,7 +27,7 @@ class ProgressBarTest {
   }
 
   @Test
-  void countsFromWhereItBegan() {
+  void timeLeftIsEstimatedFromInitialFraction() {
     ProgressBar progress = progress(true, false);
     progress.show(0, 0.5);
 
@@ -38,7 +38,7 @@ class ProgressBarTest {
   }
 
   @Test
-  void withoutAnEndThereIsNoBar() {
+  void unknownTotalShowsNoBar() {
     ProgressBar progress = progress(true, false);
 
     nanos.set(TimeUnit.SECONDS.toNanos(2));
@@ -49,7 +49,7 @@ class ProgressBarTest {
   }
 
   @Test
-  void drawsNoMoreOftenThanOneCanSee() {
+  void redrawsFiveTimesPerSecond() {
     ProgressBar progress = progress(true, false);
 
     for (int event = 1; event <= 1_000; event++) {
@@ -61,7 +61,7 @@ class ProgressBarTest {
   }
 
   @Test
-  void isNothingInAPipeAndAmongJson() {
+  void printsNothingWithoutTerminalOrWithJson() {
     for (ProgressBar progress : new ProgressBar[] {progress(false, false), progress(true, true)}) {
       nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
       progress.show(1, 0.5);
@@ -72,7 +72,7 @@ class ProgressBarTest {
   }
 
   @Test
-  void aLongCommandTellsItsLogEveryTenSeconds() {
+  void logModePrintsProgressEveryTenSeconds() {
     ProgressBar progress = progress(false, true).alsoInLogs();
 
     for (int second = 1; second <= 25; second++) {

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The judge at the end of the play convicts what it must. */
+/** Tests that the scripted demo's final check detects lost, changed and duplicated events. */
 class AcknowledgedDigestsTest {
   private final NewEvent one = event("a", "1");
   private final NewEvent two = event("a", "2");
   private final NewEvent three = event("b", "3");
 
   @Test
-  void whatIsReadAsItWasWrittenIsEqual() {
+  void digestsMatchForUnchangedEvents() {
     AcknowledgedDigests ledger = ledger();
 
     assertThat(ledger.read(read(one, two, three))).isEqualTo(ledger.written());
@@ -47,7 +47,7 @@ class AcknowledgedDigestsTest {
         "occurred",
         "id"
       })
-  void anEventChangedInAnyWayIsNoticed(String what) {
+  void detectsChangeInAnyEventField(String what) {
     List<Event> events = read(one, two, changed(three, what));
 
     assertThatThrownBy(() -> ledger().read(events))
@@ -56,7 +56,7 @@ class AcknowledgedDigestsTest {
   }
 
   @Test
-  void eventsLostSwappedOrDoubledAreNoticed() {
+  void detectsLostReorderedAndDuplicatedEvents() {
     assertThat(ledger().read(read(one, two))).isNotEqualTo(ledger().written());
     assertThatThrownBy(() -> ledger().read(read(two, one, three)))
         .isInstanceOf(StepFailedException.class);
@@ -70,7 +70,7 @@ class AcknowledgedDigestsTest {
   }
 
   @Test
-  void acknowledgementsThatCannotBeAreNoticed() {
+  void detectsInconsistentAcknowledgements() {
     AcknowledgedDigests ledger = ledger();
     assertThatThrownBy(
             () -> ledger.landed(appended(3, 3), AcknowledgedDigests.digests(List.of(one))))

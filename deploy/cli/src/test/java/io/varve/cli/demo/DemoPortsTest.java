@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 class DemoPortsTest {
 
-  /** Of 200 blocks at random places, some would overlap nearly every time. */
+  /** If 200 ranges were placed at random, some would almost always overlap. */
   @Test
-  void freePortsAreNotGivenTwiceAlthoughNobodyListensOnThem() {
+  void freePortRangesDoNotOverlapEvenWhileUnbound() {
     IntStream ports =
         Stream.generate(DemoPorts::free)
             .limit(200)

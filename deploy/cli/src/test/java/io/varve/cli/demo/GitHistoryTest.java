@@ -69,14 +69,14 @@ class GitHistoryTest {
   }
 
   @Test
-  void withoutARepositoryItSaysSo() {
+  void failsOutsideRepository() {
     assertThatThrownBy(() -> GitHistory.of(repository))
         .isInstanceOf(GitHistory.UnavailableException.class)
         .hasMessageContaining("not a git repository");
   }
 
   @Test
-  void withoutACommitItSaysSo() throws Exception {
+  void failsInRepositoryWithoutCommits() throws Exception {
     git("init", "-q");
 
     assertThatThrownBy(() -> GitHistory.of(repository))

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The play with a smaller history; the launcher's own is run by CI. */
+/** Runs the scripted demo with a smaller history. CI runs the full one through the launcher. */
 @Elections
 class PlayTest {
   private static final int ORDERS = 150;
@@ -25,7 +25,7 @@ class PlayTest {
 
   @Tag("system")
   @Test
-  void everythingHoldsAlsoWhenItIsPlayedAgainOnTheSameDataAndShownAsJson() throws Exception {
+  void allStepsPassOnFirstRunAndOnJsonRerunWithSameData() throws Exception {
     String shown = play(Checkout.ROOT, false);
 
     assertThat(shown)
@@ -59,10 +59,10 @@ class PlayTest {
     assertThat(steps.get(1).get("facts")).isEmpty();
   }
 
-  /** Too few orders for the story that is to be read: a step that cannot hold. */
+  /** With only three orders, the step that reads order 17 must fail. */
   @Tag("integration")
   @Test
-  void aStepThatDoesNotHoldEndsItAndIsNamed() throws Exception {
+  void failedStepStopsDemoAndIsReported() throws Exception {
     ByteArrayOutputStream people = new ByteArrayOutputStream();
     ByteArrayOutputStream json = new ByteArrayOutputStream();
 

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The history is what docs/demo-history.md says it is. */
+/** Checks the generated history against docs/demo-history.md. */
 @Tag("integration")
 class ShopHistoryTest {
   private static final Path DOCUMENT = Checkout.file("docs/demo-history.md");
@@ -58,7 +58,7 @@ class ShopHistoryTest {
   }
 
   @Test
-  void theSameSeedGivesTheSameHistoryByteForByte() {
+  void demoSeedGeneratesPinnedHistory() {
     MessageDigest all = EventDigest.sha256();
     EventDigest digest = new EventDigest();
     demo().forEach(append -> append.forEach(event -> all.update(digest.of(event))));
@@ -69,12 +69,12 @@ class ShopHistoryTest {
   }
 
   @Test
-  void anotherSeedGivesAnotherHistory() {
+  void differentSeedsGenerateDifferentHistories() {
     assertThat(collect(new ShopHistory(1, 10))).isNotEqualTo(collect(new ShopHistory(2, 10)));
   }
 
   @Test
-  void timeNeverRunsBackwardsAndAppendsTouchAFewSources() {
+  void timesAreMonotonicAndAppendsHaveAtMostFourEvents() {
     Instant before = Instant.MIN;
     for (List<NewEvent> append : demo()) {
       assertThat(append).isNotEmpty().hasSizeLessThanOrEqualTo(4);
@@ -85,7 +85,7 @@ class ShopHistoryTest {
   }
 
   @Test
-  void everyStoryIsInOrder() {
+  void everySourceFollowsItsLifecycle() {
     Map<String, List<String>> stories = new HashMap<>();
     for (List<NewEvent> append : demo()) {
       for (NewEvent event : append) {

@@ -82,7 +82,7 @@ class TheatreTest {
   }
 
   @Test
-  void thePageLeadsFromAnEmptyFolderToAnApplication(@TempDir Path clone) throws Exception {
+  void tutorialBuildsWorkingApplicationFromEmptyFolder(@TempDir Path clone) throws Exception {
     Path client = TypeScriptPackage.copy(clone);
     assertThat(ProgramRun.of(client, Duration.ofMinutes(5), "npm", "pack").exit()).isZero();
     DocumentedCommands shell = new DocumentedCommands(clone);
@@ -114,7 +114,7 @@ class TheatreTest {
   }
 
   @Test
-  void theTypeScriptClientDecidesWhatThePageLeavesOut(@TempDir Path clone) throws Exception {
+  void typeScriptIntentSuitePassesAgainstDemo(@TempDir Path clone) throws Exception {
     Path local = Checkout.file("client/local/target/varve-local.js");
     Path script = TypeScriptPackage.build(clone).resolve("target/test/real-intents.js");
 

@@ -22,13 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What the checks make of figures that a healthy cluster does not show. */
+/** Tests the doctor's checks with measurements that a healthy cluster does not produce. */
 class CheckupsTest {
   private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");
   private static final long GIB = 1L << 30;
 
   @Test
-  void clocksThatCertainlyDifferAreAWarning() {
+  void clockSkewBeyondMeasurementErrorIsWarning() {
     List<Finding> apart =
         ClockCheckup.of(List.of(clock("n1", 0, 10), clock("n2", 2_000, 10), clock("n3", 0, 10)));
     List<Finding> unsure =
@@ -46,7 +46,7 @@ class CheckupsTest {
   }
 
   @Test
-  void aDiskWarnsBeforeItIsFull() {
+  void diskSpaceCheckWarnsBeforeDiskIsFull() {
     Optional<Instant> tenDaysAgo = Optional.of(NOW.minus(Duration.ofDays(10)));
 
     Finding full = new DiskSpace(GIB, 2 * GIB, 100 * GIB, 90 * GIB).finding("n1", tenDaysAgo, NOW);
@@ -64,7 +64,7 @@ class CheckupsTest {
   }
 
   @Test
-  void metricsTellOfASlowDisk() {
+  void metricsCheckReportsSlowDiskLowFileLimitAndSubscriberLag() {
     String text =
         """
         # TYPE varve_raft_log_sync_p50_seconds gauge
@@ -95,9 +95,9 @@ class CheckupsTest {
     assertThat(MetricsCheckup.of("n1", "<html>not found 404</html>\nsorry, none")).isEmpty();
   }
 
-  /** A node on another machine names its own loopback, which here is somebody else. */
+  /** A remote node's loopback address would reach an unrelated server on this machine. */
   @Test
-  void onlyTheMachineOfTheNodeIsAskedForItsMetrics() throws IOException {
+  void loopbackAdminAddressIsQueriedOnlyForLocalNode() throws IOException {
     AtomicInteger asked = new AtomicInteger();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -123,9 +123,9 @@ class CheckupsTest {
     }
   }
 
-  /** The process id is one of the node's machine, or container. */
+  /** The process id is valid only on the node's machine, or in its container. */
   @Test
-  void onlyTheNodesOwnThreadsAreLookedAt() throws InterruptedException {
+  void threadDumpIsSkippedUnlessPidAndStartTimeMatch() throws InterruptedException {
     long self = ProcessHandle.current().pid();
     Instant anHourAgo = Instant.now().minus(Duration.ofHours(1));
 

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedCluster.class)
 class DoctorCommandTest {
 
-  /** Stands wherever somebody might put a secret. */
+  /** A marker that is placed wherever a user might put a secret. */
   private static final String SECRET = "hunter2hunter2hunter2hunter2hunter2";
 
   @TempDir Path directory;
 
   @Test
-  void aClusterThatIsWellHasNoProblem(Cli cli) {
+  void healthyClusterHasNoProblems(Cli cli) {
     cli.wholeCluster();
 
     Cli.Result result = cli.run("doctor", "--json");
@@ -53,7 +53,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aClusterThatNobodyReachesIsAFinding() {
+  void unreachableClusterIsReportedAsProblem() {
     String nobody = Ports.reserveAddress();
 
     Cli.Result result = new Cli().run("doctor", "--json", "--deadline", "0.5", "--target", nobody);
@@ -64,14 +64,14 @@ class DoctorCommandTest {
 
   @Test
   @Tag("integration")
-  void firstContactGetsTheUsualTimeout() {
+  void firstContactUsesDefaultTimeout() {
     Cli.Result result = new Cli().run("doctor", "--json", "--target", Ports.reserveAddress());
 
     assertThat(seen(result, "cluster")).contains("no answer within 10000 ms");
   }
 
   @Test
-  void aNodeThatHasNotBeenStartedIsLookedAtOnItsMachine() throws IOException {
+  void unstartedNodeGetsLocalChecks() throws IOException {
     Path data = Files.createDirectory(directory.resolve("data"));
     String config = config("node-2", data, TestCluster.whole(directory, 3), "");
 
@@ -87,7 +87,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aNodeThatRunsIsToldFromOneThatWasGivenAnothersDisk(TestCluster cluster, Cli cli)
+  void detectsDataDirectoryOfAnotherNode(TestCluster cluster, Cli cli)
       throws IOException {
     cli.wholeCluster();
     Path data = cluster.directory().resolve("node-1");
@@ -108,7 +108,7 @@ class DoctorCommandTest {
 
   @Tag("integration")
   @Test
-  void aNodeThatIsToJoinIsComparedWithTheClusterThatItJoins(TestCluster cluster, Cli cli)
+  void joiningNodeIsCheckedAgainstClusterToJoin(TestCluster cluster, Cli cli)
       throws IOException {
     cli.wholeCluster();
     DemoPorts free = ReservedPorts.forDemo();
@@ -130,9 +130,9 @@ class DoctorCommandTest {
         .isEqualTo("ok: listen: " + free.clientAddress(0) + " is free");
   }
 
-  /** Each time the secret is somewhere else; and it was there, as the command needed it. */
+  /** Puts the secret into events, environment variables, and valid and invalid configurations. */
   @Test
-  void noSecretGetsIntoABundle(TestCluster cluster, Cli cli) throws IOException {
+  void supportBundleContainsNoSecrets(TestCluster cluster, Cli cli) throws IOException {
     cli.wholeCluster();
     Path data = cluster.directory().resolve("node-1");
     String event = "append --source " + SECRET + " --type " + SECRET + " --tag " + SECRET;
@@ -171,7 +171,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aBundleOverwritesNothing(Cli cli) throws IOException {
+  void supportBundleDoesNotOverwriteExistingFile(Cli cli) throws IOException {
     Path there = Files.writeString(directory.resolve("there.zip"), "mine");
 
     Cli.Result result = cli.run("doctor", "--bundle", there.toString());
@@ -181,7 +181,7 @@ class DoctorCommandTest {
     assertThat(there).hasContent("mine");
   }
 
-  /** What a bundle holds, by name. None of it is the secret. */
+  /** Creates a bundle, asserts that it omits the secret, and returns its entries by name. */
   private Map<String, String> bundle(Cli cli, String config, int exit) throws IOException {
     Path file = directory.resolve("bundle-" + System.nanoTime() + ".zip");
     Cli.Result result = cli.run("doctor", "--config", config, "--bundle", file.toString());
@@ -215,7 +215,7 @@ class DoctorCommandTest {
         .toString();
   }
 
-  /** The first finding of a check: how it is, and what was seen. */
+  /** Returns the severity and message of a check's first finding. */
   private static String seen(Cli.Result result, String check) {
     JsonNode found =
         result.json().stream()
@@ -227,7 +227,7 @@ class DoctorCommandTest {
 
   @Tag("integration")
   @Test
-  void gatewayServesTheSameFindings(TestCluster cluster, Cli cli) throws Exception {
+  void gatewayServesDoctorFindings(TestCluster cluster, Cli cli) throws Exception {
     cli.wholeCluster();
     GatewayConfig config =
         GatewayConfig.of(cluster.targets(), IdentityOptions.open())

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When an unfinished move needs an operator. */
+/** Tests which unfinished log moves need an operator. */
 class MoveCheckupTest {
   private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");
 

@@ -10,14 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Follows the runbook on nodes in this process.
+ * Runs the runbook's commands against in-process nodes.
  *
- * @param directory where the files go that the page's commands write
+ * @param directory receives the files that the commands write
  */
 record Runbook(CliNodes nodes, Path directory) {
   static final Path PAGE = Checkout.file("docs/runbook.md");
 
-  /** Does what a block says on the machine of a node, and returns what was printed. */
+  /** Runs a block as if on a node's machine, and returns its output. */
   String run(int machine, String block, int exit) throws Exception {
     StringBuilder printed = new StringBuilder();
     for (String documented : block.lines().toList()) {

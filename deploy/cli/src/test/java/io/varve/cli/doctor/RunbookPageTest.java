@@ -15,17 +15,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Breaks a cluster as docs/runbook.md has it, and mends it by the page's commands. */
+/**
+ * Causes the failures that docs/runbook.md describes, and repairs them with the page's commands.
+ */
 @Timeout(180)
 @Tag("integration")
 class RunbookPageTest {
   @TempDir Path directory;
 
-  /**
-   * The page's commands in their order; every one is run, here or in {@link RunbookRescuesTest}.
-   */
+  /** Runs the page's commands in order, except those that {@link RunbookRescuesTest} covers. */
   @Test
-  void whatIsBrokenIsMendedByThePage() throws Exception {
+  void documentedCommandsRepairCluster() throws Exception {
     List<String> blocks = new ArrayList<>(Markdown.blocks(PAGE, "sh"));
     for (String section : RunbookRescuesTest.SECTIONS) {
       Markdown.blocks(PAGE, section, "sh").forEach(blocks::remove);

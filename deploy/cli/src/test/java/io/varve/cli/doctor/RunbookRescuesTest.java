@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The sections of docs/runbook.md that need a cluster of their own, each followed as it is written.
- */
+/** Runs the sections of docs/runbook.md that need their own cluster. */
 @Timeout(240)
 @Tag("integration")
 class RunbookRescuesTest {
@@ -38,7 +36,7 @@ class RunbookRescuesTest {
   }
 
   @Test
-  void eventsThatTheOthersHaveLostAreKeptAndGotOut() throws Exception {
+  void divergedNodeStaysOutAndItsEventsCanBeRecovered() throws Exception {
     try (CliNodes nodes = new CliNodes(directory)) {
       loseAnEventThatOnlyTheFirstNodeHas(nodes);
       nodes.start(0);
@@ -72,7 +70,7 @@ class RunbookRescuesTest {
     }
   }
 
-  /** The first two acknowledge it; then the second goes back in time, and elects with the third. */
+  /** Commits an event on n1 and n2. Then n2's disk is rolled back, and n2 and n3 elect a leader. */
   private void loseAnEventThatOnlyTheFirstNodeHas(CliNodes nodes) throws IOException {
     nodes.startAll();
     nodes.cli().run("cluster", "transfer-leader", "n1", "--deadline=60", "--json").done();
@@ -96,7 +94,7 @@ class RunbookRescuesTest {
   }
 
   @Test
-  void aLogMovesToNewAddresses() throws Exception {
+  void clusterMovedToNewAddressesKeepsEvents() throws Exception {
     List<String> steps = Markdown.blocks(PAGE, MOVED, "sh");
     try (CliNodes nodes = new CliNodes(directory)) {
       nodes.startAll();
@@ -120,7 +118,7 @@ class RunbookRescuesTest {
 
   @Tag("system")
   @Test
-  void aNewAdministratorsTokenReplacesALostOne() throws Exception {
+  void newAdministratorTokenReplacesLostOne() throws Exception {
     String script = Markdown.blocks(PAGE, TOKEN, "sh").get(0) + "echo $VARVE_TOKEN";
     List<String> printed = Programs.run(List.of("sh", "-ec", script)).lines().toList();
     try (SecuredNodes cluster = new SecuredNodes(directory)) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class StalledMemberTest {
   @Test
-  void doctorNamesAMemberThatAppliesNothing(@TempDir Path directory) {
+  void doctorReportsMemberWithStalledApply(@TempDir Path directory) {
     try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
       String stalled = cluster.othersThan(cluster.awaitLeader()).get(0);
       CompletableFuture<Void> released = new CompletableFuture<>();
@@ -40,7 +40,7 @@ class StalledMemberTest {
   }
 
   @Test
-  void doctorNamesALeaderThatCannotCommit(@TempDir Path directory) {
+  void doctorReportsLeaderThatCannotCommit(@TempDir Path directory) {
     try (TestCluster cluster = TestCluster.whole(directory, 1).start().awaitReady()) {
       String leader = cluster.awaitLeader();
       CompletableFuture<Void> released = new CompletableFuture<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A clock that is a year ahead: in a cluster, and on a single node that was started with it. */
+/** Tests a clock that is a year ahead, in a cluster and on a single node. */
 @Timeout(180)
 @Tag("integration")
 class WrongClockTest {
@@ -47,7 +47,7 @@ class WrongClockTest {
   }
 
   @Test
-  void aLeaderThatIsAheadOfTheOthersStampsWithTheirTime() {
+  void leaderWithClockAheadRecordsMajorityTime() {
     try (TestCluster cluster = cluster(3).start().awaitReady()) {
       Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
       cli.run("cluster", "transfer-leader", "node-1", "--deadline=60", "--json").done();
@@ -60,7 +60,7 @@ class WrongClockTest {
   }
 
   @Test
-  void aLogWhoseTimeStandsStillIsNamedAndMisleadsNobody() throws Exception {
+  void futureRecordedTimeIsReportedAndBlocksPointInTimeRestore() throws Exception {
     try (TestCluster cluster = cluster(1).start().awaitReady();
         CliNodes restored = new CliNodes(directory)) {
       Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
@@ -88,7 +88,7 @@ class WrongClockTest {
   }
 
   @Test
-  void restoreToATimeIsRefusedIfOnlyATenantWasWrittenWithTheWrongClock() throws Exception {
+  void futureRecordedTimeInTenantLogBlocksPointInTimeRestore() throws Exception {
     wrong.clear();
     try (TestCluster cluster = cluster(1).start().awaitReady();
         CliNodes restored = new CliNodes(directory)) {

@@ -38,30 +38,31 @@ class EventFileTest {
         "{\n  \"source\": \"s\",\n  \"type\": \"T\",\n  \"data\": {\"n\": 1.10}\n}\n" + TWO + "\n",
         "[" + ONE + "]\n[" + TWO + "]\n",
       })
-  void jsonIsReadHoweverItIsLaidOut(String json) throws IOException {
+  void readsJsonLinesArraysAndPrettyPrintedJson(String json) throws IOException {
     assertThat(read(json)).containsExactly(ONE, TWO);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void marksAndPackingAreNoPartOfIt(String charset) throws IOException {
+  void readsFilesWithByteOrderMarkPlainOrGzipped(String charset) throws IOException {
     byte[] marked = ("\ufeff" + ONE + "\n" + TWO + "\n").getBytes(Charset.forName(charset));
 
     assertThat(events(file(NAMED).open(new ByteArrayInputStream(marked), "", mapping -> {})))
         .containsExactly(ONE, TWO);
     assertThat(
-            events(file(NAMED).open(new ByteArrayInputStream(packed(marked)), "", mapping -> {})))
+            events(file(NAMED).open(new ByteArrayInputStream(gzipped(marked)), "", mapping -> {})))
         .containsExactly(ONE, TWO);
   }
 
   /**
-   * As {@code cat a.gz b.gz} makes them; a pipe may say that nothing is there just between them.
+   * Simulates {@code cat a.gz b.gz} through a pipe, which may have no bytes available between the
+   * members.
    */
   @Test
-  void allPartsOfAPackedFileAreRead() throws IOException {
+  void readsAllMembersOfConcatenatedGzip() throws IOException {
     ByteArrayOutputStream both = new ByteArrayOutputStream();
-    both.write(packed((ONE + "\n").getBytes(StandardCharsets.UTF_8)));
-    both.write(packed((TWO + "\n").getBytes(StandardCharsets.UTF_8)));
+    both.write(gzipped((ONE + "\n").getBytes(StandardCharsets.UTF_8)));
+    both.write(gzipped((TWO + "\n").getBytes(StandardCharsets.UTF_8)));
     InputStream pipe =
         new ByteArrayInputStream(both.toByteArray()) {
           @Override
@@ -79,7 +80,7 @@ class EventFileTest {
   }
 
   @Test
-  void blankLinesAreCountedAndHoldNothing() throws IOException {
+  void blankLinesAreCountedButYieldNoEvent() throws IOException {
     Entries lines = open("\n" + ONE + "\n\n\n" + TWO + "\n\n");
 
     List<Entry> entries = all(lines);
@@ -92,7 +93,7 @@ class EventFileTest {
   }
 
   @Test
-  void aLineThatWasCutIsOneMistakeAndNotTheFilesEnd() throws IOException {
+  void truncatedLineFailsOnlyItsEntry() throws IOException {
     List<Entry> entries = all(open(ONE.substring(0, 30) + "\n" + TWO + "\n"));
 
     assertThat(entries).hasSize(2);
@@ -103,7 +104,7 @@ class EventFileTest {
   }
 
   @Test
-  void aMistakeBetweenValuesEndsThemAndIsPlaced() throws IOException {
+  void syntaxErrorInArrayFailsFileWithLineAndColumn() throws IOException {
     Entries values = open("[\n" + ONE + ",\n{\"source\":\"s\",\n\"type\":nan}]");
 
     assertThat(values.next()).isPresent();
@@ -113,7 +114,7 @@ class EventFileTest {
   }
 
   @Test
-  void recordedTimesAreKeptWhenAsked() throws IOException {
+  void recordedTimeFillsMissingOccurredTimeOnRequest() throws IOException {
     String recorded = ONE.replace("}}", "},\"recorded\":\"2026-11-21T10:15:30.5Z\"}");
     String both = recorded.replace(",\"rec", ",\"occurred\":\"2020-01-01T00:00:00Z\",\"rec");
     EventFile keeping =
@@ -129,7 +130,7 @@ class EventFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {",", ";", "\t", "|"})
-  void tablesMapTheirColumnsByTheirNames(String separator) throws IOException {
+  void tableColumnsAreMappedByHeaderName(String separator) throws IOException {
     String table =
         """
         source,Type,amount,time,note
@@ -150,7 +151,7 @@ class EventFileTest {
   }
 
   @Test
-  void flagsSayWhatColumnsAre() throws IOException {
+  void explicitColumnMappingIsApplied() throws IOException {
     Columns columns =
         new Columns(
             Optional.of("order/{ID}"),
@@ -178,7 +179,7 @@ class EventFileTest {
   }
 
   @Test
-  void aColumnOfDataIsThePayloadItself() throws IOException {
+  void dataColumnIsWholePayload() throws IOException {
     assertThat(read("source\ttype\tdata\ns\tT\t{\"n\": 1.10}\n")).containsExactly(ONE);
     assertThatThrownBy(() -> open("source,type,data,amount\n"))
         .hasMessageContaining("would be lost: amount; choose the payload columns with --data");
@@ -195,7 +196,7 @@ class EventFileTest {
         "s,T,01/02/2026     ! is not a valid time",
         "s,T,2026-11-21     ! has no time zone: pass one, such as --zone",
       })
-  void rowsThatCouldBeMisreadAreRefused(String row, String why) throws IOException {
+  void malformedOrAmbiguousRowFailsOnlyItsEntry(String row, String why) throws IOException {
     List<Entry> rows = all(open("source,type,time\n\n" + row + "\ns,T,2026-11-21 10:15 UTC\n"));
 
     assertThat(rows.get(0).place()).isEqualTo("line 3");
@@ -206,7 +207,7 @@ class EventFileTest {
   }
 
   @Test
-  void textInAnotherEncodingIsAMistakeOfItsEntry() throws IOException {
+  void wrongEncodingFailsOnlyAffectedRow() throws IOException {
     Charset windows = Charset.forName("windows-1252");
     String table = "source,type,who\ns,T,Zoe\ns,T,Zoë\ns,T,Zoe\n";
     EventFile named = new EventFile(Optional.empty(), windows, Layout.NONE, NAMED, false);
@@ -235,7 +236,7 @@ class EventFileTest {
         "source,amount          ! no column for the event's type: --type takes a column",
         "source,type,x,X        ! two columns have the name 'X'",
       })
-  void filesThatAreSomethingElseAreRefused(String text, String why) {
+  void invalidHeaderIsRejected(String text, String why) {
     assertThatThrownBy(() -> open(text))
         .isInstanceOf(FileFormatException.class)
         .hasMessageContaining(why);
@@ -249,14 +250,14 @@ class EventFileTest {
     "425a683931, bunzip2",
     "fd377a585a00, unxz",
   })
-  void whatIsPackedOtherwiseIsNamed(String bytes, String what) {
+  void unsupportedBinaryFormatIsRejectedWithAdvice(String bytes, String what) {
     InputStream file = new ByteArrayInputStream(HexFormat.of().parseHex(bytes));
 
     assertThatThrownBy(() -> file(NAMED).open(file, "", mapping -> {})).hasMessageContaining(what);
   }
 
   @Test
-  void namesOfColumnsAreForTables() {
+  void columnNamesAreRejectedForJsonInput() {
     EventFile named =
         new EventFile(
             Optional.empty(),
@@ -270,7 +271,7 @@ class EventFileTest {
   }
 
   @Test
-  void anEndlessValueIsNotKept() throws IOException {
+  void oversizedValueIsNotBufferedAndFailsOnlyItsEntry() throws IOException {
     String part = "\"" + "x".repeat(1 << 20) + "\",";
     String many = part.repeat(20);
 
@@ -311,12 +312,12 @@ class EventFileTest {
     return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static byte[] packed(byte[] content) throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+  private static byte[] gzipped(byte[] content) throws IOException {
+    ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(gzipped)) {
       out.write(content);
     }
-    return packed.toByteArray();
+    return gzipped.toByteArray();
   }
 
   private static List<Entry> all(Entries entries) throws IOException {

@@ -23,13 +23,13 @@ class LineReaderTest {
   }
 
   @Test
-  void behindTheLastNewlineThereIsNoLine() throws IOException {
+  void trailingNewlineAddsNoLine() throws IOException {
     assertThat(lines("a\n".getBytes(StandardCharsets.UTF_8))).hasSize(1);
     assertThat(lines(new byte[0])).isEmpty();
   }
 
   @Test
-  void whatIsWrongWithOneLineIsToldOfThatLine() throws IOException {
+  void invalidUtf8OrOversizedLineFailsOnlyThatLine() throws IOException {
     byte[] bytes = new byte[LineReader.MAX_LINE_BYTES + 20];
     java.util.Arrays.fill(bytes, (byte) 'x');
     bytes[0] = (byte) 0xe9;
@@ -46,7 +46,7 @@ class LineReaderTest {
   }
 
   @Test
-  void aLineMayBeAsLongAsItMay() throws IOException {
+  void acceptsLineOfMaximumLength() throws IOException {
     byte[] bytes = new byte[LineReader.MAX_LINE_BYTES];
     java.util.Arrays.fill(bytes, (byte) 'x');
 

@@ -1,4 +1,4 @@
-/** Tests of what files hold that may be events. */
+/** Tests of the event file readers. */
 @NullMarked
 package io.varve.cli.entries;
 

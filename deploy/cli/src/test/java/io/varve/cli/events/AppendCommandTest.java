@@ -30,7 +30,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void landsWithEveryLabel() {
+  void appendStoresEveryLabel() {
     Cli.Result result =
         cli.run(
             "append",
@@ -79,14 +79,14 @@ class AppendCommandTest {
   }
 
   @Test
-  void saysForPeopleWhereItLanded() {
+  void textOutputShowsPositionAndVersion() {
     Cli.Result result = cli.run("append", "--source", source, "--type", "T");
 
     assertThat(result.out()).matches("appended at position \\d+: " + source + " v1\n");
   }
 
   @Test
-  void expectedVersionsDecide() {
+  void expectedVersionMismatchIsConflict() {
     assertThat(append("--expected-version", "exists").exit()).isEqualTo(3);
     assertThat(append("--expected-version", "1").exit()).isEqualTo(3);
     assertThat(append("--expected-version", "none").exit()).isZero();
@@ -111,7 +111,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void scopesDecideAndEveryFailedConditionIsListed() {
+  void scopeConflictListsEveryFailedCondition() {
     long first = append("--tag", "seat:" + source).onlyJson().get("firstPosition").asLong();
     String item = "{\"anyOf\":[{\"types\":[\"T\"],\"tags\":[\"seat:" + source + "\"]}],\"after\":";
 
@@ -125,7 +125,7 @@ class AppendCommandTest {
             "--scope",
             item + (first - 1) + "}");
 
-    // The second event carries no tag, so the scope that begins behind the first one holds.
+    // The second event has no tag, so the scope that starts after the first event holds.
     assertThat(conflict.exit()).isEqualTo(3);
     JsonNode failed = conflict.onlyJson().get("failed");
     assertThat(failed).hasSize(2);
@@ -136,7 +136,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void conflictsForPeopleSayWhy() {
+  void textOutputExplainsConflict() {
     append();
 
     Cli.Result conflict =
@@ -149,7 +149,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void aRepeatedAppendIdIsAnsweredWithTheOriginalAnswer() {
+  void repeatedAppendIdReturnsOriginalResultUnlessContentDiffers() {
     String id = UUID.randomUUID().toString();
 
     JsonNode first = append("--append-id", id, "--expected-version", "none").onlyJson();
@@ -169,7 +169,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void aKnownPositionFromAnotherHistoryIsRefused() {
+  void knownPositionBeyondHeadIsRejected() {
     Cli.Result result =
         append("--append-id", UUID.randomUUID().toString(), "--known-position", "999999999");
 
@@ -200,7 +200,7 @@ class AppendCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void jsonFilesAreJsonHoweverTheyWereSaved(String charset, @TempDir Path directory)
+  void jsonFileWithByteOrderMarkIsStoredAsJson(String charset, @TempDir Path directory)
       throws IOException {
     byte[] marked = "\ufeff{\"who\": \"Zoë\"}\r\n".getBytes(Charset.forName(charset));
     Path file = Files.write(directory.resolve("order"), marked);
@@ -223,7 +223,7 @@ class AppendCommandTest {
         "order.json ! ''                     ! there is no JSON value",
         "order      ! {\"a\":1}~{\"a\":2}     ! unexpected content after the JSON value at line 2, column 1",
       })
-  void aFileThatIsMeantAsJsonAndBrokenIsRefused(
+  void malformedJsonFileIsRejectedUnlessDeclaredBinary(
       String name, String content, String why, @TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve(name), content.replace('~', '\n'));
 
@@ -247,7 +247,7 @@ class AppendCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"[section]\nkey=1", "[2026-11-21] started", "{{name}}", "plain"})
-  void textThatIsNoJsonIsBytes(String text) {
+  void nonJsonInputIsStoredAsOctetStream(String text) {
     cli.input(text);
 
     assertThat(append("--data", "-").exit()).isZero();
@@ -257,7 +257,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void aMediaTypeSaysWhatThePayloadIs() {
+  void contentTypeIsStoredAndCheckedAgainstPayload() {
     append("--data", "a word", "--content-type", "text/plain");
     append("--data", "{\"a\":1}", "--content-type", "application/vnd.order+json");
 
@@ -279,7 +279,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void whatIsInvalidIsRefusedNamingTheField() {
+  void emptySourceIsRejectedWithFieldName() {
     Cli.Result result = cli.run("--json", "append", "--source", "", "--type", "T");
 
     assertThat(result.exit()).isEqualTo(1);
@@ -289,7 +289,7 @@ class AppendCommandTest {
   }
 
   @Test
-  void aMissingFileIsRefused() {
+  void missingDataFileIsRejected() {
     Cli.Result result = append("--data", "@/no/such/file");
 
     assertThat(result.exit()).isEqualTo(1);

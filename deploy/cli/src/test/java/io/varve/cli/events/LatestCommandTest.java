@@ -37,7 +37,7 @@ class LatestCommandTest {
   }
 
   @Test
-  void printsTheNewestEventOfEachKeyAndWhereToFollowFrom() {
+  void printsNewestEventPerKeyAndAsOfPosition() {
     List<JsonNode> lines = cli.run("latest", source, "--json").json();
 
     assertThat(lines).hasSize(4);
@@ -50,7 +50,7 @@ class LatestCommandTest {
   }
 
   @Test
-  void aPrefixNarrowsIt() {
+  void prefixFiltersKeys() {
     Cli.Result result = cli.run("latest", source, "--prefix", "a:");
 
     assertThat(result.lines()).hasSize(3).allMatch(line -> !line.contains("key=b:2"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code read}, {@code tail}, {@code source}, {@code head}. */
+/** Tests {@code read}, {@code tail}, {@code source} and {@code head}. */
 @ExtendWith(SharedCluster.class)
 class ReadingTest {
   private Cli cli = new Cli();
@@ -47,7 +47,7 @@ class ReadingTest {
   }
 
   @Test
-  void leavesOutTypes() {
+  void excludesTypes() {
     assertThat(cli.run("append", "--source", source, "--type", "Heartbeat").exit()).isZero();
     String filter = "{\"anyOf\":[{\"source\":\"" + source + "\"}],\"exceptTypes\":[\"Heartbeat\"]}";
 
@@ -75,14 +75,14 @@ class ReadingTest {
   void readsLocally() {
     String head = cli.run("head", "--json").onlyJson().get("head").asText();
 
-    // Whoever answers has applied most of it; a local answer is only never wrong.
+    // A local read may be stale, but is never ahead of the head.
     assertThat(cli.run("read", "--local", "--limit", "1", "--json").json()).hasSize(1);
     assertThat(cli.run("head", "--local", "--json").onlyJson().get("head").asLong())
         .isLessThanOrEqualTo(Long.parseLong(head));
   }
 
   @Test
-  void anEmptyFilterIsRefused() {
+  void emptyFilterIsRejected() {
     Cli.Result result = cli.run("read", "--json", "--filter", "{\"anyOf\":[]}");
 
     assertThat(result.exit()).isEqualTo(1);
@@ -90,7 +90,7 @@ class ReadingTest {
   }
 
   @Test
-  void printsAlignedLinesForPeople() {
+  void textOutputIsAligned() {
     List<String> lines = cli.run("read", "--source", source).lines();
 
     assertThat(lines).hasSize(5);
@@ -104,7 +104,7 @@ class ReadingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"read --source", "tail --limit 1 --source", "latest"})
-  void saysWhenAnEventOccurredWhereThatIsSet(String command) {
+  void occurredTimeIsShownOnlyIfSet(String command) {
     String about = source + "-occurred";
     cli.input(
             "{\"source\":\""
@@ -118,7 +118,7 @@ class ReadingTest {
   }
 
   @Test
-  void whatOthersWroteDoesNotSteerTheTerminal() {
+  void controlCharactersAreEscaped() {
     cli.run("append", "--source", source + "\u001b[2J", "--type", "T\r");
 
     assertThat(cli.run("read", "--source", source + "\u001b[2J").out())
@@ -128,7 +128,7 @@ class ReadingTest {
   }
 
   @Test
-  void sourceSaysWhereItStands() {
+  void sourceCommandReportsVersionAndLastPosition() {
     JsonNode state = cli.run("source", source, "--json").onlyJson();
 
     assertThat(state.get("source").asText()).isEqualTo(source);
@@ -141,7 +141,7 @@ class ReadingTest {
   }
 
   @Test
-  void headSaysHowFarTheLogGoes() {
+  void headCommandReportsPositionTimeAndLogIdentity() {
     JsonNode head = cli.run("head", "--json").onlyJson();
 
     assertThat(head.get("head").asLong()).isGreaterThanOrEqualTo(5);
@@ -151,7 +151,7 @@ class ReadingTest {
   }
 
   @Test
-  void tailPrintsWhatExistsAndWhatComesUntilItIsStopped() throws Exception {
+  void tailPrintsExistingAndNewEventsUntilStopped() throws Exception {
     Cli.Running tail = cli.start("tail", "--json", "--source", source);
     Eventually.holds(() -> tail.out().lines().count() == 5);
 
@@ -169,12 +169,12 @@ class ReadingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--source", "--filter"})
-  void tailFromTheHeadPrintsOnlyWhatComes(String by) throws Exception {
+  void tailFromHeadPrintsOnlyNewEvents(String by) throws Exception {
     String selected =
         by.equals("--source") ? source : "{\"anyOf\":[{\"source\":\"" + source + "\"}]}";
     Cli.Running tail = cli.start("tail", "--json", by, selected, "--from", "head", "--limit", "1");
 
-    // Nobody tells from outside when the subscription stands: append until something comes.
+    // The start of the subscription is not observable, so append until an event arrives.
     Eventually.holds(
         () -> {
           append(6);
@@ -185,7 +185,7 @@ class ReadingTest {
   }
 
   @Test
-  void tailFromAPosition() {
+  void tailStartsAtGivenPosition() {
     List<JsonNode> all = cli.run("read", "--json", "--source", source).json();
 
     assertThat(

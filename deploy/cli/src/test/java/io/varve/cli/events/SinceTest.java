@@ -105,7 +105,7 @@ class SinceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "7", "-2h", "2020-01-03T00:00:00"})
-  void refusesAnythingElse(String time) {
+  void invalidTimeIsUsageError(String time) {
     Cli.Result result = cli.run("read", "--since=" + time);
 
     assertThat(result.exit()).isEqualTo(2);
@@ -145,7 +145,7 @@ class SinceTest {
   }
 
   @Test
-  void aResumedExportLeavesNoGap() throws IOException {
+  void resumedExportIgnoresSinceAndLeavesNoGap() throws IOException {
     Path file = directory.resolve("log.jsonl");
     run("export --append --since=2020-01-05T00:00:00Z " + file);
     run("append --source=a --type=T");

@@ -44,7 +44,10 @@ class GroupCommandsTest {
     }
   }
 
-  /** What a script is given, as source and version. It runs until the group is idle. */
+  /**
+   * Runs a script as a consumer until the group is idle. Returns the source and version of each
+   * event that it prints.
+   */
   private static List<String> consume(Cli cli, String script) {
     Cli.Result result =
         cli.run("group", "consume", "g", "--until-idle", "--deadline=60", "--", "sh", "-c", script);
@@ -59,7 +62,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aProgramConsumesAndAnOperatorDealsWithWhatIsParked() {
+  void operatorSkipsResumesAndRewindsAfterConsumerFailures() {
     try (TestCluster cluster =
         TestCluster.whole(directory, 3).withFastClock().start().awaitReady()) {
       String leader = cluster.awaitLeader();
@@ -144,7 +147,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aFollowerPassesStreamsOnAndHandsTheirDeliveriesBackWhenItStops()
+  void followerProxiesConsumersAndReleasesDeliveriesOnShutdown()
       throws InterruptedException {
     try (TestCluster cluster =
             TestCluster.whole(directory, 3).withFastClock().start().awaitReady();
@@ -191,16 +194,16 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aRestoreCutsGroupsAndMarksBackAndNumbersGoOnRising() throws IOException {
+  void restoreRewindsGroupsAndMarksButNotDeliveryNumbers() throws IOException {
     try (CliNodes nodes = new CliNodes(directory)) {
       nodes.startAll();
       Cli cli = nodes.cli();
       append(cli, "a", "a", "a");
       cli.run("group", "create", "g", "--source=a", "--json").done();
-      Path told = directory.resolve("told");
-      String note = "cat; echo $VARVE_DELIVERY $VARVE_REACTION >> " + told;
+      Path deliveriesFile = directory.resolve("told");
+      String note = "cat; echo $VARVE_DELIVERY $VARVE_REACTION >> " + deliveriesFile;
       assertThat(consume(cli, note)).containsExactly("a1", "a2", "a3");
-      String[] third = Files.readAllLines(told).get(2).split(" ", -1);
+      String[] third = Files.readAllLines(deliveriesFile).get(2).split(" ", -1);
       String[] react = {"append", "--source=r", "--type=R", "--reaction=" + third[1]};
       assertThat(cli.run(react).out()).startsWith("appended");
       assertThat(cli.run(react).out()).startsWith("done before");
@@ -217,10 +220,10 @@ class GroupCommandsTest {
       assertThat(consume(cli, note))
           .as("a new event at a position that the group had passed")
           .containsExactly("a3");
-      String[] again = Files.readAllLines(told).get(3).split(" ", -1);
+      String[] again = Files.readAllLines(deliveriesFile).get(3).split(" ", -1);
       assertThat(Long.parseLong(again[0])).isGreaterThan(Long.parseLong(third[0]));
       assertThat(cli.run(react).out()).startsWith("appended");
-      react[3] = "--reaction=" + Files.readAllLines(told).get(1).split(" ", -1)[1];
+      react[3] = "--reaction=" + Files.readAllLines(deliveriesFile).get(1).split(" ", -1)[1];
       assertThat(cli.run(react).out()).startsWith("done before");
     }
   }
@@ -245,7 +248,7 @@ class GroupCommandsTest {
           group consume g                             | PROGRAM
           append --source=s --type=T --reaction=7     | GROUP-ID:LOG:VERSION:SOURCE
           """)
-  void whatCouldBeMisreadIsRefused(String command, String says) {
+  void invalidArgumentsAreUsageErrors(String command, String says) {
     Cli.Result result = new Cli().run(command.split(" "));
     assertThat(result.exit()).isEqualTo(2);
     assertThat(result.err()).contains(says);

@@ -185,7 +185,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void goneStopsTheForwarderOnlyOnRequest() throws Exception {
+  void http410StopsForwarderOnlyWithStopIfGone() throws Exception {
     groupWithOneEvent("--backoff=1ms");
     HttpHandler gone = status(410, Map.of());
     try (WebhookReceiver receiver = new WebhookReceiver(gone, gone)) {
@@ -275,7 +275,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void anEndlessBodyIsCutOffAndItsStatusCounts() throws Exception {
+  void endlessResponseBodyIsCutOffAndDeliverySucceeds() throws Exception {
     groupWithOneEvent("--attempts=1");
     CountDownLatch cutOff = new CountDownLatch(1);
     HttpHandler endless =
@@ -296,7 +296,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void aSilentEndpointFailsTheAttempt() throws Exception {
+  void unresponsiveEndpointFailsAttempt() throws Exception {
     groupWithOneEvent("--attempts=1 --time-to-answer=1s");
     try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
       assertThat(run(forward("http://127.0.0.1:" + silent.getLocalPort())).err())
@@ -305,7 +305,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void aSilentEndpointIsDisconnected() throws Exception {
+  void unresponsiveEndpointIsDisconnected() throws Exception {
     // On a stalled machine, an attempt can time out before its request is sent.
     groupWithOneEvent("--attempts=10 --backoff=1ms --time-to-answer=3s");
     try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
@@ -324,7 +324,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void aRefusedConnectionFailsTheAttempt() throws Exception {
+  void refusedConnectionFailsAttempt() throws Exception {
     groupWithOneEvent("--attempts=1");
     try (Socket notListening = new Socket()) {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -335,7 +335,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void anUntrustedCertificateFailsTheAttempt() throws Exception {
+  void untrustedCertificateFailsAttempt() throws Exception {
     groupWithOneEvent("--attempts=1");
     SelfSigned own = SelfSigned.make(directory, "receiver", "ip:127.0.0.1");
     HttpsServer server =
@@ -355,7 +355,7 @@ class GroupForwardTest {
   }
 
   @Test
-  void aPrefixGroupSendsNoticesAndGapMarkersWithTheirLog() throws Exception {
+  void prefixGroupForwardsErasureNoticesAndGapMarkersWithLogName() throws Exception {
     String other = log + "-2";
     run("log create " + other);
     groupWithOneEvent("--log-prefix=" + log);

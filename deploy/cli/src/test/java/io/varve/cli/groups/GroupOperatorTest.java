@@ -240,7 +240,7 @@ class GroupOperatorTest {
   }
 
   @Test
-  void discardingAsksForTheLogIfTheEnvironmentNamesOneOfThePrefix() {
+  void rewindAndSkipRequireLogFlagIfEnvironmentLogMatchesPrefix() {
     Groups groups = fill("env-a", 1).ofPrefix("env-");
     groups.create("g", GroupSettings.defaults());
     Cli cli = new Cli().with("VARVE_TARGET", cluster.target()).with("VARVE_LOG", "env-b");

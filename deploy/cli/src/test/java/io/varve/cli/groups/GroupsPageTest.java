@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of {@code docs/groups.md}, typed into one shell beside a new demo. */
+/** Runs the commands of {@code docs/groups.md} in one shell against a new demo cluster. */
 @Tag("system")
 @Elections
 class GroupsPageTest {
   @TempDir Path directory;
 
   @Test
-  void theCommandsDoWhatThePageSays() throws Exception {
+  void documentedCommandsWork() throws Exception {
     assertThat(new DocumentedCommands(directory).runBesideDemo("docs/groups.md"))
         .containsSubsequence(
             "mailer: created",

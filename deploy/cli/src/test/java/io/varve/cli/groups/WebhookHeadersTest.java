@@ -51,7 +51,7 @@ class WebhookHeadersTest {
 
   /** Receivers store ids, so no upgrade may change them. */
   @Test
-  void theIdIsFixed() throws IOException {
+  void webhookIdMatchesPinnedValue() throws IOException {
     assertThat(id("g", "log", event(7, NOW))).isEqualTo("msg_ea9eddfcf54ae18dd8643af16491883b");
   }
 

@@ -34,7 +34,7 @@ class WebhookProxyTest {
   }
 
   @Test
-  void variableMayHaveAPasswordWhichErrorsOmit() {
+  void proxyPasswordIsUsedButOmittedFromErrors() {
     assertThat(WebhookProxy.of(ENDPOINT, Map.of("HTTP_PROXY", "127.0.0.1:3128"))).isEmpty();
     assertThat(
             WebhookProxy.of(ENDPOINT, Map.of("HTTPS_PROXY", "http://a:b%40@127.0.0.1"))

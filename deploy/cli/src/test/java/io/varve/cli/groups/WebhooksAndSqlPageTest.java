@@ -67,7 +67,7 @@ class WebhooksAndSqlPageTest {
   }
 
   @Test
-  void theWebhookIsSignedWithTheGeneratedSecret() throws Exception {
+  void webhookIsSignedWithGeneratedSecret() throws Exception {
     try (WebhookReceiver receiver = new WebhookReceiver()) {
       shell(block(0).replaceAll("http://\\S+", "'" + receiver.url() + "'"));
 
@@ -82,7 +82,7 @@ class WebhooksAndSqlPageTest {
   }
 
   @Test
-  void theQueryCountsEveryJsonPayload() throws Exception {
+  void documentedQueryCountsEveryJsonPayload() throws Exception {
     String spaced =
         Base64.getEncoder()
             .encodeToString("{ \"total\": 2.5, \"s\": \"\\uDE00\" }".getBytes(UTF_8));

@@ -127,7 +127,7 @@ class IndexCommandsTest {
   }
 
   @Test
-  void erasureReportsWhatItDoesNotCover() {
+  void erasureReportsUnindexableAndExpiredEvents() {
     createLogWithMail("erasures");
     done("append --source c --type Sent --data {'to':{'name':'ada'}}");
     assertThat(run("erase --where to=nobody").out()).contains("could not be indexed, up to 1.");

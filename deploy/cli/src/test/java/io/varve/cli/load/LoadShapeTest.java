@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A load has the shape that it was asked for, and is timed honestly. */
+/** Tests the load generator's pacing, warm-up and source distributions. */
 class LoadShapeTest {
   @Test
-  void aPacedOperationThatWaitsForItsSlotIsTimedFromWhenItWasDue() throws InterruptedException {
+  void delayedOperationIsTimedFromScheduledStart() throws InterruptedException {
     List<Long> begun = new CopyOnWriteArrayList<>();
     Slots.Work slow =
         slot -> {
@@ -35,7 +35,7 @@ class LoadShapeTest {
   }
 
   @Test
-  void theWarmUpEndsOnceNeitherRateNorLatencyImproves() {
+  void warmUpEndsOnceNeitherRateNorLatencyImproves() {
     assertThat(warmUp(second -> 100, second -> 100)).isEqualTo(20);
     assertThat(warmUp(second -> Math.min(second, 40), second -> 100)).isBetween(50, 60);
     assertThat(warmUp(second -> 100, second -> Math.max(50 - second, 10))).isBetween(50, 60);
@@ -66,7 +66,7 @@ class LoadShapeTest {
     "ZIPF, 48, 24, 16, 12",
     "HOT, 100, 0, 0, 0"
   })
-  void theSecondOfTwoSlotsSpreadsOverFourSources(Spread spread, int a, int b, int c, int d) {
+  void spreadYieldsExpectedSourceDistribution(Spread spread, int a, int b, int c, int d) {
     double[] percent = new double[4];
     IntStream.generate(spread.over(4, 2).apply(1))
         .limit(100_000)

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.KeyValuePair;
 
-/** What the program's own configuration makes of a line. */
+/** Tests log lines as the program's logging configuration formats them. */
 class LogFormatTest {
 
   private static String line(String format) {
@@ -30,7 +30,7 @@ class LogFormatTest {
 
   private static String line(String format, String argument, String cause) {
     LoggerContext context = new LoggerContext();
-    // As the service provider does, which may not have been asked for yet.
+    // The SLF4J provider normally sets this, but may not be initialized yet.
     context.setMDCAdapter(new LogbackMDCAdapter());
     LogSetup.configure(context, LogFormat.parse(format));
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -51,7 +51,7 @@ class LogFormatTest {
   }
 
   @Test
-  void aLineForPeopleIsFollowedByItsStack() throws Exception {
+  void textLineIsFollowedByStackTrace() throws Exception {
     assertThat(line("text").lines())
         .first()
         .asString()
@@ -60,7 +60,7 @@ class LogFormatTest {
   }
 
   @Test
-  void aLineForProgramsIsOneObject() throws Exception {
+  void jsonLineIsSingleObject() throws Exception {
     assertThat(line("json").lines()).hasSize(1);
     JsonNode line = new ObjectMapper().readTree(line("json"));
     assertThat(line.get("time").asText()).endsWith("Z");
@@ -88,7 +88,7 @@ class LogFormatTest {
   }
 
   @Test
-  void anythingElseIsRefusedByName() {
+  void parseDefaultsToTextAndRejectsUnknownFormat() {
     assertThat(LogFormat.parse("")).isEqualTo(LogFormat.TEXT);
     assertThat(LogFormat.parse("json")).isEqualTo(LogFormat.JSON);
     assertThatThrownBy(() -> LogFormat.parse("jsn"))
@@ -97,7 +97,7 @@ class LogFormatTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"text", "json"})
-  void usersTextSteersNothingAndForgesNoLine(String format) {
+  void controlCharactersAndLineBreaksAreEscaped(String format) {
     String text = "\033[2J\u009b\r\nforged";
 
     assertThat(line(format, text, text))

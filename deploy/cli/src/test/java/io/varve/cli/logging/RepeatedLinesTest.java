@@ -57,7 +57,7 @@ class RepeatedLinesTest {
   }
 
   @Test
-  void anotherMemberIsAnotherLine() {
+  void linesAboutDifferentMembersAreNotSuppressed() {
     ratis.warn(FAILED, "n1->n2", 1, 1);
     ratis.warn(FAILED, "n1->n3", 1, 1);
     ratis.warn(FAILED, "node-1->node-2", 1, 1);
@@ -90,7 +90,7 @@ class RepeatedLinesTest {
   }
 
   @Test
-  void whatIsSwitchedOffIsNotWrittenForItsSake() {
+  void filterDoesNotOverrideLoggerLevel() {
     ratis.setLevel(Level.ERROR);
 
     assertThat(filter.decide(null, ratis, Level.WARN, "x", null, null))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what docs/logs.md shows. */
+/** Runs the examples of docs/logs.md. */
 @Timeout(120)
 class LogsPageTest {
   private static final Path PAGE = Checkout.file("docs/logs.md");
@@ -30,7 +30,7 @@ class LogsPageTest {
   }
 
   @Test
-  void aTenantComesMovesAndLeaves() throws IOException {
+  void tenantLogIsCreatedLimitedCopiedDroppedAndRestored() throws IOException {
     try (TestCluster cluster =
         TestCluster.whole(directory.resolve("data"), 1).start().awaitReady()) {
       Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
@@ -94,7 +94,7 @@ class LogsPageTest {
   }
 
   @Test
-  void theGatewaysFileIsRead() throws IOException {
+  void documentedGatewayConfigIsValid() throws IOException {
     Path file =
         Files.writeString(directory.resolve("gateway.yaml"), Markdown.blocks(PAGE, "yaml").get(0));
 

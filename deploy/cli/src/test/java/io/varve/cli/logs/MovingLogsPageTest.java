@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what docs/moving-logs.md shows. */
+/** Runs the examples of docs/moving-logs.md. */
 @Tag("integration")
 class MovingLogsPageTest {
   @Test
-  void aTenantMovesAndItsCopyIsDeleted(@TempDir Path directory) throws IOException {
+  void logMovesToOtherClusterAndOldCopyIsDeleted(@TempDir Path directory) throws IOException {
     try (TestCluster a = TestCluster.whole(directory.resolve("a"), 1).start().awaitReady();
         TestCluster b = TestCluster.whole(directory.resolve("b"), 1).start().awaitReady()) {
       Cli cli = new Cli().with("VARVE_TARGET", a.target());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what docs/personal-data.md shows on three nodes, and searches their files for the bytes. */
+/** Runs docs/personal-data.md on three nodes, and searches their files for the erased bytes. */
 @Timeout(400)
 @Tag("integration")
 class PersonalDataPageTest {
@@ -63,7 +63,7 @@ class PersonalDataPageTest {
   }
 
   @Test
-  void aPersonLeavesEveryFileAndNoRestoreBringsThemBack() throws IOException {
+  void erasedDataIsPurgedFromAllFilesAndStaysErasedAfterRestore() throws IOException {
     PageCommands page = new PageCommands("docs/personal-data.md", directory);
     Path data = Files.createDirectory(directory.resolve("nodes"));
     String backups = directory.resolve("backups").toString();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs what docs/rules.md shows, on three nodes whose clocks can be put forward. */
+/** Runs docs/rules.md on three nodes whose clocks can be advanced. */
 @Timeout(240)
 @Tag("integration")
 class RulesPageTest {
@@ -35,8 +35,11 @@ class RulesPageTest {
   private volatile Duration passed = Duration.ZERO;
   private final InstantSource clock = () -> Instant.now().plus(passed);
 
-  /** A node distrusts its clock's leap until it hears of the others', and any node may be asked. */
-  private void putClocksForward(TestCluster cluster, Duration ahead) {
+  /**
+   * Waits for all nodes, since any may serve a call. A node accepts a clock jump only after its
+   * peers report one too.
+   */
+  private void advanceClocks(TestCluster cluster, Duration ahead) {
     passed = ahead;
     Instant then = clock.instant();
     for (String id : cluster.ids()) {
@@ -67,7 +70,7 @@ class RulesPageTest {
   }
 
   @Test
-  void eventsExpireAndReadersAreTold() throws IOException {
+  void retentionRulesExpireEventsAndReadsReportGaps() throws IOException {
     PageCommands page = new PageCommands("docs/rules.md", directory);
     try (TestCluster cluster =
             TestCluster.whole(
@@ -93,7 +96,7 @@ class RulesPageTest {
           .as("in their first minute")
           .contains("\n0 events would expire");
 
-      putClocksForward(cluster, Duration.ofMinutes(2));
+      advanceClocks(cluster, Duration.ofMinutes(2));
       assertThat(cli.run("rule", "set", "--prefix=sensor/", "--max-count=2").out())
           .contains("4 events would expire now");
       assertThat(cli.run("rule", "set", "--prefix=", "--max-age=1m").out())
@@ -133,7 +136,7 @@ class RulesPageTest {
       Eventually.value(
           () -> read(cli, "--source=presence/main"),
           List.of("{\"firstVersion\":1,\"lastVersion\":1}", "2", "3")::equals);
-      putClocksForward(cluster, Duration.ofHours(2));
+      advanceClocks(cluster, Duration.ofHours(2));
       Eventually.value(
           () -> read(cli, "--source=presence/main"),
           List.of("{\"firstVersion\":1,\"lastVersion\":3}")::equals);
@@ -167,7 +170,7 @@ class RulesPageTest {
       rule set --prefix=p --max-count=0             | must be 1 or more
       trim s --up-to-version=0                      | must be 1 or more
       """)
-  void whatCouldBeMisreadIsRefused(String command, String says) {
+  void invalidArgumentsAreUsageErrors(String command, String says) {
     Cli.Result result = new Cli().run(command.split(" "));
     assertThat(result.exit()).isEqualTo(2);
     assertThat(result.err()).contains(says);

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code varve schema}, and that every leader holds appends to what it has registered. */
+/** Tests {@code varve schema}, and that every leader enforces the registered schemas. */
 @Elections
 class SchemaCommandsTest {
 
@@ -27,7 +27,7 @@ class SchemaCommandsTest {
   }
 
   @Test
-  void aSchemaOfAPrefixHoldsUnderEveryLeaderButNotForARetry() throws Exception {
+  void prefixSchemaIsEnforcedAfterLeaderChangeExceptForRetries() throws Exception {
     String file =
         Files.writeString(directory.resolve("sold.json"), "{\"required\": [\"seat\"]}").toString();
     try (TestCluster cluster =
@@ -38,9 +38,9 @@ class SchemaCommandsTest {
       client.logs().create("t-a");
       VarveClient log = client.log("t-a");
       NewEvent invalid = NewEvent.builder("s", "Sold").data("{}").build();
-      AppendRequest landed =
+      AppendRequest committed =
           AppendRequest.builder().event(invalid).appendId(log.newAppendId()).build();
-      log.append(landed).orThrow();
+      log.append(committed).orThrow();
 
       assertThat(
               cli.run("schema", "add", "--type", "Sold", "--log-prefix", "t-", file, "--json")
@@ -52,7 +52,7 @@ class SchemaCommandsTest {
         assertThat(cli.run("cluster", "transfer-leader", next).exit()).isZero();
         assertThatThrownBy(() -> log.append(invalid))
             .hasMessageContaining("\"required\" at \"/seat\"");
-        assertThat(log.append(landed).orThrow().replayed()).isTrue();
+        assertThat(log.append(committed).orThrow().replayed()).isTrue();
       }
 
       Cli.Result checked = cli.run("schema", "check", "--log-prefix", "t-", "--json");

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of {@code docs/schemas.md}, typed into one shell beside a new demo. */
+/** Runs the commands of {@code docs/schemas.md} in one shell against a new demo cluster. */
 @Tag("system")
 @Elections
 class SchemasPageTest {
 
   @Test
-  void theCommandsDoWhatThePageSays(@TempDir Path directory) throws Exception {
+  void documentedCommandsWork(@TempDir Path directory) throws Exception {
     assertThat(new DocumentedCommands(directory).runBesideDemo("docs/schemas.md"))
         .containsSubsequence(
             "1 checked, 1 invalid",

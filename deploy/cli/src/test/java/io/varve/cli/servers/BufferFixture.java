@@ -89,7 +89,7 @@ public final class BufferFixture {
   static void decideAll(VarveClient client, LocalBuffer buffer) throws Exception {
     IntentHandlers handlers =
         IntentHandlers.builder(EventTypes.of(Wanted.class, Taken.class))
-            .on(Wanted.class, (wish, intent) -> new Take(SOURCE, wish.seat()))
+            .on(Wanted.class, (wanted, intent) -> new Take(SOURCE, wanted.seat()))
             .build();
     try (GroupConsumer unused = handlers.consumer(client.log(LOG), "intents").start()) {
       for (LocalIntent intent : buffer.intents()) {

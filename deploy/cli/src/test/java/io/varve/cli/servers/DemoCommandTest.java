@@ -45,7 +45,7 @@ class DemoCommandTest {
   }
 
   @Test
-  void startedAgainItFindsItsDataUnlessItIsToBeginAnew() throws Exception {
+  void restartKeepsDataUnlessFreshFlagIsSet() throws Exception {
     Path data = directory.resolve("some data");
     start(data);
     assertThat(demo.out())
@@ -88,7 +88,7 @@ class DemoCommandTest {
   }
 
   @Test
-  void aSecondOneOnTheSameDirectoryOrPortsIsRefused() throws Exception {
+  void secondDemoOnSameDirectoryOrPortsIsRejected() throws Exception {
     start(directory.resolve("data"));
 
     Cli.Result sameData =
@@ -142,7 +142,7 @@ class DemoCommandTest {
   }
 
   @Test
-  void aPortInUseIsNamed() throws IOException {
+  void portInUseIsReported() throws IOException {
     int last = ports.base() + 5;
     try (ServerSocket other = new ServerSocket(last, 1, InetAddress.getLoopbackAddress())) {
       Cli.Result result =
@@ -159,7 +159,7 @@ class DemoCommandTest {
   }
 
   @Test
-  void dataIsFoundOnlyOnItsOwnPorts() throws Exception {
+  void existingDataWithDifferentPortBaseIsRejected() throws Exception {
     start(directory);
     assertThat(end()).isZero();
     int other = ports.base() + 1;
@@ -171,12 +171,11 @@ class DemoCommandTest {
     assertThat(result.err()).contains("belongs to a demo with --port-base " + ports.base());
   }
 
-  /** As its own process, as Ctrl-C and as a supervisor end it. */
+  /** Signals a subprocess, as Ctrl-C or a supervisor would. */
   @ParameterizedTest
   @ValueSource(strings = {"INT", "TERM"})
-  void signalsEndItCleanly(String signal) throws Exception {
-    // What a shell starts in the background, as CI does, and all that comes of it would
-    // ignore SIGINT.
+  void sigintAndSigtermShutDownCleanly(String signal) throws Exception {
+    // A shell's background jobs, as in CI, and their descendants would otherwise ignore SIGINT.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
     command.addAll(QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx512m")));
     command.addAll(
@@ -209,7 +208,7 @@ class DemoCommandTest {
   }
 
   @Test
-  void portsThatDoNotExistAreAUsageError() {
+  void portBaseOutOfRangeIsUsageError() {
     assertThat(cli.run("demo", "--port-base", "65531").exit()).isEqualTo(2);
     assertThat(cli.run("demo", "--port-base", "0").exit()).isEqualTo(2);
   }

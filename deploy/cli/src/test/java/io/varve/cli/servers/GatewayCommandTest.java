@@ -67,7 +67,7 @@ class GatewayCommandTest {
   }
 
   @Test
-  void itServesFromTheLineThatSaysWhere() throws Exception {
+  void servesAtAddressInReadyLineUntilStopped() throws Exception {
     Cli.Running gateway = start(open());
     String address = address(gateway);
 
@@ -97,7 +97,7 @@ class GatewayCommandTest {
   }
 
   @Test
-  void everyMetricOfThePageIsServed() throws Exception {
+  void everyDocumentedMetricIsServed() throws Exception {
     String address = address(start(open()));
     Eventually.holds(() -> status(address, "/ready") == 200);
     TreeSet<String> documented = new TreeSet<>();
@@ -146,7 +146,7 @@ class GatewayCommandTest {
   }
 
   @Test
-  void mistakesInTheConfigurationAreClearErrors() throws Exception {
+  void invalidConfigIsRejectedWithReason() throws Exception {
     assertRefused("targets: h:1\nidentity: {mode: open}\nlimts: {}\n")
         .contains("line 3: unknown key 'limts'; did you mean 'limits'?");
     assertRefused("targets: h:1\n")
@@ -172,7 +172,7 @@ class GatewayCommandTest {
   }
 
   @Test
-  void aPortInUseIsAClearError() throws Exception {
+  void portInUseIsReported() throws Exception {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertRefused(
               "targets: h:1\nidentity: {mode: open}\nlisten: 127.0.0.1:"
@@ -185,7 +185,7 @@ class GatewayCommandTest {
   }
 
   @Test
-  void withoutTheClusterItStartsAndIsNotReady() throws Exception {
+  void gatewayWithoutClusterIsLiveButNotReady() throws Exception {
     int nobody = Ports.reserve();
     String address =
         address(
@@ -217,9 +217,9 @@ class GatewayCommandTest {
     assertThat(get(second, "/v1/head", "").statusCode()).isEqualTo(401);
   }
 
-  /** As its own process, as a supervisor ends it, with a stream and a waiting request open. */
+  /** Signals a subprocess, as a supervisor would, while a stream and a long poll are open. */
   @Test
-  void sigtermEndsItCleanly() throws Exception {
+  void sigtermDrainsRequestsAndExitsZero() throws Exception {
     List<String> command = QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m"));
     command.addAll(List.of(Varve.class.getName(), "gateway", "--config", file(open()).toString()));
     Process process =
@@ -319,7 +319,7 @@ class GatewayCommandTest {
     }
   }
 
-  /** A new client's token, from its key. */
+  /** Generates a client key, and exchanges a signed challenge for a token. */
   private String token(String address) throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));

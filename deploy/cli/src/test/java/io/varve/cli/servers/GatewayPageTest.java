@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/gateway.md against the keys that the reader of the file asks for, and its examples. */
+/** Checks docs/gateway.md against the configuration parser's keys, and loads its examples. */
 class GatewayPageTest {
 
   private static final Path PAGE = Checkout.file("docs/gateway.md");
@@ -38,11 +38,11 @@ class GatewayPageTest {
 
   @TempDir Path directory;
 
-  /** Where a range or a default is said in words, the reader has none to compare with. */
+  /** A row of the key table. A default or range in prose has no counterpart in the parser. */
   private record Row(String key, String variable, String kind, String otherwise, String range) {}
 
   @Test
-  void thePageAndTheReaderAgreeOnEveryKey() throws IOException {
+  void documentedKeysMatchConfigParser() throws IOException {
     List<Row> documented = new ArrayList<>();
     for (Matcher row = ROW.matcher(Files.readString(PAGE)); row.find(); ) {
       documented.add(
@@ -108,7 +108,7 @@ class GatewayPageTest {
   }
 
   @Test
-  void everyVariableIsOfOneKey() {
+  void environmentVariableNamesAreUnique() {
     assertThat(GatewayConfigFile.keys())
         .extracting(ConfigKey::variable)
         .doesNotHaveDuplicates()
@@ -116,7 +116,7 @@ class GatewayPageTest {
   }
 
   @Test
-  void thePagesExampleIsOne() throws IOException {
+  void documentedGatewayConfigIsValid() throws IOException {
     Path file =
         Files.writeString(directory.resolve("gateway.yaml"), Markdown.blocks(PAGE, "yaml").get(0));
 
@@ -147,7 +147,7 @@ class GatewayPageTest {
   }
 
   @Test
-  void thePageOfWebApplicationsNamesTheirOrigin() throws IOException {
+  void webApplicationExampleSetsAllowedOrigin() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("gateway.yaml"),
@@ -161,7 +161,7 @@ class GatewayPageTest {
   }
 
   @Test
-  void thePageOfLocalFirstClientsLetsThemWriteToBoards() throws IOException {
+  void localFirstExampleGrantsAccessToBoards() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("gateway.yaml"),
@@ -180,7 +180,7 @@ class GatewayPageTest {
 
   @Tag("system")
   @Test
-  void nginxTakesThePagesExample() throws Exception {
+  void documentedNginxConfigIsValid() throws Exception {
     String example = Markdown.blocks(PAGE, "nginx").get(0);
     assertThat(example).contains("listen 80;");
     int port = Ports.reserve();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands of {@code docs/http-api.md}, typed into one shell from the top, as a reader does who
- * has just started {@code varve demo}: each succeeds, and answers what the page shows.
+ * Runs the commands of {@code docs/http-api.md} in order, in one shell, against a new {@code varve
+ * demo}. Each must succeed and print the documented response.
  */
 @Tag("system")
 @Elections
@@ -40,16 +40,16 @@ class HttpApiDocTest {
           "^```sh\\n(.*?)^```\\n(?:\\n```json\\n(.*?)^```)?", Pattern.MULTILINE | Pattern.DOTALL);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Ends what one command has printed. */
+  /** Separates the outputs of consecutive commands. */
   private static final String END = "\u0004";
 
-  /** What differs from run to run. */
+  /** The fields that differ between runs. */
   private static final List<String> VARIABLE = List.of("logIdentity", "recorded", "clientId");
 
   @TempDir Path directory;
 
   @Test
-  void everyCommandAnswersWhatThePageShows() throws Exception {
+  void everyCommandPrintsDocumentedResponse() throws Exception {
     DemoPorts ports = ReservedPorts.forDemo();
     List<String> commands = new ArrayList<>();
     List<String> shown = new ArrayList<>();
@@ -59,7 +59,7 @@ class HttpApiDocTest {
       shown.add(blocks.group(2) == null ? "" : blocks.group(2));
     }
     assertThat(commands).hasSizeGreaterThan(15);
-    // Where the demo listens unless it is told otherwise, and this one is.
+    // The page uses the demo's default address, but this demo listens elsewhere.
     String typed = String.join("printf '" + END + "'\n", commands);
     String here = typed.replace(DemoPorts.defaults().httpAddress(), ports.httpAddress());
     assertThat(here).isNotEqualTo(typed);
@@ -76,7 +76,7 @@ class HttpApiDocTest {
   }
 
   @Test
-  void thePageNamesEveryRouteAndProblem() throws IOException {
+  void pageListsEveryRouteAndProblemCode() throws IOException {
     String page = Files.readString(PAGE);
     JsonNode api;
     try (InputStream in = Gateway.class.getResourceAsStream("static/openapi.json")) {
@@ -96,7 +96,7 @@ class HttpApiDocTest {
         });
   }
 
-  /** What commands print that are typed while a fresh demo runs. */
+  /** Runs commands against a new demo cluster, and returns their output. */
   private String typed(String commands, DemoPorts ports) throws Exception {
     Cli.Running demo =
         new Cli()

@@ -47,7 +47,7 @@ class Ipv6Test {
   }
 
   @Test
-  void aClusterItsClientsAndItsGatewayUseIpv6Alone() throws Exception {
+  void clusterClientAndGatewayWorkOverIpv6() throws Exception {
     for (int node = 0; node < 3; node++) {
       started.add(new Cli().steady().start("node", "--config", node(node).toString()));
     }
@@ -57,7 +57,7 @@ class Ipv6Test {
     }
     String targets = String.join(",", clientAddresses);
 
-    // Through a node that need not lead, whose word for where the leader is counts.
+    // This node may be a follower, whose leader hint must then be usable.
     Cli.Result appended =
         cli.run("append", "--target", clientAddresses.get(2), "--source", "s", "--type", "T");
     assertThat(appended.exit()).as(appended.err()).isZero();

@@ -33,7 +33,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void threeOfThemAreACluster() throws Exception {
+  void threeNodesFormClusterAndStopCleanly() throws Exception {
     for (int node = 0; node < 3; node++) {
       nodes.add(cli.start("node", "--config", config(node).toString()));
     }
@@ -53,7 +53,7 @@ class NodeCommandTest {
     assertThat(cli.run("append", "--source", "s", "--type", "T").exit()).isZero();
     cli.wholeCluster();
 
-    // One at a time: the last one has no majority and stops all the same.
+    // Stop one at a time: the last node must stop even without a majority.
     for (Cli.Running running : nodes) {
       running.stop();
       assertThat(running.result().get(60, TimeUnit.SECONDS).exit()).isZero();
@@ -61,9 +61,9 @@ class NodeCommandTest {
   }
 
   @Test
-  void aPortInUseIsAClearError() throws Exception {
+  void portInUseIsReported() throws Exception {
     nodes.add(cli.start("node", "--config", config(0).toString()));
-    // Not by trying to listen there: that could be in the node's way.
+    // Probe by connecting, since binding the port could make the node's own bind fail.
     Eventually.holds(() -> accepts(ports.base()) || nodes.get(0).result().isDone());
     assertThat(nodes.get(0).result()).as(nodes.get(0)::err).isNotDone();
     Path second =
@@ -78,7 +78,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void aMistakeInTheConfigurationIsAClearError() throws IOException {
+  void invalidOrMissingConfigIsReported() throws IOException {
     Path file = Files.writeString(directory.resolve("node.yaml"), "nodeId: n1\nmembres: []\n");
 
     Cli.Result result = cli.run("node", "--config", file.toString());

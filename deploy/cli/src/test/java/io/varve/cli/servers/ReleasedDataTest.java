@@ -37,9 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens what released versions stored, compares it with what they said of it, and finishes the
- * upgrade as {@code docs/upgrade.md} says. {@code deploy/tests/released/store} makes the set of
- * another release. {@link ReleasedNodeTest} has the cases of the quick tier.
+ * Opens data written by released versions, compares it with their own output, and finishes the
+ * upgrade as {@code docs/upgrade.md} describes. {@code deploy/tests/released/store} creates a
+ * release's data set. {@link ReleasedNodeTest} has the cases of the quick tier.
  */
 @Timeout(180)
 class ReleasedDataTest {
@@ -84,7 +84,7 @@ class ReleasedDataTest {
       tenant.get().assertIntact();
     }
 
-    // It goes on: what was imported is remembered, and new events follow.
+    // A repeated import is still deduplicated, and new events follow the old head.
     String imported =
         exported
             .lines()
@@ -207,7 +207,7 @@ class ReleasedDataTest {
   @Tag("integration")
   @ParameterizedTest
   @MethodSource("setsWithLevel5")
-  void exactCopyMovesAndStandbyContinue(Path set) throws Exception {
+  void exactCopyLogMovesAndStandbySurviveUpgrade(Path set) throws Exception {
     unpack(set.resolve("data.tar.xz"));
     unpack(set.resolve("second.tar.xz"));
     nodes.startAll();

@@ -113,21 +113,22 @@ record ReleasedTenant(Path expected, String target) {
   }
 
   /**
-   * Reacts to all waiting events. Returns, for each SOURCE@VERSION, whether its reaction landed.
+   * Reacts to all waiting events. Returns, for each SOURCE@VERSION, whether its reaction was
+   * committed.
    */
   private static Map<String, Boolean> react(VarveClient log) {
-    Map<String, Boolean> landed = new ConcurrentHashMap<>();
+    Map<String, Boolean> committed = new ConcurrentHashMap<>();
     NewEvent receipt = NewEvent.builder("receipts", "Done").build();
     GroupConsumer.RawHandler handler =
         job ->
-            landed.put(
+            committed.put(
                 job.event().source() + "@" + job.event().version(),
                 !job.append(receipt).doneBefore());
     try (GroupConsumer consumer =
         GroupConsumer.builder(log, GROUP).otherwise(handler).untilIdle().start()) {
       assertThat(consumer.done()).succeedsWithin(Eventually.TIMEOUT);
     }
-    return landed;
+    return committed;
   }
 
   private static void assertRulesExpire(VarveClient log) {

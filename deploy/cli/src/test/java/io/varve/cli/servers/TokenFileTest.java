@@ -36,7 +36,7 @@ class TokenFileTest {
   }
 
   @Test
-  void aMissingOrEmptyFileIsRefused() throws IOException {
+  void missingOrEmptyTokenFileIsRejected() throws IOException {
     assertThatThrownBy(() -> load("")).hasMessageContainingAll("tokenFile", "cannot read");
     Files.writeString(directory.resolve("token"), "\n");
     assertThatThrownBy(() -> load("")).hasMessageContaining("tokenFile");

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of {@code docs/sharing.md}, in one shell beside a new demo. */
+/** Runs the commands of {@code docs/sharing.md} in one shell against a new demo cluster. */
 @Tag("system")
 @Elections
 class SharingPageTest {
   @Test
-  void commandsDoWhatThePageSays(@TempDir Path directory) throws Exception {
+  void documentedCommandsWork(@TempDir Path directory) throws Exception {
     assertThat(new DocumentedCommands(directory).runBesideDemo("docs/sharing.md"))
         .containsSubsequence(
             "shared projects/7/ with user alice",

@@ -109,7 +109,7 @@ class TimerCommandsTest {
   }
 
   @Test
-  void clusterBelowTheLevelTakesNeitherTimersNorALogThatHasThem() {
+  void olderFormatLevelRejectsTimersAndMovedLogsWithTimers() {
     try (TestCluster older =
             TestCluster.whole(
                     directory.resolve("older"),
@@ -159,7 +159,7 @@ class TimerCommandsTest {
 
   @Tag("integration")
   @Test
-  void exportsCopiesAndRestoresSayWhatBecomesOfTimers() throws IOException {
+  void exportCopyAndRestoreReportEffectOnTimers() throws IOException {
     Path backups = directory.resolve("backups");
     try (TestCluster node = start()) {
       run("log create shop --json").done();

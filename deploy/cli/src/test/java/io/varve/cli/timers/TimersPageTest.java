@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of {@code docs/timers.md}, in one shell beside a new demo. */
+/** Runs the commands of {@code docs/timers.md} in one shell against a new demo cluster. */
 @Tag("system")
 @Elections
 class TimersPageTest {
   @Test
-  void commandsDoWhatThePageSays(@TempDir Path directory) throws Exception {
+  void documentedCommandsWork(@TempDir Path directory) throws Exception {
     assertThat(new DocumentedCommands(directory).runBesideDemo("docs/timers.md"))
         .containsSubsequence(
             "the timer payment is due at ",

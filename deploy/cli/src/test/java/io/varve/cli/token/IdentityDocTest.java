@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs what docs/identity.md says, in its order. */
+/** Runs the examples of docs/identity.md. */
 @ExtendWith(SharedCluster.class)
 @Tag("system")
 class IdentityDocTest {
@@ -30,7 +30,7 @@ class IdentityDocTest {
   @TempDir Path directory;
 
   @Test
-  void thePagesCommandsWork(TestCluster cluster, Cli cli) throws Exception {
+  void documentedCommandsWork(TestCluster cluster, Cli cli) throws Exception {
     DocumentedCommands commands = new DocumentedCommands(directory);
     Map<String, String> environment = Map.of("VARVE_TARGET", cluster.target());
     // A key pair that RFC 7515 publishes: it protects nothing.
@@ -54,7 +54,7 @@ class IdentityDocTest {
         .contains("revoked token ");
     JsonNode record = record(cli);
     assertThat(record.get("status").asText()).isEqualTo("revoked");
-    // The page shows the record as it stands in the log, but for the time.
+    // The documented record equals the stored one, except for the time.
     assertThat(withoutTime(record)).isEqualTo(withoutTime(Cli.json(keys.get(1))));
 
     assertThat(commands.run(scripts.get(5), environment))
@@ -65,7 +65,7 @@ class IdentityDocTest {
   }
 
   @Test
-  void thePageOfWebApplicationsLetsABrowserIn(TestCluster cluster) throws Exception {
+  void webApplicationExampleRegistersBrowserKey(TestCluster cluster) throws Exception {
     Map<String, String> environment =
         Map.of(
             "VARVE_TARGET",

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code varve token …}: what it writes is what gateways read. */
+/** Tests {@code varve token}, which writes the identity records that gateways read. */
 @ExtendWith(SharedCluster.class)
 class TokenCommandTest {
   @TempDir Path directory;
@@ -46,7 +46,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void aClientIsRegisteredGrantedRevokedAndLetInAgain() throws IOException {
+  void clientIsRegisteredGrantedRevokedAndReactivated() throws IOException {
     Path file = Files.writeString(directory.resolve("key.jwk"), jwk);
 
     JsonNode registered =
@@ -96,7 +96,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void aClientThatNobodyRegisteredCanBeRevokedButNotGranted() {
+  void unregisteredClientCanBeRevokedButNotGranted() {
     long head = head();
     Cli.Result unknown = cli.run("token", "grant", "--client", clientId, "--read", "*");
     assertThat(unknown.exit()).isEqualTo(1);
@@ -109,7 +109,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void aGrantNamesTheTypesThatMayBeAppended() {
+  void appendTypeIsStoredInGrantAndRequiresAppendPrefix() {
     assertThat(
             cli.run(
                     "token",
@@ -129,7 +129,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void aUserIsRevokedFoundAndLetInAgain() {
+  void userIsRevokedListedAndReactivated() {
     String user = "auth0|" + clientId;
 
     assertThat(cli.run("token", "revoke", "--user", user).out())
@@ -175,7 +175,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void aTokenIsRevokedByItsId() {
+  void tokenIsRevokedById() {
     UUID token = UUID.randomUUID();
 
     assertThat(cli.run("token", "revoke", "--jti", token.toString()).out())
@@ -191,7 +191,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void aPublicKeyIsReadHoweverItWasSaved() throws IOException {
+  void utf16PublicKeyFileIsAccepted() throws IOException {
     Path file =
         Files.write(
             directory.resolve("key.json"), ("\ufeff" + jwk).getBytes(StandardCharsets.UTF_16LE));
@@ -201,7 +201,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void whatIsNoPublicKeyIsRefusedAndNothingIsAppended() {
+  void invalidPublicKeyIsRejectedAndNothingIsAppended() {
     long head = head();
 
     Cli.Result other = cli.run("token", "register", "--public-key", "{\"kty\":\"RSA\"}");
@@ -217,7 +217,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void signingKeysAreMadeAndAddedTo() throws IOException {
+  void keygenCreatesAndAddsKeysButNeverOverwrites() throws IOException {
     Path file = directory.resolve("keys.json");
 
     JsonNode made = cli.run("token", "keygen", "--out", file.toString(), "--json").onlyJson();

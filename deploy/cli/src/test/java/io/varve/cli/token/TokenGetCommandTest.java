@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code varve token get}: what it prints lets one in. */
+/** Tests {@code varve token get} against real gateways. */
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
 class TokenGetCommandTest {
@@ -42,12 +42,12 @@ class TokenGetCommandTest {
   private Cli cli = new Cli();
 
   @BeforeEach
-  void haveAHome(Cli shared) {
+  void setHome(Cli shared) {
     cli = shared.with("HOME", directory.toString());
   }
 
   @Test
-  void theTokenLetsOneInAndTheKeyStaysTheSame(TestCluster cluster) throws Exception {
+  void issuedTokenIsAcceptedAndClientKeyIsReused(TestCluster cluster) throws Exception {
     try (Gateway gateway = gateway(cluster, keys(true))) {
       Cli.Result first = get(gateway);
       JsonNode second = get(gateway, "--json").onlyJson();
@@ -79,9 +79,9 @@ class TokenGetCommandTest {
     }
   }
 
-  /** What one gateway learns of a client is of no use to it at another. */
+  /** Separate keys prevent one gateway from reusing a client's credentials at another. */
   @Test
-  void everyGatewayKnowsAnotherKeyUnlessOneIsNamed(TestCluster cluster) {
+  void usesSeparateKeyPerGatewayUnlessKeyFileIsGiven(TestCluster cluster) {
     try (Gateway one = gateway(cluster, keys(true));
         Gateway other = gateway(cluster, keys(true))) {
       String file = directory.resolve("keys/till-3.json").toString();
@@ -93,7 +93,7 @@ class TokenGetCommandTest {
   }
 
   @Test
-  void whereKeysMayNotRegisterThemselvesItSaysWhatLetsThisOneIn(TestCluster cluster)
+  void printsRegisterCommandIfSelfRegistrationIsDisabled(TestCluster cluster)
       throws Exception {
     try (Gateway gateway = gateway(cluster, keys(false))) {
       Cli.Result unknown = get(gateway);
@@ -110,9 +110,9 @@ class TokenGetCommandTest {
     }
   }
 
-  /** A script needs no other way for it. */
+  /** Scripts need no special case for an open gateway. */
   @Test
-  void anOpenGatewayTakesWhatIsPrinted(TestCluster cluster) throws Exception {
+  void openGatewayAcceptsPrintedToken(TestCluster cluster) throws Exception {
     try (Gateway gateway = gateway(cluster, IdentityOptions.open())) {
       Cli.Result result = get(gateway);
 
@@ -124,7 +124,7 @@ class TokenGetCommandTest {
   }
 
   @Test
-  void overTlsItTrustsTheAuthoritiesItIsGiven(TestCluster cluster) throws Exception {
+  void tlsGatewayIsTrustedOnlyWithItsCa(TestCluster cluster) throws Exception {
     SelfSigned server = SelfSigned.make(directory, "server", "DNS:localhost");
     Path chain = server.certificate();
     GatewayConfig config = config(cluster, keys(true)).withTls(new TlsFiles(chain, server.key()));
@@ -143,7 +143,7 @@ class TokenGetCommandTest {
   }
 
   @Test
-  void whatIsNoGatewayOrNoKeyIsSaid(TestCluster cluster) throws Exception {
+  void unreachableGatewayAndInvalidKeyFileAreReported(TestCluster cluster) throws Exception {
     int nobody = Ports.reserve();
     Cli.Result nothing = cli.run("token", "get", "--http", "http://127.0.0.1:" + nobody);
     assertThat(nothing.exit()).isEqualTo(4);

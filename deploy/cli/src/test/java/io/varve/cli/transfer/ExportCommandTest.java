@@ -39,19 +39,19 @@ class ExportCommandTest {
   }
 
   @Test
-  void writesEveryEventFromAPositionOn() {
+  void exportsAllEventsFromGivenPosition() {
     Cli.Result result = cli.terminal().run("export", "--from", Long.toString(first));
 
     assertThat(result.json().stream().map(event -> event.get("position").asLong()).toList())
         .startsWith(first, first + 1, first + 2)
         .isSorted();
-    assertThat(mine(result)).containsExactly("1", "2", "3");
+    assertThat(ownPayloads(result)).containsExactly("1", "2", "3");
     assertThat(cli.run("export", "-").json().get(0).get("position").asLong()).isEqualTo(1);
     assertThat(cli.run("export", "--from", "999999999").out()).isEmpty();
   }
 
   @Test
-  void aFileIsMadeAndThenGoneOnWith() throws IOException {
+  void appendResumesExportAfterPartialLastLine() throws IOException {
     Path file = directory.resolve("log.jsonl");
     JsonNode result =
         cli.run("export", "--json", "--from", Long.toString(first), file.toString()).onlyJson();
@@ -63,7 +63,7 @@ class ExportCommandTest {
     assertThat(before).endsWith("}\n");
 
     append("4");
-    // A cut left half a line behind.
+    // Simulates an interrupted export that left half a line.
     Files.writeString(file, "{\"position\":17,\"sou", StandardOpenOption.APPEND);
     Cli.Result more = cli.run("export", "--append", file.toString());
 
@@ -78,7 +78,7 @@ class ExportCommandTest {
   }
 
   @Test
-  void appendMakesTheFileWhenThereIsNone() throws IOException {
+  void appendCreatesMissingFile() throws IOException {
     Path file = directory.resolve("new.jsonl");
 
     assertThat(cli.run("export", "--append", file.toString()).exit()).isZero();
@@ -87,7 +87,7 @@ class ExportCommandTest {
   }
 
   @Test
-  void aFileThatExistsIsNotOverwritten() throws IOException {
+  void existingFileIsNotOverwritten() throws IOException {
     Path file = Files.writeString(directory.resolve("mine"), "dear to me\n");
 
     Cli.Result plain = cli.run("export", file.toString());
@@ -101,7 +101,7 @@ class ExportCommandTest {
   }
 
   @Test
-  void aFileOfAnotherLogIsNotGoneOnWith() throws IOException {
+  void appendRejectsExportOfAnotherLog() throws IOException {
     for (String position : new String[] {Long.toString(first), "999999999"}) {
       Path file =
           Files.writeString(
@@ -133,14 +133,14 @@ class ExportCommandTest {
   }
 
   @Test
-  void whatCannotBeIsRefused() {
+  void invalidFlagsAndUnwritablePathAreRejected() {
     assertThat(cli.run("export", "--from", "0").exit()).isEqualTo(2);
     assertThat(cli.run("export", "--append").exit()).isEqualTo(2);
     assertThat(cli.run("export", "--append", "--from", "1", "x").exit()).isEqualTo(2);
     assertThat(cli.run("export", "/no/such/directory/file").err()).contains("cannot write");
   }
 
-  private List<String> mine(Cli.Result result) {
+  private List<String> ownPayloads(Cli.Result result) {
     return result.json().stream()
         .filter(event -> event.get("source").asText().equals(source))
         .map(event -> event.get("data").toString())

@@ -166,7 +166,7 @@ class ForeignStreamsTest {
 
   @Tag("integration")
   @Test
-  void countersAgreeWithAMap() throws IOException {
+  void mappedCountersMatchHashMap() throws IOException {
     Random random = new Random(1);
     MappedCounters counters = new MappedCounters();
     Map<String, Long> expected = new HashMap<>();

@@ -41,7 +41,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void eventsLandOnceInTheOrderOfTheirLines() throws IOException {
+  void importPreservesLineOrderAndIsIdempotent() throws IOException {
     int count = 3_000;
     Path file = directory.resolve("events.jsonl");
     Files.writeString(
@@ -90,7 +90,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void everyEventSaysFromWhichLineOfWhatItCame() {
+  void eventOriginRecordsImportNameAndLineNumber() {
     cli.input(line("", "1") + "\n" + line("", "2") + "\n").run("import", "--as", source);
 
     JsonNode second = cli.run("read", "--json", "--source", source).json().get(1);
@@ -101,7 +101,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void anImportThatWasCutGoesOn() {
+  void partialImportResumes() {
     String one = line("", "1") + "\n" + line("", "2") + "\n";
 
     cli.input(one).run("import", "--as", source);
@@ -112,7 +112,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void underAnotherNameItLandsAnotherTime() {
+  void sameInputUnderAnotherNameIsImportedAgain() {
     cli.input(line("", "1")).run("import", "--as", source);
     cli.input(line("", "1")).run("import", "--as", source + "-again");
 
@@ -120,7 +120,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void anotherFileUnderTheSameNameIsNoticed() {
+  void differentInputUnderSameNameFailsWithOriginDiverged() {
     cli.input(line("", "1") + "\n" + line("", "2")).run("import", "--as", source);
 
     Cli.Result other =
@@ -135,7 +135,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void payloadsMakeTheRoundTripByteForByte() throws IOException {
+  void payloadsRoundTripByteForByte() throws IOException {
     Random random = new Random(7);
     byte[] binary = new byte[5_000];
     random.nextBytes(binary);
@@ -151,12 +151,12 @@ class ImportCommandTest {
       Path file = Files.write(directory.resolve("payload"), payload);
       cli.run("append", "--source", source, "--type", "T", "--data", "@" + file, "--tag", "x");
     }
-    String exported = mine();
+    String exported = exportOwnEvents();
 
     Cli.Result imported = cli.input(exported).run("import", "--as", source);
 
     assertThat(imported.exit()).as(imported.err()).isZero();
-    List<JsonNode> events = mine().lines().map(Cli::json).toList();
+    List<JsonNode> events = exportOwnEvents().lines().map(Cli::json).toList();
     assertThat(events).hasSize(2 * payloads.size());
     for (int i = 0; i < payloads.size(); i++) {
       JsonNode copy = events.get(payloads.size() + i);
@@ -175,7 +175,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void progressIsForThoseWhoWatch() {
+  void progressIsShownOnlyOnTerminalWithoutJson() {
     assertThat(cli.input(line("", "1")).run("import", "--as", source + 1).err()).isEmpty();
     assertThat(cli.terminal().input(line("", "2")).run("import", "--as", source + 2).err())
         .endsWith("\r\u001b[K");
@@ -184,7 +184,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void nothingIsNothing() {
+  void emptyInputImportsNothing() {
     assertThat(cli.input("").run("import", "--as", source).out()).startsWith("imported nothing");
     assertThat(
             cli.input("").run("import", "--json", "--as", source).onlyJson().get("events").asInt())
@@ -192,7 +192,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void aLineThatIsNoEventStopsItAndIsNamed() {
+  void invalidLineStopsImportAndIsReported() {
     String lines = line("", "1") + "\n" + line("", "2") + "\n{\"sorce\":1}\n" + line("", "3");
 
     Cli.Result result = cli.input(lines).run("import", "--json", "--as", source);
@@ -206,7 +206,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void blankLinesArePassedOver() {
+  void blankLinesAreSkippedButNumbered() {
     String lines = "\n" + line("", "1") + "\n\n" + line("", "2") + "\n\n";
 
     Cli.Result result = cli.input(lines).run("import", "--json", "--as", source);
@@ -226,9 +226,9 @@ class ImportCommandTest {
         .containsExactly(2, 4, 6);
   }
 
-  /** Such an import took the numbers of the blank lines at the end, too. */
+  /** The first import has also used up the sequence numbers of the trailing blank lines. */
   @Test
-  void anImportThatTookTheLastBlankLinesGoesOn() {
+  void reimportSucceedsAfterTrailingLinesWereVoided() {
     String lines = line("", "1") + "\n\n";
     cli.input(lines + "{}").run("import", "--as", source, "--void-invalid");
 
@@ -240,7 +240,7 @@ class ImportCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{\"a\":NaN}", "{\"a\":[1", "'a'", "{\"a\":1"})
-  void aMistakeWithinDataIsNamedAndWhatStandsBeforeLands(String data) throws IOException {
+  void malformedDataStopsImportAndCorrectedFileResumes(String data) throws IOException {
     String mistake = line("", data);
     Path file =
         Files.writeString(
@@ -253,7 +253,8 @@ class ImportCommandTest {
     assertThat(result.onlyJson().get("outcome").asText()).isEqualTo("error");
     assertThat(data()).containsExactly("1");
 
-    // The mended file has another SHA-256; the message says under which name it goes on.
+    // The corrected file has a different SHA-256, so the error gives the import name to resume
+    // with.
     Matcher name = Pattern.compile("--as (\\S+)").matcher(result.err());
     assertThat(name.find()).isTrue();
     Files.writeString(file, Files.readString(file).replace(mistake, line("", "2")));
@@ -262,7 +263,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void whatStandsBeforeALineTheLogRefusesLands() {
+  void linesBeforeRejectedEventAreCommitted() {
     String refused = line("", "2").replace("\"T\"", "\"\"");
     String lines = line("", "1") + "\n" + refused + "\n" + line("", "3");
 
@@ -274,7 +275,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void aPackedFileIsTheSameFile() throws IOException {
+  void gzippedAndPlainFileCountAsSameImport() throws IOException {
     Path plain = Files.writeString(directory.resolve("e.jsonl"), line("", "1") + "\n");
     Path packed = directory.resolve("e.jsonl.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
@@ -289,7 +290,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void aTableLandsOnceAndADryRunNever() throws IOException {
+  void tableImportIsIdempotentAndDryRunWritesNothing() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("orders.csv"),
@@ -329,7 +330,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void aDryRunNeedsNoCluster() {
+  void dryRunNeedsNoCluster() {
     Cli alone = new Cli().with("VARVE_TARGET", "127.0.0.1:1");
 
     Cli.Result result = alone.input(line("", "1") + "\n{}").run("import", "--dry-run");
@@ -340,7 +341,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void aLineTheLogRefusesIsNamed() {
+  void oversizedPayloadIsReportedWithLineAndField() {
     String tooLong = "\"" + "x".repeat((1 << 20) + 1) + "\"";
 
     Cli.Result result =
@@ -354,7 +355,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void whatCanNeverLandIsPassedOverWhenAsked() {
+  void voidInvalidSkipsMalformedAndOversizedLines() {
     String tooLong = "\"" + "x".repeat((1 << 20) + 1) + "\"";
     String farTooLong = "\"" + "x".repeat(5 << 20) + "\"";
     String lines =
@@ -387,7 +388,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void filesThatAreNotThereOrNotUtf8AreRefused() throws IOException {
+  void missingOrNonUtf8FileIsRejected() throws IOException {
     Path latin = Files.write(directory.resolve("latin"), new byte[] {'"', (byte) 0xe9, '"'});
 
     assertThat(cli.run("import", directory.resolve("none").toString()).err())
@@ -415,8 +416,8 @@ class ImportCommandTest {
         .toList();
   }
 
-  /** This test's part of an export. */
-  private String mine() {
+  /** Exports the log, and returns the lines of this test's source. */
+  private String exportOwnEvents() {
     return cli.run("export").lines().stream()
         .filter(event -> event.contains(source))
         .collect(Collectors.joining("\n"));

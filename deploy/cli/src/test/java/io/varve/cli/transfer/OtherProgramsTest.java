@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What databases and other stores write is read as they meant it, or refused with the cause. */
+/**
+ * Checks that exports of databases and other event stores are imported correctly, or rejected with
+ * the cause.
+ */
 @Tag("integration")
 class OtherProgramsTest {
   private static final Path SAMPLES = Path.of("src/test/resources/imports");
@@ -46,7 +49,7 @@ class OtherProgramsTest {
     return result.lines().subList(0, result.lines().size() - 1);
   }
 
-  /** The events of a sample, which are the same however an editor or Windows has saved it. */
+  /** Returns a sample's events, and asserts that line endings and encodings do not change them. */
   private List<String> events(String sample, String flags) throws IOException {
     List<String> events = events(dryRun(SAMPLES.resolve(sample), flags));
     String text = Files.readString(SAMPLES.resolve(sample));
@@ -105,7 +108,7 @@ class OtherProgramsTest {
         "postgresql-aligned.txt | `` | export it with psql --csv",
             "mariadb-table.txt | `` | export it with mysql --batch"
       })
-  void withoutItsFlagItIsRefusedAndNotPassedOver(String sample, String flags, String fix) {
+  void wrongFormatFlagsFailWithAdviceEvenWithVoidInvalid(String sample, String flags, String fix) {
     Cli.Result result = dryRun(SAMPLES.resolve(sample), TABLE + flags + " --void-invalid");
 
     assertThat(result.exit()).isEqualTo(1);
@@ -113,7 +116,7 @@ class OtherProgramsTest {
   }
 
   @Test
-  void cloudEvents() throws IOException {
+  void importsCloudEvents() throws IOException {
     assertThat(events("cloudevents.json", "--source subject"))
         .containsExactly(
             """
@@ -132,7 +135,7 @@ class OtherProgramsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kurrentdb-feed.jsonl", "kurrentdb-client.jsonl"})
-  void kurrentDbWithoutItsOwnStreamsAndLinks(String sample) throws IOException {
+  void kurrentDbImportSkipsSystemStreamsAndLinks(String sample) throws IOException {
     assertThat(events(sample, ""))
         .containsExactly(
             """
@@ -141,7 +144,7 @@ class OtherProgramsTest {
   }
 
   @Test
-  void kafkaByteForByte() throws IOException {
+  void kafkaImportPreservesPayloadBytesAndMetadata() throws IOException {
     List<NewEvent> events =
         events("kcat.jsonl", "--type {headers.type}").stream().map(EventJson::read).toList();
 
@@ -187,7 +190,7 @@ class OtherProgramsTest {
       source→type→n⏎a→T→C:\\new | --format tsv | {"source":"a","type":"T","data":{"n":"C:\\\\new"}}
       source→type→n⏎a→T→ "x" | --format text | {"source":"a","type":"T","data":{"n":" \\"x\\""}}
       """)
-  void isRead(String text, String flags, String event) throws IOException {
+  void validInputYieldsExpectedEvent(String text, String flags, String event) throws IOException {
     assertThat(events(dryRun(text, flags))).containsExactly(event);
   }
 
@@ -224,7 +227,7 @@ class OtherProgramsTest {
       {"streamId":"a","eventType":"T","eventNumber":0} | `` | embed=body
       {"streamId":"a","type":"T","revision":0,"isJson":false,"data":{"0":1}} | `` | dataBase64
       """)
-  void isRefusedByADryRun(String text, String flags, String why) throws IOException {
+  void dryRunRejectsInvalidInputWithReason(String text, String flags, String why) throws IOException {
     Cli.Result result = dryRun(text, flags);
 
     assertThat(result.exit()).as(result.out()).isEqualTo(1);
@@ -232,7 +235,7 @@ class OtherProgramsTest {
   }
 
   @Test
-  void aDryRunChecksTheDefaultLimitsOrThoseOfANode() throws IOException {
+  void dryRunChecksDefaultOrConfiguredLimits() throws IOException {
     String large = "{\"source\":\"a\",\"type\":\"T\",\"data\":\"" + "x".repeat(1 << 20) + "\"}";
     Path node =
         Files.writeString(
@@ -251,7 +254,7 @@ class OtherProgramsTest {
 
   @ParameterizedTest
   @CsvSource({"',', csv", "'\t', text"})
-  void anEndlessRowIsCountedAndNotKept(String separator, String format) throws IOException {
+  void rowWithTooManyCellsOrBytesIsRejected(String separator, String format) throws IOException {
     String header = String.join(separator, "source", "type") + "\na" + separator + "T";
 
     assertThat(dryRun(header + (separator + "x").repeat(1_000_000), "--format " + format).err())

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever can be appended can be exported and imported again, byte for byte. */
+/** Checks that arbitrary events survive export and import byte for byte. */
 class RoundTripTest {
-  /** Not a shared one: other tests read whole logs, and are not made for these events. */
+  /** Not the shared cluster: other tests read whole logs, and cannot handle these events. */
   @AutoClose private static TestCluster cluster;
 
   private static final List<String> CHUNKS =
@@ -68,7 +68,7 @@ class RoundTripTest {
 
   @ParameterizedTest
   @ValueSource(longs = 1)
-  void randomEventsComeBack(long seed) throws IOException {
+  void randomEventsRoundTrip(long seed) throws IOException {
     Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
     Random random = new Random(seed);
     String prefix = "trip-" + UUID.randomUUID() + "/";
@@ -116,8 +116,8 @@ class RoundTripTest {
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
   @Tag("integration")
-  void randomEventsComeBackOnRemainingSeeds(long seed) throws IOException {
-    randomEventsComeBack(seed);
+  void randomEventsRoundTripOnRemainingSeeds(long seed) throws IOException {
+    randomEventsRoundTrip(seed);
   }
 
   private static NewEvent event(Random random, String prefix) {

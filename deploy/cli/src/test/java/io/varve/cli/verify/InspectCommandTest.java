@@ -19,7 +19,7 @@ class InspectCommandTest {
   @TempDir Path directory;
 
   @Test
-  void aStoppedNodesDiskIsSoundUntilABitIsFlipped() throws Exception {
+  void inspectPassesIntactStoreAndDetectsBitFlip() throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 1)) {
       cluster.start().awaitReady();
       Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
@@ -44,7 +44,7 @@ class InspectCommandTest {
   }
 
   @Test
-  void aDirectoryOfAnythingElseIsRefused() {
+  void nonDataDirectoryIsRejected() {
     Cli.Result result = new Cli().run("inspect", directory.toString());
 
     assertThat(result.exit()).isEqualTo(1);

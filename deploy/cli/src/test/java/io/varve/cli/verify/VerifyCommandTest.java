@@ -60,7 +60,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void theFirstDifferenceIsFound() throws IOException {
+  void findsFirstDifferingPosition() throws IOException {
     String nodes = node("n1", 2_000, 778) + "," + node("n2", 1_500, 0) + "," + node("n3", 1_800, 0);
 
     Cli.Result result = new Cli().run("verify", "--json", "--nodes", nodes);
@@ -76,7 +76,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void aDifferenceBehindWhatAllHaveIsNotSeenYet() throws IOException {
+  void differenceBeyondCommonHeadIsReportedAsIncomplete() throws IOException {
     String nodes = node("n1", 2_000, 1_501) + "," + node("n2", 1_500, 0);
 
     Cli.Result result = new Cli().run("verify", "--json", "--nodes", nodes);
@@ -93,7 +93,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void aNodeThatCatchesUpMeanwhileIsEqual() throws IOException {
+  void nodeThatCatchesUpDuringVerifyIsEqual() throws IOException {
     String nodes = node("n1", 12, 0) + "," + node("n2", 10, 0, true);
 
     Cli.Result result = new Cli().run("verify", "--json", "--nodes", nodes);
@@ -103,7 +103,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void theFirstPositionMayDiffer() throws IOException {
+  void findsDifferenceAtFirstPosition() throws IOException {
     String nodes = node("n1", 1, 1) + "," + node("n2", 5, 0);
 
     assertThat(new Cli().run("verify", "--nodes", nodes).out())
@@ -111,7 +111,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void aNodeThatCannotBeAskedIsNamed() throws IOException {
+  void unreachableNodeMakesResultIncomplete() throws IOException {
     String gone = Ports.reserveAddress();
     String nodes = node("n1", 10, 0) + "," + gone + "," + node("n3", 12, 0);
 
@@ -127,7 +127,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void anEmptyNodeIsNotEqual() throws IOException {
+  void emptyNodeIsReportedAsBehind() throws IOException {
     String nodes = node("n1", 10, 0) + "," + node("n2", 0, 0);
 
     Cli.Result result = new Cli().run("verify", "--nodes", nodes);
@@ -137,7 +137,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void everyAddressMustBeANodeOfItsOwn() throws IOException {
+  void duplicateNodeOrMalformedAddressIsRejected() throws IOException {
     Cli.Result result =
         new Cli().run("verify", "--nodes", node("n1", 1, 0) + "," + node("n1", 1, 0));
 
@@ -146,12 +146,12 @@ class VerifyCommandTest {
     assertThat(new Cli().run("verify", "--nodes", "nonsense").exit()).isEqualTo(2);
   }
 
-  /** A node with that head whose history differs from a position on; 0 = nowhere. */
+  /** Starts a stub node whose history diverges at {@code differsFrom}, or never if that is 0. */
   private String node(String id, long head, long differsFrom) throws IOException {
     return node(id, head, differsFrom, false);
   }
 
-  /** The same; asked for a position that it lacks, it may get there before it answers. */
+  /** Starts a stub node that, if {@code catchesUp}, advances its head to any requested position. */
   private String node(String id, long firstHead, long differsFrom, boolean catchesUp)
       throws IOException {
     AtomicLong head = new AtomicLong(firstHead);
@@ -167,8 +167,8 @@ class VerifyCommandTest {
                       head.accumulateAndGet(position, Math::max);
                     }
                     if (position > head.get()) {
-                      // An empty node lets the command wait for as long as it will; the others
-                      // spare the time.
+                      // An empty node makes the command wait until its deadline. The others fail
+                      // fast, to save time.
                       Status status =
                           firstHead == 0 ? Status.DEADLINE_EXCEEDED : Status.OUT_OF_RANGE;
                       answer.onError(status.asRuntimeException());

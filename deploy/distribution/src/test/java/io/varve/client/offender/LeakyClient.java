@@ -5,11 +5,11 @@ import io.varve.statemachine.AppendOutcome;
 import java.util.Optional;
 import org.rocksdb.Options;
 
-/** Shows and knows everything the client must not. */
+/** Exposes and depends on types that are forbidden to the client. */
 public final class LeakyClient {
   private LeakyClient() {}
 
-  /** Shows a gRPC type, hidden in a type argument. */
+  /** Exposes a gRPC type inside a type argument. */
   public static Optional<Channel> channel() {
     return Optional.empty();
   }

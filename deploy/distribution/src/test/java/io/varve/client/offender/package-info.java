@@ -1,6 +1,4 @@
-/**
- * Classes that break the client's rules on purpose, so that the architecture test has convicted.
- */
+/** Classes that break the client's rules on purpose, for the architecture test to detect. */
 @NullMarked
 package io.varve.client.offender;
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Does everything the core must not do. */
-@SuppressWarnings("StringCaseLocaleUsage") // on purpose: that is one of the offences
+@SuppressWarnings("StringCaseLocaleUsage") // a deliberate violation
 public final class ImpureCore {
   private ImpureCore() {}
 
