@@ -38,7 +38,7 @@ class GatewayConfigFileTest {
   private static final String MINIMAL = "targets: n1:4520\nidentity: {mode: open}\n";
 
   /** Every key, each with a value that is not its default. */
-  private static final Map<String, String> EVERY =
+  private static final Map<String, String> ALL_SETTINGS =
       Map.ofEntries(
           Map.entry("listen", "0.0.0.0:4581"),
           Map.entry("targets", "n1:4520, n2:4520"),
@@ -88,13 +88,13 @@ class GatewayConfigFileTest {
 
   @Test
   void everyKeyReachesTheConfiguration() throws IOException {
-    assertThat(EVERY.keySet())
+    assertThat(ALL_SETTINGS.keySet())
         .containsExactlyInAnyOrderElementsOf(
             GatewayConfigFile.keys().stream().map(ConfigKey::path).toList());
     StringBuilder yaml = new StringBuilder();
     for (String section : List.of("", "tls", "cluster", "identity", "streams", "limits")) {
       yaml.append(section.isEmpty() ? "" : section + ":\n");
-      EVERY.forEach(
+      ALL_SETTINGS.forEach(
           (key, value) -> {
             int dot = key.indexOf('.');
             if (key.substring(0, Math.max(dot, 0)).equals(section)) {
@@ -107,27 +107,27 @@ class GatewayConfigFileTest {
           });
     }
 
-    assertIsEvery(load(yaml.toString(), GatewayConfigFile.overrides()));
+    assertHasAllSettings(load(yaml.toString(), GatewayConfigFile.overrides()));
   }
 
   @Test
   void everyKeyHasAnEnvironmentVariableAndAFlag() throws IOException {
     Map<String, String> environment =
-        EVERY.entrySet().stream()
+        ALL_SETTINGS.entrySet().stream()
             .collect(
                 java.util.stream.Collectors.toMap(
                     entry -> new ConfigKey(entry.getKey(), "", "", "").variable(),
                     Map.Entry::getValue));
-    assertThat(environment).hasSameSizeAs(EVERY);
+    assertThat(environment).hasSameSizeAs(ALL_SETTINGS);
     Overrides flags = GatewayConfigFile.overrides();
-    EVERY.forEach((key, value) -> flags.set(key + "=" + value));
+    ALL_SETTINGS.forEach((key, value) -> flags.set(key + "=" + value));
 
-    assertIsEvery(load("", GatewayConfigFile.overrides().environment(environment)));
-    assertIsEvery(load("", flags));
+    assertHasAllSettings(load("", GatewayConfigFile.overrides().environment(environment)));
+    assertHasAllSettings(load("", flags));
   }
 
   @Test
-  void flagsWinOverTheEnvironmentAndThisOverTheFile() throws IOException {
+  void flagsOverrideEnvironmentWhichOverridesFile() throws IOException {
     Map<String, String> environment = Map.of("VARVE_DRAIN", "2s", "VARVE_LOG", "b");
 
     GatewayConfig config =
@@ -142,7 +142,7 @@ class GatewayConfigFileTest {
 
   @ParameterizedTest
   @CsvSource({"True, true", "TRUE, true", "False, false", "FALSE, false"})
-  void booleansAreSpelledAsYamlSpellsThem(String spelled, String meant) throws IOException {
+  void yamlBooleanSpellingsAreAccepted(String spelled, String meant) throws IOException {
     String yaml = "targets: n1:4520\nidentity: {signingKeys: /k, selfRegistration: %s}\n";
 
     assertThat(load(yaml.formatted(spelled), GatewayConfigFile.overrides()))
@@ -150,7 +150,7 @@ class GatewayConfigFileTest {
   }
 
   @Test
-  void whatIsLeftOutIsAsTheGatewayHasItByDefault() throws IOException {
+  void minimalConfigUsesDefaults() throws IOException {
     Path keys = Path.of("/keys/keys.json");
 
     GatewayConfig open = load(MINIMAL, GatewayConfigFile.overrides());
@@ -168,7 +168,7 @@ class GatewayConfigFileTest {
   }
 
   @Test
-  void theClustersCertificateMayBeOneThatTheMachineTrusts() throws IOException {
+  void clusterTlsDefaultsToSystemTrustStore() throws IOException {
     assertThat(load(MINIMAL + "cluster: {tls: true}\n", GatewayConfigFile.overrides()).clusterTls())
         .contains(TlsOptions.systemTrust());
     assertThat(
@@ -176,9 +176,9 @@ class GatewayConfigFileTest {
         .isEmpty();
   }
 
-  /** What the table of docs/gateway.md promises is taken, to its ends and not beyond. */
+  /** Checks the ranges that docs/gateway.md documents. */
   @Test
-  void everyNumberIsTakenFromEndToEndOfItsRange() throws IOException {
+  void numericSettingsAcceptBoundsAndRejectOutOfRangeValues() throws IOException {
     for (ConfigKey key : GatewayConfigFile.keys()) {
       if (key.range().isEmpty()) {
         continue;
@@ -244,7 +244,7 @@ class GatewayConfigFileTest {
         "identity.shareable=users/{sub}/ | identity.shareable | placeholders",
         "streams.bufferBytes=1MB | streams.bufferBytes | must be a number of bytes"
       })
-  void mistakesAreNamedByTheirKey(String setting, String key, String reason) {
+  void invalidSettingErrorNamesKey(String setting, String key, String reason) {
     assertThatThrownBy(() -> load(MINIMAL, GatewayConfigFile.overrides().set(setting)))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("'" + key + "'")
@@ -252,7 +252,7 @@ class GatewayConfigFileTest {
   }
 
   @Test
-  void mistakesInTheFileAreNamedByTheirLine() {
+  void configFileErrorsNameLineKeyOrPath() {
     assertThatThrownBy(() -> load(MINIMAL + "limts: {}\n", GatewayConfigFile.overrides()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("gateway.yaml: line 3: unknown key 'limts'; did you mean 'limits'?");
@@ -272,7 +272,7 @@ class GatewayConfigFileTest {
   }
 
   @Test
-  void whatItHoldsFitsItsHeapUnlessSomebodyHasSetIt() throws IOException {
+  void memoryLimitsFitHeapUnlessConfigured() throws IOException {
     MemoryBudget small = MemoryBudget.ofGateway(512L << 20);
 
     GatewayConfig derived = load(MINIMAL, GatewayConfigFile.overrides(), small);
@@ -291,7 +291,7 @@ class GatewayConfigFileTest {
         .isEqualTo(StreamOptions.defaults());
   }
 
-  private static void assertIsEvery(GatewayConfig config) {
+  private static void assertHasAllSettings(GatewayConfig config) {
     assertThat(config.listen()).isEqualTo(new InetSocketAddress("0.0.0.0", 4581));
     assertThat(config.targets()).containsExactly("n1:4520", "n2:4520");
     assertThat(config.admin()).containsExactly("n1:4522", "n2:4522");
@@ -357,7 +357,7 @@ class GatewayConfigFileTest {
   }
 
   @Test
-  void issuersAreReadAsTheirPageSays(@TempDir Path home) throws IOException {
+  void documentedIssuerConfigParsesAndInvalidVariantsFail(@TempDir Path home) throws IOException {
     String yaml =
         "targets: 'h:1'\n" + Markdown.blocks(Checkout.file("docs/logins.md"), "yaml").get(0);
     Path file = Files.writeString(home.resolve("gateway.yaml"), yaml);

@@ -16,7 +16,7 @@ class GatewayConfigTest {
       GatewayConfig.of(List.of("127.0.0.1:9000"), IdentityOptions.open());
 
   @Test
-  void theDefaultsAreClosed() {
+  void defaultsListenOnLoopbackAndAllowNoOrigins() {
     assertThat(CONFIG.listen().getAddress().isLoopbackAddress()).isTrue();
     assertThat(CONFIG.allowedOrigins()).isEmpty();
     assertThat(CONFIG.admin()).isEmpty();
@@ -35,20 +35,20 @@ class GatewayConfigTest {
         "https://*:*",
         "null"
       })
-  void anOriginIsExact(String origin) {
+  void wildcardHostOrMalformedOriginIsRejected(String origin) {
     assertThatThrownBy(() -> CONFIG.withAllowedOrigins(Set.of(origin)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("allowedOrigins");
   }
 
   @Test
-  void anyPortOfAHostCanBeMeant() {
+  void originWithWildcardPortIsAccepted() {
     assertThat(CONFIG.withAllowedOrigins(Set.of("http://localhost:*")).allowedOrigins())
         .containsExactly("http://localhost:*");
   }
 
   @Test
-  void whatCannotBeIsNamed() {
+  void invalidValueErrorNamesSetting() {
     assertThatThrownBy(() -> GatewayConfig.of(List.of(), IdentityOptions.open()))
         .hasMessageContaining("targets");
     assertThatThrownBy(() -> CONFIG.withAdmin(List.of("host"))).hasMessageContaining("admin");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Holds the project's JavaScript to {@code eslint.config.mjs} and {@code tsconfig.json}, which say
- * what is older than they are, and the TypeScript client to its own two such files.
+ * Lints the project's JavaScript with {@code eslint.config.mjs} and {@code tsconfig.json}, which
+ * list the exempt files. The TypeScript client has its own configuration.
  */
 @Tag("lint")
 class JavaScriptRulesTest {
@@ -38,33 +38,33 @@ class JavaScriptRulesTest {
   }
 
   @Test
-  void allOfItKeepsTheRules() throws IOException, InterruptedException {
-    assertThat(said(CHECKOUT, "eslint", "--max-warnings", "0", "--config", RULES, ".")).isEmpty();
-    assertThat(said(CHECKOUT, "tsc", "--project", "tsconfig.json")).isEmpty();
+  void allJavaScriptPassesEslintAndTypeCheck() throws IOException, InterruptedException {
+    assertThat(outputOf(CHECKOUT, "eslint", "--max-warnings", "0", "--config", RULES, ".")).isEmpty();
+    assertThat(outputOf(CHECKOUT, "tsc", "--project", "tsconfig.json")).isEmpty();
   }
 
   @Test
-  void aFileThatBreaksThemIsFound() throws IOException, InterruptedException {
+  void eslintDetectsSeededViolation() throws IOException, InterruptedException {
     Files.writeString(directory.resolve("wrong.mjs"), "export const a = b;\n");
 
-    assertThat(said(directory, "eslint", "--config", RULES, "wrong.mjs")).contains("no-undef");
+    assertThat(outputOf(directory, "eslint", "--config", RULES, "wrong.mjs")).contains("no-undef");
   }
 
-  /** Only the files that are older than the rules are exempt, not their directories. */
+  /** Exemptions apply to individual files, not to their directories. */
   @Test
-  void aNewModuleOfTheLocalBufferIsHeldToThem() throws IOException, InterruptedException {
+  void newLocalBufferModuleIsNotExemptFromEslint() throws IOException, InterruptedException {
     Path modules = Files.createDirectories(directory.resolve("client/local/src"));
     Files.writeString(modules.resolve("new.js"), "export const a = b;\n");
     Files.writeString(modules.resolve("open.js"), "export const a = b;\n");
 
-    assertThat(said(directory, "eslint", "--config", RULES, "client"))
+    assertThat(outputOf(directory, "eslint", "--config", RULES, "client"))
         .contains("new.js", "no-undef")
         .doesNotContain("open.js");
   }
 
-  /** One run shows both: what the rules find in a wrong file, and that they find nothing else. */
+  /** One run shows that the linter detects the seeded violations and that the rest is clean. */
   @Test
-  void theTypeScriptClientKeepsThemAndAWrongFileIsFound(@TempDir Path copy)
+  void typeScriptClientLintReportsOnlySeededViolations(@TempDir Path copy)
       throws IOException, InterruptedException {
     Path client = TypeScriptPackage.copy(copy);
     Files.writeString(
@@ -81,7 +81,7 @@ class JavaScriptRulesTest {
     // The benchmarks need Node's types, which only this package has.
     String benchmarks = CHECKOUT.resolve("deploy/benchmark").toString();
     String types = client.resolve("node_modules/@types").toString();
-    assertThat(said(client, "tsc", "--project", benchmarks, "--typeRoots", types)).isEmpty();
+    assertThat(outputOf(client, "tsc", "--project", benchmarks, "--typeRoots", types)).isEmpty();
   }
 
   /** Checks the typed modules of varve-local with the TypeScript client's Prettier and settings. */
@@ -109,7 +109,7 @@ class JavaScriptRulesTest {
     assertThat(lint.exit()).as(lint.output()).isZero();
   }
 
-  private String said(Path in, String program, String... arguments)
+  private String outputOf(Path in, String program, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(directory.resolve("node_modules/.bin").resolve(program).toString());

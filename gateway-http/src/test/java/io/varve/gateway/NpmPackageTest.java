@@ -29,7 +29,7 @@ class NpmPackageTest {
   private static final Path TOOLS = Path.of("src/test/node/application-tools").toAbsolutePath();
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Has the package, bundlers and TypeScript. */
+  /** A project with the package, the bundlers and TypeScript installed. */
   @TempDir static Path application;
 
   @BeforeAll
@@ -44,7 +44,7 @@ class NpmPackageTest {
   }
 
   @Test
-  void thePackageCanBeInstalledAndImported() throws IOException, InterruptedException {
+  void installedPackageCanBeImportedAndAppends() throws IOException, InterruptedException {
     Files.writeString(
         application.resolve("use.mjs"),
         """
@@ -62,7 +62,7 @@ class NpmPackageTest {
   }
 
   @Test
-  void thePackageHoldsWhatTheGatewayServes() throws IOException, InterruptedException {
+  void packageMatchesFilesServedByGateway() throws IOException, InterruptedException {
     Path installed = application.resolve("node_modules/varve-local");
     for (String file : List.of("varve-local.js", "varve-local.d.ts")) {
       assertThat(installed.resolve(file)).hasSameTextualContentAs(SERVED.resolve(file));
@@ -70,9 +70,9 @@ class NpmPackageTest {
     }
   }
 
-  /** npm takes a git repository's top folder: what the checkout has there, in one of its own. */
+  /** Copies the root package into a temporary repository, because npm installs from the root. */
   @Test
-  void thePackageCanBeInstalledFromAGitRepository(@TempDir Path directory)
+  void packageInstallsFromGitRepository(@TempDir Path directory)
       throws IOException, InterruptedException {
     Path checkout = Path.of("..").toAbsolutePath().normalize();
     Path repository = Files.createDirectory(directory.resolve("repository"));
@@ -158,7 +158,7 @@ class NpmPackageTest {
   }
 
   @Test
-  void theHooksAndTheManualsExampleWorkInReact() throws IOException, InterruptedException {
+  void hooksAndDocumentedExampleWorkInReact() throws IOException, InterruptedException {
     String page = Files.readString(Checkout.file("docs/local-first.md"));
     String example = page.substring(page.indexOf("```jsx") + "```jsx".length());
     Files.writeString(
@@ -181,7 +181,7 @@ class NpmPackageTest {
   }
 
   @Test
-  void bundlersTakeIt() throws IOException, InterruptedException {
+  void esbuildWebpackAndViteBundleWithoutWarnings() throws IOException, InterruptedException {
     Files.createDirectory(application.resolve("src"));
     Files.writeString(
         application.resolve("src/index.js"),
@@ -204,7 +204,7 @@ class NpmPackageTest {
   }
 
   @Test
-  void theTypesSayWhatAnApplicationNeeds() throws IOException, InterruptedException {
+  void sampleApplicationTypeChecksInStrictMode() throws IOException, InterruptedException {
     Files.copy(LOCAL.resolve("test/types.ts"), application.resolve("types.mts"));
 
     ProgramRun run =

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class PackageCyclesTest {
   @Test
-  void noneGoesThroughTheGateway() {
+  void gatewayHasNoPackageCycles() {
     PackageCycles.assertNone("io.varve.gateway");
   }
 }

@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Callers known by the token they bring, as a test says. */
+/** An authenticator that maps bearer tokens to the callers that a test registers. */
 public final class TestCallers implements Authenticator {
 
-  /** The token of somebody in open mode. */
+  /** The token of an anonymous caller with all grants, as in open mode. */
   public static final String OPEN = "open";
 
   private final Map<String, Caller> callers = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ public final class TestCallers implements Authenticator {
     callers.put(OPEN, new Caller(Optional.empty(), Grants.everything(), Optional.empty()));
   }
 
-  /** Makes a client known by a token that is its id. */
+  /** Registers a client whose token is its id. */
   public TestCallers client(String id, List<String> read, List<String> append) {
     callers.put(id, new Caller(Optional.of(id), new Grants(read, append).of(id), Optional.empty()));
     return this;

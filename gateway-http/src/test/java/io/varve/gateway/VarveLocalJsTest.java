@@ -33,7 +33,7 @@ class VarveLocalJsTest {
 
   @Tag("sample")
   @Test
-  void theTestsInJavaScriptPass() throws IOException, InterruptedException {
+  void nodeTestsPass() throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("node", "--test", "--test-reporter=tap"));
     try (Stream<Path> files = Files.list(TESTS)) {
       files
@@ -59,7 +59,7 @@ class VarveLocalJsTest {
     assertThat(run.exit()).as(run.output()).isZero();
   }
 
-  /** The tests that failed, and why; everything when that cannot be told. */
+  /** Extracts the failed tests from TAP output, or returns all output if it lists none. */
   private static String failures(String output) {
     StringBuilder failures = new StringBuilder();
     boolean failed = false;

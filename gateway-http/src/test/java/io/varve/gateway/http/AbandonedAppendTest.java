@@ -25,7 +25,7 @@ class AbandonedAppendTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"recentHeadAsync", "appendAsync"})
-  void callerThatTimesOutCancelsTheStepItWaitsFor(String step, EmbeddedVarve varve) {
+  void clientTimeoutCancelsPendingClusterCall(String step, EmbeddedVarve varve) {
     CompletableFuture<?> stuck = new CompletableFuture<>();
     try (TestGateway gateway =
         TestGateway.withStreams(

@@ -36,7 +36,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void anAppendIsAnsweredWithItsPositionsAndTheNewVersion() {
+  void appendReturnsPositionAndNewVersion() {
     Http.Answer answer = http.post(at, ONE);
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
@@ -53,7 +53,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void eventsOfSeveralSourcesLandTogether() {
+  void appendWritesToSeveralSources() {
     String other = fresh("mine/");
 
     Http.Answer answer =
@@ -71,7 +71,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void anotherContentTypeIsThePayloadAsItIs() {
+  void nonJsonBodyIsStoredAsRawPayload() {
     byte[] payload = {0, -1, 2};
 
     Http.Answer answer =
@@ -95,7 +95,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void ifMatchIsTheVersionTheSourceMustHave() {
+  void ifMatchSetsExpectedVersion() {
     append(source, "First", "{}");
 
     Http.Answer conflict = http.post(at, ONE, "If-Match", "\"0\"");
@@ -113,7 +113,7 @@ class AppendEndpointTest extends RouteTest {
     assertThat(events()).hasSize(2);
   }
 
-  /** As clients got it through proxies that compress: nginx, Apache, Jetty, older ones. */
+  /** Uses ETags as nginx, Apache, Jetty and older proxies rewrite them when they compress. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -124,7 +124,7 @@ class AppendEndpointTest extends RouteTest {
         "\"%d--gzip\"",
         "\"%d;gzip\"",
       })
-  void aVersionIsTakenAsACompressingProxyHandsItOn(String tag) {
+  void ifMatchAcceptsEtagRewrittenByCompressingProxy(String tag) {
     append(source, "First", "{}");
 
     assertProblem(http.post(at, ONE, "If-Match", tag.formatted(2)), 412, "CONFLICT", "");
@@ -133,7 +133,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void starsAskWhetherTheSourceExists() {
+  void wildcardPreconditionsCheckSourceExistence() {
     assertProblem(http.post(at, ONE, "If-Match", "*"), 412, "CONFLICT", "");
     assertThat(http.post(at, ONE, "If-None-Match", "*").status()).isEqualTo(200);
     assertProblem(http.post(at, ONE, "If-None-Match", "*"), 412, "CONFLICT", "");
@@ -142,7 +142,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void everyConditionThatFailsIsNamed() {
+  void conflictListsEveryFailedCondition() {
     long first = append(source, "First", "{}");
     String other = fresh("mine/");
 
@@ -169,7 +169,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void conditionsAloneAreChecked() {
+  void appendWithOnlyConditionsSucceedsAndWritesNothing() {
     Http.Answer answer =
         http.post(
             "/v1/events",
@@ -181,7 +181,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void theSameKeyIsAnsweredWithTheOriginalAnswerQuotedOrNot() {
+  void retryWithQuotedIdempotencyKeyReplaysOriginalResult() {
     String key = UUID.randomUUID().toString();
 
     Http.Answer first = http.post(at, ONE, "Idempotency-Key", key);
@@ -203,7 +203,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void anIdThatNobodyUsedIsUnknown() {
+  void appendLookupReportsUnknownIdAndRejectsInvalidRequest() {
     Http.Answer answer = http.get("/v1/appends/" + UUID.randomUUID() + "?knownPosition=0");
 
     assertThat(answer.json().path("outcome").asText()).isEqualTo("unknown-id");
@@ -213,7 +213,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void whatAnAppendWroteIsShownToThoseWhoMaySeeIt() {
+  void appendLookupIsDeniedWithoutGrantForSource() {
     String key = UUID.randomUUID().toString();
     http.post(
         "/v1/events",
@@ -244,13 +244,13 @@ class AppendEndpointTest extends RouteTest {
         "Idempotency-Key|\"7|Idempotency-Key",
         "Varve-Known-Position|7|Varve-Known-Position",
       })
-  void aHeaderThatCannotBeIsRefused(String name, String value, String field) {
+  void invalidHeaderIsRejected(String name, String value, String field) {
     assertProblem(http.post(at, ONE, name, value), 400, "INVALID_ARGUMENT", field);
     assertThat(events()).isEmpty();
   }
 
   @Test
-  void headersThatContradictEachOtherAreRefused() {
+  void preconditionsThatConflictOrLackSourceAreRejected() {
     assertProblem(
         http.post(at, ONE, "If-Match", "*", "If-None-Match", "*"),
         400,
@@ -261,7 +261,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void aKnownPositionAboveTheHeadIsOfAnotherHistory() {
+  void knownPositionAboveHeadIsOutOfRange() {
     assertProblem(
         http.post(
             at,
@@ -295,14 +295,14 @@ class AppendEndpointTest extends RouteTest {
         "{'conditions':[{'anyOf':[{'sauce':'s'}],'after':0}]}|conditions[0]",
         "{'conditions':[{'colour':'s'}]}|conditions[0].colour",
       })
-  void aMalformedBodyIsRefusedNamingTheField(String body, String field) {
+  void malformedBodyErrorNamesField(String body, String field) {
     Http.Answer answer = http.post(at, body.replace('\'', '"'));
 
     assertProblem(answer, 400, "INVALID_ARGUMENT", field);
   }
 
   @Test
-  void aPayloadThatIsTooLargeIs413() {
+  void oversizedPayloadReturns413() {
     assertProblem(
         http.postAs(at + "&type=T", new byte[(1 << 20) + 1], "Content-Type", "x/y"),
         413,
@@ -312,7 +312,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void parametersOfTheOneEventDoNotGoWithJson() {
+  void eventParametersAreRejectedForJsonAndRequiredForRawBody() {
     assertProblem(http.post(at + "&type=T", ONE), 400, "INVALID_ARGUMENT", "type");
     assertProblem(http.post(at + "&tag=T", ONE), 400, "INVALID_ARGUMENT", "tag");
     assertProblem(
@@ -327,7 +327,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void whatIsNotGrantedIsNotAppended() {
+  void appendOrConditionOutsideGrantsIsDenied() {
     Http device = http.as(DEVICE);
     String others = fresh("shared/");
 
@@ -364,7 +364,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void aServicesAppendWithAVersionFromBeforeADevicesSyncIsRefusedNamingTheDevicesEvent() {
+  void staleAppendConflictNamesPushedEvent() {
     http.post(at, ONE);
     String run =
         "{\"bufferId\":\""
@@ -384,7 +384,7 @@ class AppendEndpointTest extends RouteTest {
   }
 
   @Test
-  void textIsTakenAsItIs() {
+  void utf8TextPayloadIsStoredUnchanged() {
     http.postAs(
         at + "&type=T",
         "\u00fc".getBytes(StandardCharsets.UTF_8),

@@ -61,7 +61,7 @@ class CompressionTest extends RouteTest {
   }
 
   @Test
-  void crossOriginResponseVariesByBoth() {
+  void crossOriginResponseVariesByOriginAndAcceptEncoding() {
     Http.Answer answer = http.get(PAGE, "Origin", "https://example.com");
 
     assertThat(answer.response().headers().allValues("vary"))

@@ -27,13 +27,13 @@ public final class Http {
   private final HttpClient client;
   private final URI base;
   private final String token;
-  private final Consumer<Answer> seen;
+  private final Consumer<Answer> observer;
 
   public Http(URI base) {
     this(base, TestCallers.OPEN, answer -> {});
   }
 
-  private Http(URI base, String token, Consumer<Answer> seen) {
+  private Http(URI base, String token, Consumer<Answer> observer) {
     this(
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -41,22 +41,22 @@ public final class Http {
             .build(),
         base,
         token,
-        seen);
+        observer);
   }
 
-  Http(HttpClient client, URI base, String token, Consumer<Answer> seen) {
+  Http(HttpClient client, URI base, String token, Consumer<Answer> observer) {
     this.client = client;
     this.base = base;
     this.token = token;
-    this.seen = seen;
+    this.observer = observer;
   }
 
-  /** The same as another caller. */
+  /** Returns a copy that sends another token. */
   public Http as(String other) {
-    return new Http(client, base, other, seen);
+    return new Http(client, base, other, observer);
   }
 
-  /** The same, telling of every answer. */
+  /** Returns a copy that passes every response to {@code watcher}. */
   Http watched(Consumer<Answer> watcher) {
     return new Http(client, base, token, watcher);
   }
@@ -81,13 +81,13 @@ public final class Http {
     return send("POST", path, Optional.of(body), headers);
   }
 
-  /** Posts a body whose length is not declared before it. */
+  /** Posts a body without a Content-Length header. */
   public Answer postUndeclared(String path, byte[] body, String... headers) {
     HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path)).headers(headers);
     request.header("Authorization", "Bearer " + token);
     request.POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)));
     try {
-      return told("POST", path, client.send(request.build(), BodyHandlers.ofByteArray()));
+      return notifyObserver("POST", path, client.send(request.build(), BodyHandlers.ofByteArray()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -99,12 +99,12 @@ public final class Http {
   CompletableFuture<Answer> getAsync(String path) {
     return client
         .sendAsync(request("GET", path, Optional.empty()), BodyHandlers.ofByteArray())
-        .thenApply(answer -> told("GET", path, answer));
+        .thenApply(answer -> notifyObserver("GET", path, answer));
   }
 
   public Answer send(String method, String path, Optional<byte[]> body, String... headers) {
     try {
-      return told(
+      return notifyObserver(
           method,
           path,
           client.send(request(method, path, body, headers), BodyHandlers.ofByteArray()));
@@ -116,9 +116,9 @@ public final class Http {
     }
   }
 
-  private Answer told(String method, String path, HttpResponse<byte[]> response) {
+  private Answer notifyObserver(String method, String path, HttpResponse<byte[]> response) {
     Answer answer = new Answer(method, path, response);
-    seen.accept(answer);
+    observer.accept(answer);
     return answer;
   }
 
@@ -141,7 +141,7 @@ public final class Http {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  /** An answer, and what was asked. */
+  /** A response, with its request's method and path. */
   public record Answer(String method, String path, HttpResponse<byte[]> response) {
     public int status() {
       return response.statusCode();

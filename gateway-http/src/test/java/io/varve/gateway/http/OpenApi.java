@@ -20,13 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The document of the API, and whether answers are as it says. */
+/** Validates responses against the OpenAPI specification. */
 final class OpenApi {
   private static final String PATH = "/io/varve/gateway/static/openapi.json";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Headers that only some of the answers have that are described together. */
-  private static final Set<String> WHERE_THEY_BELONG =
+  /** Headers that a response may omit although its definition lists them. */
+  private static final Set<String> OPTIONAL_HEADERS =
       Set.of("Retry-After", "Set-Cookie", "Accept-Encoding");
 
   private final JsonNode document;
@@ -49,7 +49,7 @@ final class OpenApi {
     return document;
   }
 
-  /** Every operation: {@code GET /v1/head}. */
+  /** Lists all operations, in the form {@code GET /v1/head}. */
   List<String> operations() {
     List<String> operations = new ArrayList<>();
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
@@ -60,7 +60,7 @@ final class OpenApi {
     return operations;
   }
 
-  /** The operation that a request is of. */
+  /** Finds the operation that matches a request. */
   Optional<String> operationOf(String method, String path) {
     String plain = URI.create(path).getRawPath();
     return operations().stream()
@@ -73,7 +73,7 @@ final class OpenApi {
         .findFirst();
   }
 
-  /** Passes if an answer's status, media type and JSON are documented. */
+  /** Asserts that a response's status, headers, media type and JSON match the specification. */
   void assertDocumented(Http.Answer answer) {
     String operation =
         operationOf(answer.method(), answer.path())
@@ -91,7 +91,7 @@ final class OpenApi {
     }
     assertThat(response.isMissingNode()).as("status of " + answer).isFalse();
     for (String header : fieldNames(response.path("headers"))) {
-      if (!WHERE_THEY_BELONG.contains(header)) {
+      if (!OPTIONAL_HEADERS.contains(header)) {
         assertThat(answer.header(header)).as(header + " of " + answer).isNotEmpty();
       }
     }
@@ -110,7 +110,7 @@ final class OpenApi {
     }
   }
 
-  /** A schema of the document, its references within reach. */
+  /** Compiles a schema together with the components that it may reference. */
   Schema schema(JsonNode schema) {
     ObjectNode root = schema.deepCopy();
     root.set("components", document.path("components"));

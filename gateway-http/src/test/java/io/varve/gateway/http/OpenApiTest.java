@@ -21,24 +21,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The running gateway against the document it serves. */
+/** Checks a running gateway against the OpenAPI specification that it serves. */
 @Tag("integration")
 class OpenApiTest extends RouteTest {
   private final OpenApi api = OpenApi.ofClassPath();
 
-  /**
-   * What parts outside this package serve: WholeGatewayOpenApiTest holds them against the document.
-   */
-  private static boolean elsewhere(String operation) {
+  /** Matches the routes of other packages, which WholeGatewayOpenApiTest covers. */
+  private static boolean isTestedElsewhere(String operation) {
     return operation.contains("/v1/stream") || operation.contains("/v1/identity");
   }
 
   static Stream<String> operations() {
-    return OpenApi.ofClassPath().operations().stream().filter(operation -> !elsewhere(operation));
+    return OpenApi.ofClassPath().operations().stream().filter(operation -> !isTestedElsewhere(operation));
   }
 
   @Test
-  void theGatewayServesTheDocument() {
+  void gatewayServesOpenApiSpec() {
     Http.Answer answer = http.as("").get("/openapi.json");
 
     assertThat(answer.status()).isEqualTo(200);
@@ -63,7 +61,7 @@ class OpenApiTest extends RouteTest {
   }
 
   @Test
-  void everyAnswerOfAnExerciseOfAllRoutesIsAsDocumented() {
+  void responsesOfAllRoutesMatchSpec() {
     Set<String> exercised = new TreeSet<>();
     Http watched =
         http.watched(
@@ -116,7 +114,7 @@ class OpenApiTest extends RouteTest {
     assertThat(client.post("/v1/events?source=s", append).json().has("rule")).isTrue();
   }
 
-  /** Everything that routes answer: results, conflicts, refusals. */
+  /** Calls every route to produce successes, conflicts and errors. */
   private void exercise(Http client) {
     client.get("/v1/logs");
     client.post("/v1/shares?user=u&prefix=p&access=none", "");
@@ -217,7 +215,7 @@ class OpenApiTest extends RouteTest {
   }
 
   @Test
-  void theComparisonFindsWhatIsNotDocumented() throws Exception {
+  void validatorDetectsUndocumentedFieldStatusAndRoute() throws Exception {
     ObjectNode poorer = api.document().deepCopy();
     ((ObjectNode) poorer.at("/components/schemas/Head/properties")).remove("head");
     ((ObjectNode) poorer.at("/paths/~1v1~1source/get/responses")).remove("400");
@@ -234,7 +232,7 @@ class OpenApiTest extends RouteTest {
   }
 
   @Test
-  void everyReferenceOfTheDocumentLeadsSomewhere() {
+  void everySpecReferenceResolves() {
     List<JsonNode> references = api.document().findValues("$ref");
 
     assertThat(references).isNotEmpty();
@@ -246,7 +244,7 @@ class OpenApiTest extends RouteTest {
   }
 
   @Test
-  void requestsThatTheGatewayTakesAreAsDocumented() throws Exception {
+  void pushSchemaAcceptsValidRequestAndRequiresClientSeq() throws Exception {
     ObjectMapper json = new ObjectMapper();
     JsonNode schema = api.document().at("/components/schemas/PushRequest");
 

@@ -22,7 +22,7 @@ class PrometheusSamplesTest {
   }
 
   @Test
-  void aQuantileIsInterpolatedWithinItsBucket() {
+  void quantileIsInterpolatedWithinBucket() {
     PrometheusSamples samples =
         PrometheusSamples.parse(
             "h_bucket{le=\"1\"} 50\nh_bucket{le=\"2\"} 100\nh_bucket{le=\"+Inf\"} 100\n");
@@ -34,7 +34,7 @@ class PrometheusSamplesTest {
   }
 
   @Test
-  void whatIsAboveTheLastBoundIsTheLastBound() {
+  void quantileIsCappedAtHighestBucket() {
     PrometheusSamples samples =
         PrometheusSamples.parse("h_bucket{le=\"1\"} 1\nh_bucket{le=\"+Inf\"} 10\n");
 

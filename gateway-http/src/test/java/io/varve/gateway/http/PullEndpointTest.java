@@ -32,7 +32,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void pagesOfASourceJoinUpWithoutAGapOrADuplicate() {
+  void paginationHasNoGapsOrDuplicates() {
     String source = fresh("shared/");
     List<Long> appended = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
@@ -54,7 +54,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aPageSaysWhatAnEventIs() {
+  void pageHasEventFieldsAndExpectedHeaders() {
     String source = fresh("shared/");
     append(source, "Painted", "{\"colour\": 1.50}");
 
@@ -96,7 +96,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aSourceIsReadFromAVersionOn() {
+  void afterVersionSkipsEarlierEvents() {
     String source = fresh("shared/");
     append(source, "T", "{}");
     long second = append(source, "T", "{}");
@@ -107,7 +107,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aFilterSkipsWhatDoesNotMatch() {
+  void filterSkipsNonMatchingEvents() {
     String type = fresh("Type");
     append(fresh("shared/"), "T", "{}");
     long match = append(fresh("shared/"), type, "{}");
@@ -121,7 +121,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aFilterMayLeaveOutTypes() {
+  void exceptTypesFilterExcludesTypes() {
     String tag = fresh("tag");
     String source = fresh("shared/");
     append(source, "Heartbeat", "{}");
@@ -147,7 +147,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void namesOfSourcesAreNamesWhateverTheyContain() {
+  void sourceNamesWithSpecialCharactersAreLiteral() {
     for (String source :
         List.of("a/../b", "%2e%2e", "a b+c&d=e?f#g", "\u00fc\u4e2d\ud83d\ude00", "..", "/", "\\")) {
       String name = source + UUID.randomUUID();
@@ -160,7 +160,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aPageEndsEarlyRatherThanBeTooLarge() {
+  void pageIsTruncatedAtByteLimit() {
     String source = fresh("shared/");
     for (int i = 0; i < 6; i++) {
       log.append(NewEvent.builder(source, "T").contentType("x/y").data(new byte[1 << 20]).build());
@@ -181,7 +181,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void anUnchangedPageIsNotSentAgain() {
+  void unchangedPageReturns304() {
     String source = fresh("shared/");
     append(source, "T", "{}");
     Http.Answer first = http.get(of(source));
@@ -198,7 +198,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aWaitEndsAsSoonAsSomethingMatches() {
+  void longPollCompletesOnFirstMatchingEvent() {
     String source = fresh("shared/");
     long after = append(source, "T", "{}");
     CompletableFuture<Http.Answer> waiting = http.getAsync(of(source) + "&wait=60&after=" + after);
@@ -215,7 +215,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aWaitThatIsInVainEndsWithAnEmptyPage() {
+  void longPollTimeoutReturnsEmptyPage() {
     String source = fresh("shared/");
     long after = append(source, "T", "{}");
 
@@ -227,7 +227,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void whoeverGoesAwayIsWaitedForNoLonger() {
+  void clientDisconnectCancelsLongPoll() {
     String source = fresh("shared/");
     CompletableFuture<Http.Answer> waiting = http.getAsync(of(source) + "&wait=60");
     awaitWaiters(1);
@@ -238,7 +238,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void noMoreThanSoManyWaitAtATime(EmbeddedVarve varve) {
+  void longPollOverWaiterLimitReturns429(EmbeddedVarve varve) {
     try (TestGateway small =
         TestGateway.start(
             varve.target(),
@@ -259,7 +259,7 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aGatewayThatStopsLetsThoseWhoWaitGo(EmbeddedVarve varve) {
+  void shutdownCompletesLongPollWithEmptyPage(EmbeddedVarve varve) {
     TestGateway stopping = TestGateway.start(varve.target(), callers());
     Http client = new Http(stopping.uri());
     CompletableFuture<Http.Answer> waiting = client.getAsync(of(fresh("shared/")) + "&wait=60");
@@ -308,7 +308,7 @@ class PullEndpointTest extends RouteTest {
         "atLeast=x|atLeast",
         "logIdentity=x|logIdentity",
       })
-  void whatCannotBeAskedForIsRefusedNamingTheParameter(String query, String field) {
+  void invalidQueryErrorNamesParameter(String query, String field) {
     assertProblem(
         http.get("/v1/events?" + query.replace("[", "%5B").replace("]", "%5D")),
         400,
@@ -317,12 +317,12 @@ class PullEndpointTest extends RouteTest {
   }
 
   @Test
-  void aPositionAboveTheHeadIsOfAnotherHistory() {
+  void positionAboveHeadIsOutOfRange() {
     assertProblem(http.get("/v1/events?after=9000000"), 400, "OUT_OF_RANGE", "after");
   }
 
   @Test
-  void anotherLogThanExpectedIsSaidSo() {
+  void logIdentityMismatchReturns409() {
     assertProblem(
         http.get("/v1/events?logIdentity=" + UUID.randomUUID()),
         409,
@@ -344,13 +344,13 @@ class PullEndpointTest extends RouteTest {
         "/v1/events?filter=%7B%22exceptTypes%22:%5B%22T%22%5D%7D",
         "/v1/events",
       })
-  void whatIsNotGrantedIsNotRead(String path) {
+  void readOutsideGrantsIsDenied(String path) {
     assertThat(http.as(DEVICE).get(path).status()).isEqualTo(403);
     assertThat(http.as("").get(path).status()).isEqualTo(401);
   }
 
   @Test
-  void whatIsGrantedIsRead() {
+  void readWithinGrantsSucceeds() {
     String source = fresh("mine/");
     append(source, "T", "{}");
     String filter = Http.encoded("{\"anyOf\":[{\"source\":\"" + source + "\"}]}");

@@ -12,50 +12,50 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PushBatcherTest {
-  private final List<Runnable> waits = new ArrayList<>();
-  private final PushBatcher waves = new PushBatcher(waits::add);
+  private final List<Runnable> lingerTimers = new ArrayList<>();
+  private final PushBatcher batcher = new PushBatcher(lingerTimers::add);
   private final List<CompletableFuture<Integer>> sent = new ArrayList<>();
-  private final List<CompletableFuture<Integer>> answers = new ArrayList<>();
+  private final List<CompletableFuture<Integer>> results = new ArrayList<>();
 
   @Test
-  void aFewAtATimeNeverWait() {
+  void pushesAreSentImmediatelyAtLowConcurrency() {
     for (int round = 1; round <= 10; round++) {
       push(PushBatcher.MANY);
       assertThat(sent).hasSize(round * PushBatcher.MANY);
-      answerAll();
+      completeAll();
     }
   }
 
   @Test
-  void aFullWaveGoesAtOnceAndInOrder() {
+  void fullBatchFlushesImmediatelyInOrder() {
     push(PushBatcher.MANY + PushBatcher.FULL - 1);
     assertThat(sent).hasSize(PushBatcher.MANY);
 
     push(1);
-    answerAll();
-    for (int i = 0; i < answers.size(); i++) {
-      assertThat(answers.get(i)).isCompletedWithValue(i);
+    completeAll();
+    for (int i = 0; i < results.size(); i++) {
+      assertThat(results.get(i)).isCompletedWithValue(i);
     }
   }
 
   @Test
-  void aSmallWaveGoesAfterItsOwnWaitAndEndsTheGathering() {
+  void partialBatchFlushesAfterLingerAndStopsBatching() {
     push(PushBatcher.MANY + PushBatcher.FULL);
-    answerAll();
+    completeAll();
     push(1);
-    waits.get(0).run();
-    assertThat(sent).hasSize(answers.size() - 1);
+    lingerTimers.get(0).run();
+    assertThat(sent).hasSize(results.size() - 1);
 
-    waits.get(1).run();
+    lingerTimers.get(1).run();
     push(1);
-    assertThat(sent).hasSameSizeAs(answers);
+    assertThat(sent).hasSameSizeAs(results);
   }
 
   @Test
-  void aCallThatThrowsFailsAloneAndIsNotUnderWay() {
+  void throwingCallFailsAndDoesNotCountAsInFlight() {
     for (int i = 0; i < PushBatcher.FULL; i++) {
       assertThat(
-              waves.send(
+              batcher.send(
                   () -> {
                     throw new IllegalStateException("closed");
                   }))
@@ -66,7 +66,7 @@ class PushBatcherTest {
   }
 
   @Test
-  void wavesAreExactlyFullAlthoughManyThreadsPush() {
+  void batchesAreExactlyFullUnderConcurrentPushes() {
     int threads = 8;
     int each = 1_000 * PushBatcher.FULL;
     AtomicInteger begun = new AtomicInteger();
@@ -87,8 +87,8 @@ class PushBatcherTest {
 
   private void push(int count) {
     for (int i = 0; i < count; i++) {
-      answers.add(
-          waves.send(
+      results.add(
+          batcher.send(
               () -> {
                 CompletableFuture<Integer> call = new CompletableFuture<>();
                 sent.add(call);
@@ -97,7 +97,7 @@ class PushBatcherTest {
     }
   }
 
-  private void answerAll() {
+  private void completeAll() {
     for (int i = 0; i < sent.size(); i++) {
       sent.get(i).complete(i);
     }

@@ -45,14 +45,14 @@ class PushEndpointTest extends RouteTest {
         + "}";
   }
 
-  private List<Event> landed() {
+  private List<Event> committed() {
     try (EventStream events = log.read(ReadOptions.ofSource(source))) {
       return events.stream().toList();
     }
   }
 
   @Test
-  void aRunLandsInOrderWithItsOrigin() {
+  void pushCommitsEventsInOrderWithOrigin() {
     Http.Answer answer =
         push(
             event(1, ",\"key\":\"3,4\",\"data\":{\"colour\" : 1.50}")
@@ -60,18 +60,18 @@ class PushEndpointTest extends RouteTest {
                 + event(3, ",\"dataBase64\":\"AAEC\",\"contentType\":\"image/x\""));
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    List<Event> landed = landed();
-    assertThat(landed).hasSize(2);
-    assertThat(landed.get(0).data().toUtf8()).isEqualTo("{\"colour\":1.50}");
-    assertThat(landed.get(0).key()).isEqualTo("3,4");
-    assertThat(landed.get(1).data().toByteArray()).containsExactly(0, 1, 2);
-    assertThat(landed)
+    List<Event> committed = committed();
+    assertThat(committed).hasSize(2);
+    assertThat(committed.get(0).data().toUtf8()).isEqualTo("{\"colour\":1.50}");
+    assertThat(committed.get(0).key()).isEqualTo("3,4");
+    assertThat(committed.get(1).data().toByteArray()).containsExactly(0, 1, 2);
+    assertThat(committed)
         .allSatisfy(
             event -> {
               assertThat(event.clientId()).isEqualTo(DEVICE);
               assertThat(event.bufferId()).isEqualTo(buffer);
             });
-    assertThat(landed.get(1).clientSequence()).isEqualTo(3);
+    assertThat(committed.get(1).clientSequence()).isEqualTo(3);
     JsonNode json = answer.json();
     assertThat(json.path("logIdentity").asText())
         .isEqualTo(log.logIdentity().orElseThrow().toString())
@@ -79,24 +79,24 @@ class PushEndpointTest extends RouteTest {
     assertThat(json.path("clientId").asText()).isEqualTo(DEVICE);
     assertThat(json.path("bufferId").asText()).isEqualTo(buffer);
     assertThat(json.path("landedThrough").asLong()).isEqualTo(3);
-    assertThat(json.path("head").asLong()).isGreaterThanOrEqualTo(landed.get(1).position());
+    assertThat(json.path("head").asLong()).isGreaterThanOrEqualTo(committed.get(1).position());
     assertThat(json.path("positions").toString())
         .isEqualTo(
             "[{\"clientSeq\":1,\"position\":"
-                + landed.get(0).position()
+                + committed.get(0).position()
                 + "},{\"clientSeq\":2,\"position\":0},{\"clientSeq\":3,\"position\":"
-                + landed.get(1).position()
+                + committed.get(1).position()
                 + "}]");
   }
 
   @Test
-  void aRunThatIsSentAgainHoweverCutLandsOnceAndIsAnsweredWithItsPositions() {
+  void overlappingRetryIsDeduplicatedAndReturnsOriginalPositions() {
     Http.Answer first = push(event(1) + "," + event(2));
 
     Http.Answer again = push(event(1) + "," + event(2));
     Http.Answer cut = push(event(2) + "," + event(3));
 
-    assertThat(landed()).extracting(Event::clientSequence).containsExactly(1L, 2L, 3L);
+    assertThat(committed()).extracting(Event::clientSequence).containsExactly(1L, 2L, 3L);
     assertThat(again.json().path("positions")).isEqualTo(first.json().path("positions"));
     assertThat(cut.json().path("positions").get(0))
         .isEqualTo(first.json().path("positions").get(1));
@@ -104,43 +104,43 @@ class PushEndpointTest extends RouteTest {
   }
 
   @Test
-  void numbersThatAreMissingAreAskedFor() {
+  void sequenceGapReturnsExpectedSequence() {
     push(event(1));
 
     Http.Answer gap = push(event(4));
 
     assertProblem(gap, 409, "SEQUENCE_GAP", "");
     assertThat(gap.json().path("expectedSeq").asLong()).isEqualTo(2);
-    assertThat(landed()).hasSize(1);
+    assertThat(committed()).hasSize(1);
   }
 
   @Test
-  void anotherEventUnderANumberThatLandedIsRefusedByThatNumber() {
+  void differentEventWithCommittedSequenceIsRejected() {
     push(event(1) + "," + event(2));
 
     Http.Answer diverged = push(event(1) + "," + event(2, ",\"key\":\"other\""));
 
     assertProblem(diverged, 409, "ORIGIN_DIVERGED", "events[1]");
     assertThat(diverged.json().path("clientSeq").asLong()).isEqualTo(2);
-    assertThat(landed()).hasSize(2);
+    assertThat(committed()).hasSize(2);
   }
 
   @Test
-  void aRunOfTheLargestNumberOfEventsLands() {
+  void pushWithMaxEventCountCommits() {
     String run =
         IntStream.rangeClosed(1, 4096).mapToObj(this::event).collect(Collectors.joining(","));
 
     assertThat(push(run).json().path("landedThrough").asLong()).isEqualTo(4096);
-    assertThat(landed()).hasSize(4096).last().extracting(Event::clientSequence).isEqualTo(4096L);
+    assertThat(committed()).hasSize(4096).last().extracting(Event::clientSequence).isEqualTo(4096L);
   }
 
   @Test
-  void oneEventMoreThanARunTakesIsRefused() {
+  void pushOverMaxEventCountIsRejected() {
     String run =
         IntStream.rangeClosed(1, 4097).mapToObj(this::event).collect(Collectors.joining(","));
 
     assertProblem(push(run), 400, "INVALID_ARGUMENT", "events");
-    assertThat(landed()).isEmpty();
+    assertThat(committed()).isEmpty();
   }
 
   @ParameterizedTest
@@ -167,17 +167,17 @@ class PushEndpointTest extends RouteTest {
         "{'clientSeq':2,'void':false}|400|INVALID_ARGUMENT|events[1].void",
         "{'clientSeq':2,'void':true,'type':'T'}|400|INVALID_ARGUMENT|events[1].type",
       })
-  void anEventThatIsRefusedForGoodIsNamedByItsNumberAndNothingIsAppended(
+  void rejectedEventFailsWholePushAndReportsItsSequence(
       String event, int status, String code, String field) {
     Http.Answer answer = push(event(1) + "," + event.replace('\'', '"') + "," + event(3));
 
     assertProblem(answer, status, code, field);
     assertThat(answer.json().path("clientSeq").asLong()).as(answer.toString()).isEqualTo(2);
-    assertThat(landed()).isEmpty();
+    assertThat(committed()).isEmpty();
   }
 
   @Test
-  void voidsDoNotShiftTheNumberThatIsNamed() {
+  void voidsDoNotShiftReportedSequence() {
     Http.Answer answer =
         push(
             "{\"clientSeq\":1,\"void\":true},{\"clientSeq\":2,\"void\":true},"
@@ -190,7 +190,7 @@ class PushEndpointTest extends RouteTest {
   }
 
   @Test
-  void anEventThatIsTooLargeIs413() {
+  void oversizedEventReturns413WithSequence() {
     String large = "\"" + "x".repeat(1 << 20) + "\"";
 
     Http.Answer answer = push(event(1) + "," + event(2, ",\"data\":" + large));
@@ -198,11 +198,11 @@ class PushEndpointTest extends RouteTest {
     assertProblem(answer, 413, "PAYLOAD_TOO_LARGE", "events[1].data");
     assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(2);
     assertThat(answer.json().path("detail").asText()).contains("1048576");
-    assertThat(landed()).isEmpty();
+    assertThat(committed()).isEmpty();
   }
 
   @Test
-  void aRunThatIsTooLargeTogetherIs413WithoutANumber() {
+  void oversizedBatchReturns413WithoutSequence() {
     String data = ",\"data\":\"" + "x".repeat(1_000_000) + "\"";
     String run =
         IntStream.rangeClosed(1, 5)
@@ -213,11 +213,11 @@ class PushEndpointTest extends RouteTest {
 
     assertProblem(answer, 413, "PAYLOAD_TOO_LARGE", "events");
     assertThat(answer.json().has("clientSeq")).isFalse();
-    assertThat(landed()).isEmpty();
+    assertThat(committed()).isEmpty();
   }
 
   @Test
-  void aBodyThatIsTooLargeIs413WhetherItSaysSoOrNot() {
+  void oversizedBodyReturns413WithOrWithoutContentLength() {
     byte[] body = new byte[(6 << 20) + 1];
 
     assertProblem(
@@ -259,13 +259,13 @@ class PushEndpointTest extends RouteTest {
         "{'bufferId':'b','events':[{'clientSeq':1,'void':true}]} {}|body",
         "{'bufferId':'b','events':[{'clientSeq':1,'void':true}|body",
       })
-  void aMalformedBodyIsRefusedNamingTheField(String body, String field) {
+  void malformedBodyErrorNamesField(String body, String field) {
     assertProblem(
         http.as(DEVICE).post("/v1/push", body.replace('\'', '"')), 400, "INVALID_ARGUMENT", field);
   }
 
   @Test
-  void aBodyThatIsNotUtf8IsRefused() {
+  void nonUtf8BodyIsRejected() {
     byte[] body = "{\"bufferId\":\"\u00ff\"}".getBytes(StandardCharsets.ISO_8859_1);
 
     assertProblem(
@@ -277,7 +277,7 @@ class PushEndpointTest extends RouteTest {
 
   @ParameterizedTest
   @CsvSource({"text/plain", "application/json; charset=iso-8859-1", "nonsense"})
-  void anotherMediaTypeIs415(String type) {
+  void unsupportedMediaTypeReturns415(String type) {
     assertProblem(
         http.postAs("/v1/push", new byte[] {'{', '}'}, "Content-Type", type),
         415,
@@ -286,7 +286,7 @@ class PushEndpointTest extends RouteTest {
   }
 
   @Test
-  void aBufferOfAnotherClientIsRefused() {
+  void pushAsAnotherClientIsDenied() {
     Http.Answer answer =
         http.as(DEVICE)
             .post(
@@ -294,25 +294,25 @@ class PushEndpointTest extends RouteTest {
                 "{\"clientId\":\"device-2\",\"bufferId\":\"b\",\"events\":[" + event(1) + "]}");
 
     assertProblem(answer, 403, "PERMISSION_DENIED", "clientId");
-    assertThat(landed()).isEmpty();
+    assertThat(committed()).isEmpty();
   }
 
   @Test
-  void inOpenModeTheRequestNamesItsClient() {
+  void openModeRequiresClientIdInRequest() {
     String run = "\"bufferId\":\"" + buffer + "\",\"events\":[" + event(1) + "]}";
 
     assertProblem(http.post("/v1/push", "{" + run), 400, "INVALID_ARGUMENT", "clientId");
     assertThat(http.post("/v1/push", "{\"clientId\":\"me\"," + run).status()).isEqualTo(200);
-    assertThat(landed()).singleElement().extracting(Event::clientId).isEqualTo("me");
+    assertThat(committed()).singleElement().extracting(Event::clientId).isEqualTo("me");
   }
 
   @Test
-  void nobodyPushesWithoutAToken() {
+  void pushWithoutTokenReturns401() {
     assertProblem(http.as("").post("/v1/push", "{}"), 401, "UNAUTHENTICATED", "");
   }
 
   @Test
-  void anotherLogThanExpectedIsSaidSo() {
+  void logIdentityMismatchReturns409() {
     UUID other = UUID.randomUUID();
     String run =
         "{\"logIdentity\":\""
@@ -325,13 +325,13 @@ class PushEndpointTest extends RouteTest {
 
     assertProblem(
         http.as(DEVICE).post("/v1/push", run), 409, "LOG_IDENTITY_MISMATCH", "logIdentity");
-    assertThat(landed()).isEmpty();
+    assertThat(committed()).isEmpty();
     String same = run.replace(other.toString(), log.head().logIdentity().toString());
     assertThat(http.as(DEVICE).post("/v1/push", same).status()).isEqualTo(200);
   }
 
   @Test
-  void otherMethodsAreNamed() {
+  void getReturns405WithAllowHeader() {
     Http.Answer answer = http.get("/v1/push");
 
     assertProblem(answer, 405, "METHOD_NOT_ALLOWED", "");

@@ -22,7 +22,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void anEventIsShownAndKnownByItsTag() {
+  void eventIsReturnedAndRevalidatesByEtag() {
     long position = append(fresh("shared/"), "T", "{\"a\":1}");
 
     Http.Answer answer = http.as(DEVICE).get("/v1/events/" + position);
@@ -35,7 +35,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void aPayloadIsServedSoThatNoBrowserRunsIt() {
+  void payloadIsServedAsSandboxedAttachment() {
     byte[] page = "<script>alert(1)</script>".getBytes(StandardCharsets.UTF_8);
     long position =
         log.append(
@@ -64,7 +64,7 @@ class ReadEndpointsTest extends RouteTest {
         "|application/octet-stream",
         "image/png|image/png",
       })
-  void aContentTypeCannotEndItsHeader(String type, String served) {
+  void invalidContentTypeIsServedAsOctetStream(String type, String served) {
     String stored = Optional.ofNullable(type).orElse("").replace("\\r", "\r").replace("\\n", "\n");
     long position =
         log.append(NewEvent.builder(fresh("shared/"), "T").contentType(stored).data("x").build())
@@ -78,7 +78,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void anEventThatIsNotThereIs404() {
+  void missingEventReturns404AndInvalidPosition400() {
     assertProblem(http.get("/v1/events/9000000"), 404, "NOT_FOUND", "position");
     assertProblem(http.get("/v1/events/9000000/data"), 404, "NOT_FOUND", "position");
     assertProblem(http.get("/v1/events/0"), 400, "INVALID_ARGUMENT", "position");
@@ -87,7 +87,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void anEventOfAnotherSourceIsNotShownNorItsSourceNamed() {
+  void eventOutsideGrantsIsDeniedWithoutLeakingSource() {
     String secret = fresh("secret/");
     long position = append(secret, "T", "{}");
 
@@ -99,7 +99,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void aSourceStandsAtItsVersion() {
+  void sourceEndpointReturnsVersionAsEtag() {
     String source = fresh("shared/");
     assertThat(http.get(source("/v1/source", source)).json().path("version").asLong()).isZero();
     long position = append(source, "T", "{}");
@@ -135,7 +135,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void theGatewaysOwnSourcesAreForThoseWhoReadEverything() {
+  void systemSourcesRequireReadAllGrant() {
     String own = "_varve/" + UUID.randomUUID();
     append(own, "T", "{}");
 
@@ -149,7 +149,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void theNewestEventOfEachKeyIsShown() {
+  void latestReturnsNewestEventPerKey() {
     String source = fresh("shared/");
     for (String key : new String[] {"a", "b", "b", "c"}) {
       log.append(NewEvent.builder(source, "T").key(key).data("{}").build());
@@ -178,7 +178,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void theHeadIsTheNewestPosition() {
+  void headCoversLatestAppend() {
     long position = append(fresh("shared/"), "T", "{}");
 
     JsonNode head = http.as(NOBODY).get("/v1/head").json();
@@ -189,7 +189,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void aBuffersProgressIsItsClientsBusiness() {
+  void bufferProgressIsReadableOnlyByItsClient() {
     assertThat(http.as(DEVICE).get("/v1/origin?bufferId=b").json().path("landedThrough").asLong())
         .isZero();
     assertProblem(
@@ -202,7 +202,7 @@ class ReadEndpointsTest extends RouteTest {
   }
 
   @Test
-  void theClusterIsShownToThoseWhoReadEverything() {
+  void clusterStatusListsMembersAndRequiresReadAllGrant() {
     JsonNode cluster = http.get("/v1/cluster").json();
 
     assertThat(cluster.path("members")).hasSize(1);
@@ -229,7 +229,7 @@ class ReadEndpointsTest extends RouteTest {
         "/v1/cluster?x=1|x",
         "/v1/stats?x=1|x",
       })
-  void whatCannotBeAskedForIsRefused(String path, String field) {
+  void invalidQueryErrorNamesParameter(String path, String field) {
     assertProblem(http.get(path), 400, "INVALID_ARGUMENT", field);
   }
 
@@ -248,7 +248,7 @@ class ReadEndpointsTest extends RouteTest {
     "/v1/cluster",
     "/v1/stats"
   })
-  void nothingIsToldToStrangers(String path) {
+  void requestWithoutTokenReturns401(String path) {
     String method = path.equals("/v1/push") ? "POST" : "GET";
 
     assertProblem(http.as("").send(method, path, Optional.empty()), 401, "UNAUTHENTICATED", "");

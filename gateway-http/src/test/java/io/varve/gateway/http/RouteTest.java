@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
-/** A gateway before a real node, and a plain HTTP client of it. */
+/** Base class that provides a real node, a gateway and an HTTP client. */
 @VarveTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class RouteTest {
@@ -48,7 +48,7 @@ abstract class RouteTest {
         .client(NOBODY, List.of(), List.of());
   }
 
-  /** A source of the test's own. */
+  /** Returns a unique name with this prefix. */
   static String fresh(String prefix) {
     return prefix + UUID.randomUUID();
   }

@@ -24,11 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What all answers of the server have in common, whatever the route. */
+/** Tests the HTTP behavior that all routes share. */
 @Tag("integration")
 class ServerTest extends RouteTest {
 
-  /** Sends text as it is and reads the answer until the server ends the connection. */
+  /** Sends a raw request and reads until the server closes the connection. */
   private String raw(String request) throws IOException {
     try (Socket socket = new Socket(gateway.uri().getHost(), gateway.port())) {
       socket.setSoTimeout(60_000);
@@ -50,13 +50,13 @@ class ServerTest extends RouteTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1", "/v1/", "/v1/nothing", "/v2/head", "/canvas-of-nobody/", "/x.js"})
-  void anAddressWithoutAnythingIsAProblem(String path) {
+  void unknownPathReturns404(String path) {
     assertProblem(http.get(path), 404, "NOT_FOUND", "");
     assertProblem(http.send("POST", path, Optional.empty()), 404, "NOT_FOUND", "");
   }
 
   @Test
-  void aMethodThatIsNotForAnAddressIsAProblemThatNamesThoseThatAre() {
+  void unsupportedMethodReturns405WithAllowHeader() {
     Http.Answer answer = http.send("DELETE", "/v1/events", Optional.empty());
 
     assertProblem(answer, 405, "METHOD_NOT_ALLOWED", "");
@@ -77,7 +77,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void everyAnswerNamesTheLogAndIsNotToBeGuessed() {
+  void responsesHaveLogIdentityAndNosniffHeaders() {
     http.get("/v1/head");
     for (String path : new String[] {"/v1/head", "/v1/nothing", "/live", "/v1/events?x=1"}) {
       Http.Answer answer = http.get(path);
@@ -91,28 +91,28 @@ class ServerTest extends RouteTest {
 
   @ParameterizedTest
   @CsvSource({"%4", "%zz", "%", "%e4%b8"})
-  void aQueryThatIsIllFormedIsAProblem(String value) throws IOException {
+  void malformedPercentEncodingReturns400(String value) throws IOException {
     String answer = rawGet("/v1/source?source=" + value);
 
     assertThat(answer).startsWith("HTTP/1.1 400").contains("application/problem+json");
   }
 
   @Test
-  void anAddressThatIsTooLongIsAProblem() throws IOException {
+  void oversizedUriReturns414() throws IOException {
     assertThat(rawGet("/v1/source?source=" + "x".repeat(70_000)))
         .startsWith("HTTP/1.1 414")
         .contains("application/problem+json");
   }
 
   @Test
-  void headersThatAreTooLargeAreAProblem() throws IOException {
+  void oversizedHeadersReturn431() throws IOException {
     assertThat(rawGet("/v1/head", "X-Large: " + "x".repeat(20_000)))
         .startsWith("HTTP/1.1 431")
         .contains("application/problem+json");
   }
 
   @Test
-  void whatIsNotHttpIsAProblem() throws IOException {
+  void malformedRequestLineReturns400() throws IOException {
     assertThat(raw("NONSENSE\r\n\r\n")).startsWith("HTTP/1.1 400");
     assertThat(raw("GET v1 HTTP/1.1\r\nHost: varve\r\nConnection: close\r\n\r\n"))
         .startsWith("HTTP/1.1 400")
@@ -127,7 +127,7 @@ class ServerTest extends RouteTest {
         "/v1/%0d%0aSet-Cookie:%20a=b",
         "/canvas%0d%0aSet-Cookie:%20a=b",
       })
-  void noAnswerTakesAHeaderFromItsRequest(String target) throws IOException {
+  void requestCannotInjectResponseHeader(String target) throws IOException {
     String answer = rawGet(target, "Origin: https://x%0d%0aSet-Cookie: a=b");
 
     String headers = answer.substring(0, answer.indexOf("\r\n\r\n"));
@@ -135,7 +135,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void pathsThatClimbLeadNowhere() throws IOException {
+  void pathTraversalIsRejected() throws IOException {
     for (String target :
         new String[] {
           "/canvas/../../problem/Problem.class",
@@ -153,7 +153,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void http2IsSpokenOnTheSamePort() throws Exception {
+  void http2IsServedOnSamePort() throws Exception {
     HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build();
     HttpRequest request =
         HttpRequest.newBuilder(gateway.uri().resolve("/v1/head"))
@@ -161,14 +161,14 @@ class ServerTest extends RouteTest {
             .build();
 
     assertThat(client.send(request, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
-    // The first was an upgrade; what follows is HTTP/2 from its start.
+    // The first request upgraded the connection, so the second is pure HTTP/2.
     var second = client.send(request, BodyHandlers.ofString());
     assertThat(second.version()).isEqualTo(HttpClient.Version.HTTP_2);
     assertThat(second.statusCode()).isEqualTo(200);
   }
 
   @Test
-  void pagesOfOtherOriginsGetNoLeaveUnlessConfigured(EmbeddedVarve varve) throws IOException {
+  void corsAllowsOnlyConfiguredOrigins(EmbeddedVarve varve) throws IOException {
     String preflight =
         String.join(
             "\r\n",
@@ -226,7 +226,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void pagesAreServedAsWhatTheyAreAndMayRunNothingElse() {
+  void staticFilesHaveContentTypeAndSecurityHeaders() {
     Http.Answer page = http.as("").get("/test-pages/");
 
     assertThat(page.status()).isEqualTo(200);
@@ -251,7 +251,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void bodiesBeyondWhatTheGatewayHoldsAreTurnedAway(EmbeddedVarve varve) {
+  void bodyOverMemoryBudgetReturns429(EmbeddedVarve varve) {
     try (TestGateway small =
         TestGateway.start(
             varve.target(),
@@ -260,7 +260,7 @@ class ServerTest extends RouteTest {
       Http client = new Http(small.uri());
       byte[] rest = "{\"bufferId\":\"b\"}".getBytes(StandardCharsets.UTF_8);
 
-      // Takes all there is for as long as it has not arrived.
+      // This request reserves the whole budget until its body arrives.
       try (Socket slow = new Socket(small.uri().getHost(), small.port())) {
         slow.getOutputStream()
             .write(
@@ -270,14 +270,14 @@ class ServerTest extends RouteTest {
                         + "\r\n\r\n")
                     .getBytes(StandardCharsets.UTF_8));
         slow.getOutputStream().flush();
-        // Not by asking until one is turned away: what asks could be held when this one comes.
+        // Poll the metric: a probe request could hold part of the budget when the slow one arrives.
         Eventually.value(
             () -> client.get("/metrics").text(),
             text -> text.contains("varve_gateway_held_body_bytes " + (6 << 20) + "\n"));
-        Http.Answer turnedAway =
+        Http.Answer rejected =
             client.postAs("/v1/push", rest, "Content-Type", "application/json");
-        assertProblem(turnedAway, 429, "OVERLOADED", "");
-        assertThat(turnedAway.header("retry-after")).isEqualTo("1");
+        assertProblem(rejected, 429, "OVERLOADED", "");
+        assertThat(rejected.header("retry-after")).isEqualTo("1");
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -288,7 +288,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void aGatewayStaysReadyWithoutItsClusterAndSaysSo() {
+  void readinessStays200AndReportsUnreachableCluster() {
     EmbeddedVarve own = EmbeddedVarve.start();
     try (TestGateway before =
         TestGateway.start(
@@ -304,7 +304,7 @@ class ServerTest extends RouteTest {
       assertThat(unready.status()).isEqualTo(200);
       assertThat(unready.text()).startsWith("ready, but the cluster");
       assertThat(client.get("/live").status()).isEqualTo(200);
-      // Nothing was handed to the cluster, so certainly nothing was appended.
+      // Nothing was sent to the cluster, so the push definitely failed.
       Http.Answer push =
           client
               .as(DEVICE)
@@ -314,7 +314,7 @@ class ServerTest extends RouteTest {
                       + "\"type\":\"T\"}]}");
       assertProblem(push, 503, "UNAVAILABLE", "");
       assertThat(push.header("retry-after")).isEqualTo("1");
-      // A read has nothing to lose: it may try until its time is up.
+      // A read is safe to retry until its deadline.
       assertThat(client.as(TestCallers.OPEN).get("/v1/events").status()).isIn(503, 504);
     } finally {
       own.close();
@@ -322,7 +322,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void metricsCountWhatIsAnswered() {
+  void metricsCountRequestsByRouteAndStatus() {
     http.get("/v1/head");
 
     String text =

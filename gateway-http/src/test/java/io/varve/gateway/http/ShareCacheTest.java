@@ -49,7 +49,7 @@ class ShareCacheTest {
   }
 
   @Test
-  void readThatGrantsAllowIsConfirmedWithoutTheCluster(VarveClient client) {
+  void readCoveredByGrantSkipsShareLookup(VarveClient client) {
     Cluster log = new Cluster(() -> client);
     Caller granted =
         new Caller(CALLER.clientId(), new Grants(List.of("p/"), List.of()), Optional.empty());
@@ -65,7 +65,7 @@ class ShareCacheTest {
   }
 
   @Test
-  void minorityServesSharesButDeniesNothing(VarveClient client) {
+  void withoutQuorumSharesApplyAndDenialsBecomeUnavailable(VarveClient client) {
     client.append(AppendRequest.builder().share(TILL.read("p/")).build());
     VarveClient minority =
         (VarveClient)

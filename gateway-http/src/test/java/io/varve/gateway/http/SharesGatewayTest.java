@@ -163,7 +163,7 @@ class SharesGatewayTest {
   }
 
   @Test
-  void shareWidensNothingElse() {
+  void shareDoesNotExtendToOtherPrefixesLogsOrTypes() {
     append(
         log,
         user.readAndAppend(project),
@@ -200,7 +200,7 @@ class SharesGatewayTest {
   }
 
   @Test
-  void withdrawalAmongMoreChangesThanAPollReadsIsNoticed() {
+  void withdrawalIsDetectedBehindLargeBacklogOfChanges() {
     append(log, user.read(project));
     assertThat(read(project)).isEqualTo(200);
     append(
@@ -304,7 +304,7 @@ class SharesGatewayTest {
   }
 
   @Test
-  void revokedUserHasNoShareForHandlers() {
+  void checkShareReturnsNoAccessForRevokedUser() {
     append(log, user.read(project));
     new Users(log).revoke(user.id(), "test", Instant.EPOCH);
     assertThat(log.checkShare(List.of(user), project).access()).isEqualTo(Share.Access.NONE);

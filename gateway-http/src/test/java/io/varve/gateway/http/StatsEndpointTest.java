@@ -39,7 +39,7 @@ class StatsEndpointTest extends RouteTest {
   }
 
   @Test
-  void theGatewaysOwnFiguresCountWhatItDid() {
+  void gatewayStatsCountPushesAndRequests() {
     String source = fresh("mine/");
     http.as(DEVICE)
         .post(
@@ -71,20 +71,20 @@ class StatsEndpointTest extends RouteTest {
               }
               return stats.path("none");
             },
-            // One is counted after the other.
+            // The two counters are not updated atomically.
             route -> route.path("count").asInt() == 1 && route.at("/statuses/200").asInt() == 1);
     assertThat(push.path("p99Micros").asDouble()).isPositive();
   }
 
   @Test
-  void nodesFiguresAreReadFromTheirMetrics(EmbeddedVarve varve) throws IOException {
+  void nodeStatsAreScrapedFromMetricsEndpoints(EmbeddedVarve varve) throws IOException {
     AtomicInteger scrapes = new AtomicInteger();
     HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     node.createContext(
         "/metrics",
         exchange -> {
-          // Each time the same more than before, as any two may be compared.
+          // Use constant increments, because any two scrapes may be compared.
           int n = scrapes.getAndIncrement();
           byte[] body =
               metrics(1_000 + 200 * n, 4 * n, 500 + 400 * n).getBytes(StandardCharsets.UTF_8);
@@ -116,10 +116,10 @@ class StatsEndpointTest extends RouteTest {
       JsonNode later =
           Eventually.value(
               () -> client.get("/v1/stats").json().path("nodes").get(0),
-              figures -> figures.path("appendP99Micros").isNumber());
+              nodeStats -> nodeStats.path("appendP99Micros").isNumber());
       assertThat(later.path("appendsPerSecond").asDouble()).isPositive();
       assertThat(later.path("positionsPerSecond").asDouble()).isPositive();
-      // Of each 200 since, 196 took up to 1 ms and 4 up to 100 ms.
+      // Of every 200 new appends, 196 took up to 1 ms and 4 up to 100 ms.
       assertThat(later.path("appendP50Micros").asDouble()).isBetween(1.0, 1_000.0);
       assertThat(later.path("appendP99Micros").asDouble()).isBetween(1_000.0, 100_000.0);
       assertThat(scrapes.get()).isGreaterThanOrEqualTo(2);
@@ -129,7 +129,7 @@ class StatsEndpointTest extends RouteTest {
   }
 
   @Test
-  void statisticsAreForThoseWhoReadEverything() {
+  void statsRequireReadAllGrant() {
     assertProblem(http.as(DEVICE).get("/v1/stats"), 403, "PERMISSION_DENIED", "");
   }
 }

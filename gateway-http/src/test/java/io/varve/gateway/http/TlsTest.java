@@ -30,7 +30,7 @@ class TlsTest {
   @TempDir private Path directory;
 
   @Test
-  void http2AndHttp1AreChosenWithinTls(EmbeddedVarve varve) throws Exception {
+  void http1AndHttp2AreNegotiatedOverTls(EmbeddedVarve varve) throws Exception {
     SelfSigned server = SelfSigned.make(directory, "server", "IP:127.0.0.1,DNS:localhost");
     TlsFiles files = new TlsFiles(server.certificate(), server.key());
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The routes of identity and of streams, as a whole gateway answers them, against the document. */
+/** Checks the identity and stream routes against the OpenAPI specification. */
 class WholeGatewayOpenApiTest {
   private final OpenApi api = OpenApi.ofClassPath();
   private final Set<String> exercised = new TreeSet<>();
@@ -24,7 +24,7 @@ class WholeGatewayOpenApiTest {
   @TempDir Path directory;
 
   @Test
-  void whatIdentityAndStreamsAnswerIsAsDocumented() throws Exception {
+  void identityAndStreamResponsesMatchSpec() throws Exception {
     Device device = new Device();
     IdentityOptions identity =
         IdentityOptions.keys(directory.resolve("keys.json"))
@@ -34,7 +34,7 @@ class WholeGatewayOpenApiTest {
             .withDefaultGrants(new Grants(List.of("mine/"), List.of("mine/")));
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         Gateway gateway = Gateway.start(GatewayConfig.of(List.of(varve.target()), identity))) {
-      Http stranger =
+      Http anonymous =
           new Http(gateway.uri())
               .as("")
               .watched(
@@ -43,29 +43,29 @@ class WholeGatewayOpenApiTest {
                     api.operationOf(answer.method(), answer.path()).ifPresent(exercised::add);
                   });
 
-      assertThat(stranger.get("/v1/identity").status()).isEqualTo(200);
-      assertThat(stranger.get("/v1/identity?x=1").status()).isEqualTo(400);
-      assertThat(stranger.post("/v1/identity/challenge", "{}").status()).isEqualTo(400);
-      assertThat(stranger.post("/v1/identity/token", "{}").status()).isEqualTo(400);
-      assertThat(stranger.post("/v1/identity/renew", "{\"token\":\"x\"}").status()).isEqualTo(401);
-      assertThat(stranger.postAs("/v1/identity/challenge", new byte[] {'x'}).status())
+      assertThat(anonymous.get("/v1/identity").status()).isEqualTo(200);
+      assertThat(anonymous.get("/v1/identity?x=1").status()).isEqualTo(400);
+      assertThat(anonymous.post("/v1/identity/challenge", "{}").status()).isEqualTo(400);
+      assertThat(anonymous.post("/v1/identity/token", "{}").status()).isEqualTo(400);
+      assertThat(anonymous.post("/v1/identity/renew", "{\"token\":\"x\"}").status()).isEqualTo(401);
+      assertThat(anonymous.postAs("/v1/identity/challenge", new byte[] {'x'}).status())
           .isEqualTo(415);
-      assertThat(stranger.post("/v1/identity/challenge", " ".repeat(20_000) + "{}").status())
+      assertThat(anonymous.post("/v1/identity/challenge", " ".repeat(20_000) + "{}").status())
           .isEqualTo(413);
-      Http.Answer challenged = stranger.post("/v1/identity/challenge", device.challengeRequest());
+      Http.Answer challenged = anonymous.post("/v1/identity/challenge", device.challengeRequest());
       assertThat(challenged.status()).as(challenged.toString()).isEqualTo(200);
       String challenge = challenged.json().get("challenge").asText();
       String exchange = device.cookieRequest(challenged.json().get("audience").asText(), challenge);
-      Http.Answer issued = stranger.post("/v1/identity/token", exchange);
+      Http.Answer issued = anonymous.post("/v1/identity/token", exchange);
       assertThat(issued.status()).as(issued.toString()).isEqualTo(200);
-      assertThat(stranger.post("/v1/identity/token", exchange).status())
+      assertThat(anonymous.post("/v1/identity/token", exchange).status())
           .as("replayed")
           .isEqualTo(401);
-      Http client = stranger.as(issued.json().get("token").asText());
+      Http client = anonymous.as(issued.json().get("token").asText());
       assertThat(client.get("/v1/identity").json().get("clientId").asText())
           .isEqualTo(device.clientId());
 
-      assertThat(stranger.get("/v1/stream?source=mine%2Fx").status()).isEqualTo(401);
+      assertThat(anonymous.get("/v1/stream?source=mine%2Fx").status()).isEqualTo(401);
       assertThat(client.get("/v1/stream?source=theirs").status()).isEqualTo(403);
       assertThat(client.get("/v1/stream?source=mine%2Fx&after=x").status()).isEqualTo(400);
       String grant = "/v1/identity/grant?clientId=" + device.clientId();
@@ -73,7 +73,7 @@ class WholeGatewayOpenApiTest {
           .isEqualTo(204);
       assertThat(client.post(grant, "{\"read\":[\"\"]}").status()).isEqualTo(400);
       assertThat(client.post("/v1/identity/revoke?clientId=nobody", "").status()).isEqualTo(400);
-      // It is of another log: the stream says so, and ends.
+      // The log identity does not match, so the stream sends a reset and ends.
       Http.Answer reset =
           client.get("/v1/stream?source=mine%2Fx&logIdentity=00000000-0000-0000-0000-000000000001");
       assertThat(reset.status()).isEqualTo(200);
@@ -82,7 +82,7 @@ class WholeGatewayOpenApiTest {
       assertThat(client.send("DELETE", "/v1/identity/token", Optional.empty()).status())
           .isEqualTo(204);
       assertThat(client.get("/v1/stream?source=mine%2Fx").status()).isEqualTo(401);
-      assertThat(stranger.send("DELETE", "/v1/identity/token", Optional.empty()).status())
+      assertThat(anonymous.send("DELETE", "/v1/identity/token", Optional.empty()).status())
           .isEqualTo(401);
     }
     assertThat(exercised)

@@ -14,7 +14,7 @@ class ClaimPrefixesTest {
       new ClaimPrefixes(List.of("t/{claim:tenant}/{sub}/"));
 
   @Test
-  void eachValueThatCannotBeMistakenGivesAPrefix() {
+  void onlyUnambiguousClaimValuesYieldPrefixes() {
     assertThat(
             PREFIXES.of(
                 Map.of("sub", "u", "tenant", List.of("a", 7L, "a/b", "", "{client}", true)),
@@ -25,7 +25,7 @@ class ClaimPrefixesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"users/{sub}", "users/{sub}x", "{sub}{claim:a}/", "users/{user}/"})
-  void aClaimNeedsASeparator(String template) {
+  void unknownOrUnseparatedPlaceholderIsRejected(String template) {
     assertThatThrownBy(() -> new ClaimPrefixes(List.of(template)))
         .hasMessageContaining("followed by a separator");
   }

@@ -16,7 +16,7 @@ class ClientKeyPairTest {
   @TempDir Path directory;
 
   @Test
-  void itAnswersChallengesAsItsPublicKeySays() {
+  void challengeSignatureVerifiesWithPublicKey() {
     ClientKeyPair pair = ClientKeyPair.generate();
 
     String answer = pair.answer("varve", "a challenge");
@@ -29,7 +29,7 @@ class ClientKeyPairTest {
   }
 
   @Test
-  void whatIsMadeIsForItsOwnerOnlyAndFoundAgain() throws Exception {
+  void newKeyFileIsOwnerOnlyAndReused() throws Exception {
     Path file = directory.resolve("new/keys/client.json");
 
     ClientKeyPair made = ClientKeyPair.open(file);
@@ -46,9 +46,9 @@ class ClientKeyPairTest {
     assertThat(ClientKeyPair.warning(file).orElseThrow()).contains("chmod 600");
   }
 
-  /** Two commands that begin together are one client. */
+  /** Commands that start concurrently must get the same client id. */
   @Test
-  void whoeverMakesItFirstHasMadeItForAll() {
+  void concurrentOpensCreateOneKey() {
     Path file = directory.resolve("client.json");
 
     Set<ClientKey> keys =
@@ -62,7 +62,7 @@ class ClientKeyPairTest {
   }
 
   @Test
-  void whatIsNoPrivateKeyIsRefusedAndLeftAsItIs() throws Exception {
+  void fileWithoutPrivateKeyIsRejectedAndUnchanged() throws Exception {
     Path file = Files.writeString(directory.resolve("public.jwk"), new Device().jwk());
     String before = Files.readString(file);
 

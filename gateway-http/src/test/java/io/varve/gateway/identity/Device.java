@@ -45,12 +45,12 @@ public final class Device {
     return ClientKey.parse(jwk());
   }
 
-  /** The body that asks for a challenge. */
+  /** Returns the body of a challenge request. */
   public String challengeRequest() {
     return "{\"publicKey\":" + jwk() + "}";
   }
 
-  /** The body that exchanges a challenge for a token. */
+  /** Returns the body of a token request. */
   public String tokenRequest(String audience, String challenge) {
     return tokenRequest(jwk(), challenge, sign(audience, challenge));
   }
@@ -65,12 +65,12 @@ public final class Device {
         + "\"}";
   }
 
-  /** The body that exchanges a challenge for a token, which is to be set as a cookie too. */
+  /** Returns the body of a token request that also asks for a cookie. */
   public String cookieRequest(String audience, String challenge) {
     return tokenRequest(audience, challenge).replaceFirst("}$", ",\"cookie\":true}");
   }
 
-  /** The answer to a challenge. */
+  /** Signs a challenge. */
   public String sign(String audience, String challenge) {
     return signText("varve-identity-v1\n" + audience + "\n" + challenge);
   }

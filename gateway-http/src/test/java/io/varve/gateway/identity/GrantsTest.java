@@ -23,7 +23,7 @@ class GrantsTest {
       new Grants(List.of("canvas/"), List.of("canvas/{client}")).of(ID);
 
   @Test
-  void theClientsIdTakesItsPlace() {
+  void clientPlaceholderExpandsToClientId() {
     assertThat(OWN.append()).containsExactly("canvas/" + ID);
     assertThat(OWN.mayAppend("canvas/" + ID)).isTrue();
     assertThat(OWN.mayAppend("canvas/" + ID + "/layer")).isTrue();
@@ -33,7 +33,7 @@ class GrantsTest {
     assertThat(OWN.mayRead("canvas/somebody")).isTrue();
   }
 
-  /** A source is a name: whatever a file system or a browser would make of it, it stays outside. */
+  /** Source names are compared literally, without path, URL or Unicode normalization. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -55,19 +55,19 @@ class GrantsTest {
         "\ufeffcanvas/ME",
         " canvas/ME"
       })
-  void otherSpellingsAreOtherSources(String source) {
+  void lookalikeSourceNamesAreNotGranted(String source) {
     assertThat(OWN.mayAppend(source.replace("ME", ID))).isFalse();
   }
 
   @Test
-  void dotsBehindAPrefixLeadNowhereElse() {
-    // Within what is granted, and a source of exactly that name: nothing is resolved.
+  void dotSegmentsInSourceNameAreNotResolved() {
+    // The name is literal, so it is still under the granted prefix.
     assertThat(OWN.mayAppend("canvas/" + ID + "/../other")).isTrue();
     assertThat(OWN.mayAppend("canvas/other")).isFalse();
   }
 
   @Test
-  void nobodyAppendsToTheGatewaysOwnSourcesAndOnlyWhoReadsEverythingReadsThem() {
+  void systemSourcesAreReadOnlyAndRequireReadAllGrant() {
     Grants everything = Grants.everything();
     Grants named =
         new Grants(
@@ -104,7 +104,7 @@ class GrantsTest {
   }
 
   @Test
-  void aFilterIsReadableIfEveryItemNamesASourceThatIs() {
+  void filterIsReadableOnlyIfEveryItemIsGranted() {
     FilterItem granted = FilterItem.builder().source("canvas/x").build();
     FilterItem anywhere = FilterItem.builder().types("Painted").build();
 
@@ -114,7 +114,7 @@ class GrantsTest {
   }
 
   @Test
-  void aCallerIsToldWhyNot() {
+  void denialMessageStatesReason() {
     Caller everybody = new Caller(Optional.empty(), Grants.everything(), Optional.empty());
     Caller client = new Caller(Optional.of(ID), OWN, Optional.empty());
 
@@ -141,7 +141,7 @@ class GrantsTest {
   }
 
   @Test
-  void prefixesThatCannotBeMeantAreRefused() {
+  void invalidOrTooManyPrefixesAreRejected() {
     assertThatThrownBy(() -> new Grants(List.of(""), List.of()))
         .hasMessageContaining("an empty prefix would grant read access to everything: write *");
     assertThatThrownBy(() -> new Grants(List.of(), List.of("canvas/*")))

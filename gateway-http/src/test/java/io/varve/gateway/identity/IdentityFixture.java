@@ -72,7 +72,7 @@ final class IdentityFixture implements AutoCloseable {
         HttpMethod.POST, "/v1/identity/token", Device.tokenRequest(jwk, challenge, signature));
   }
 
-  /** A token for a client. */
+  /** Obtains a token for a device. */
   String token(Device device) {
     return exchange(device, challenge(device)).ok().get("token").textValue();
   }
@@ -82,7 +82,6 @@ final class IdentityFixture implements AutoCloseable {
     gateway.close();
   }
 
-  /** A response. */
   record Answer(AggregatedHttpResponse response) {
 
     int status() {

@@ -13,7 +13,7 @@ class IdentityOptionsTest {
   private final IdentityOptions options = IdentityOptions.keys(Path.of("keys.json"));
 
   @Test
-  void unlessToldOtherwiseAClientSeesAndWritesOnlyItsOwn() {
+  void defaultGrantsCoverOnlyClientsOwnPrefix() {
     assertThat(options.selfRegistration()).isFalse();
     assertThat(options.createSigningKeys()).isFalse();
     assertThat(options.defaultGrants().read()).containsExactly("clients/{client}/");
@@ -21,7 +21,7 @@ class IdentityOptionsTest {
   }
 
   @Test
-  void boundsAreSaid() {
+  void invalidOptionErrorStatesConstraint() {
     assertThatThrownBy(() -> options.withTokenLifetime(Duration.ofHours(25)))
         .hasMessageContaining("tokenLifetime must be 10 to 86400 whole seconds");
     assertThatThrownBy(() -> options.withTokenLifetime(Duration.ofMillis(10_500)))

@@ -18,7 +18,7 @@ class IdentityRecordsTest {
   private final ClientRecord client = ClientRecord.registered(device.clientKey(), NOW);
 
   @Test
-  void aRecordComesBackAsItWas() {
+  void clientRecordRoundTrips() {
     for (ClientRecord record :
         List.of(
             client,
@@ -36,7 +36,7 @@ class IdentityRecordsTest {
   }
 
   @Test
-  void aRevocationComesBackAsItWas() {
+  void tokenRevocationRoundTrips() {
     TokenRevocation revocation =
         new TokenRevocation(UUID.randomUUID(), Optional.of(device.clientId()), NOW);
     NewEvent event = IdentityRecords.event(revocation);
@@ -48,7 +48,7 @@ class IdentityRecordsTest {
   }
 
   @Test
-  void whatIsNoRecordIsRefusedNamingTheEventAndTheField() {
+  void malformedRecordErrorNamesEventAndField() {
     NewEvent good = IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, client);
     String text = good.data().toUtf8();
 
@@ -68,7 +68,7 @@ class IdentityRecordsTest {
   }
 
   @Test
-  void whatCannotBeReadLetsNobodyIn() {
+  void malformedRecordYieldsUnreadableState() {
     NewEvent good = IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, client);
 
     assertThat(IdentityState.of(recorded(good))).isEqualTo(new IdentityState.Client(client));
@@ -79,7 +79,7 @@ class IdentityRecordsTest {
   }
 
   @Test
-  void idsAreThumbprints() {
+  void clientIdMustBeCanonicalThumbprint() {
     assertThat(IdentityRecords.requireClientId(device.clientId())).isEqualTo(device.clientId());
     for (String id :
         List.of(
@@ -98,7 +98,7 @@ class IdentityRecordsTest {
 
   /** RFC 7638 with the key of RFC 7515, A.3; the digest was computed by another program. */
   @Test
-  void theIdIsTheKeysThumbprint() {
+  void clientIdMatchesReferenceJwkThumbprint() {
     ClientKey key =
         ClientKey.parse(
             "{\"kty\":\"EC\",\"crv\":\"P-256\","

@@ -61,7 +61,7 @@ class IdentityServiceTest {
   private static IdentityFixture one;
   private static IdentityFixture other;
 
-  /** It only ever goes on, so tests may share it. */
+  /** Tests can share this clock because it only moves forward. */
   private static final SettableClock CLOCK = new SettableClock();
 
   private final List<IdentityFixture> started = new ArrayList<>();
@@ -89,10 +89,10 @@ class IdentityServiceTest {
     started.forEach(IdentityFixture::close);
   }
 
-  // ---- how it is meant to go ----
+  // ---- happy path ----
 
   @Test
-  void aNewKeyRegistersItselfAndItsTokenIsGoodEverywhere() {
+  void newKeySelfRegistersAndTokenWorksOnEveryGateway() {
     long before = head();
 
     IdentityFixture.Answer answer = one.exchange(device, one.challenge(device));
@@ -110,7 +110,7 @@ class IdentityServiceTest {
     assertThat(one.who(token).response().contentUtf8()).isEqualTo(device.clientId());
     assertThat(other.who(token).response().contentUtf8()).isEqualTo(device.clientId());
 
-    // Not a byte of the token stands in the log.
+    // The token is not stored in the log.
     List<Event> events = eventsAfter(before);
     assertThat(events)
         .extracting(Event::source, Event::type, Event::key)
@@ -129,7 +129,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void whatTheGatewayExpectsIsToldToAnybodyAndWhoOneIsToOneself() {
+  void identitySettingsArePublicAndCallerDetailsNeedToken() {
     assertThat(one.get("/v1/identity").response().contentUtf8())
         .isEqualTo(
             "{\"mode\":\"keys\",\"audience\":\"varve\",\"selfRegistration\":true,"
@@ -148,7 +148,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void theSameKeyMayRegisterEverywhereAtOnce() {
+  void concurrentRegistrationsOfOneKeyWriteOneRecord() {
     List<CompletableFuture<String>> tokens = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       IdentityFixture gateway = i % 2 == 0 ? one : other;
@@ -173,7 +173,7 @@ class IdentityServiceTest {
   // ---- challenges ----
 
   @Test
-  void aChallengeIsGoodOnceWhicheverGatewayIsAsked() {
+  void challengeIsSingleUseAcrossGateways() {
     String challenge = one.challenge(device);
     one.exchange(device, challenge).ok();
 
@@ -184,7 +184,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void twoGatewaysAskedAtOnceWithOneChallengeGiveOneToken() {
+  void concurrentExchangesOfOneChallengeIssueOneToken() {
     for (int round = 0; round < 5; round++) {
       Device next = new Device();
       String challenge = one.challenge(next);
@@ -198,7 +198,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void aChallengeEnds() {
+  void expiredChallengeIsRejected() {
     String challenge = one.challenge(device);
     CLOCK.advance(Duration.ofSeconds(66));
 
@@ -207,7 +207,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void aChallengeIsForOneKeyAndFromAGatewayWithTheseSigningKeys() {
+  void challengeIsBoundToClientKeyAndSigningKeys() {
     Device stranger = new Device();
     String challenge = one.challenge(device);
     nothingIsAppendedBy(
@@ -227,7 +227,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void aChallengeOfAnotherLogIsRefused() {
+  void challengeFromAnotherLogIsRejected() {
     try (EmbeddedVarve restored = EmbeddedVarve.start()) {
       IdentityFixture elsewhere =
           gateway(
@@ -247,7 +247,7 @@ class IdentityServiceTest {
   // ---- signatures ----
 
   @Test
-  void onlyTheKeysOwnerCanAnswerForIt() {
+  void invalidSignatureIsRejectedWithoutConsumingChallenge() {
     Device thief = new Device();
     String challenge = one.challenge(device);
 
@@ -267,13 +267,13 @@ class IdentityServiceTest {
         () -> one.exchange(device.jwk(), challenge, StrictBase64.encode(new byte[64])),
         "401 UNAUTHENTICATED",
         "signature");
-    // None of that has used the challenge up.
+    // The failed attempts did not consume the challenge.
     one.exchange(device, challenge).ok();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "AAAA", "not base64!", "=", "AA=="})
-  void aSignatureIs64BytesInBase64Url(String signature) {
+  void malformedSignatureIsRejected(String signature) {
     String challenge = one.challenge(device);
 
     nothingIsAppendedBy(
@@ -285,7 +285,7 @@ class IdentityServiceTest {
   // ---- keys and bodies ----
 
   @Test
-  void aKeyMustBeAPublicPointOfTheCurve() {
+  void keyMustBeValidP256PublicJwk() {
     String x = device.key().getX().toString();
     String y = device.key().getY().toString();
     String d = device.key().getD().toString();
@@ -310,7 +310,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void bodiesAreReadStrictly() {
+  void malformedIdentityRequestsAreRejected() {
     String good = device.challengeRequest();
 
     assertThat(post(CHALLENGE, "").problem()).isEqualTo("415 UNSUPPORTED_MEDIA_TYPE");
@@ -336,7 +336,7 @@ class IdentityServiceTest {
   // ---- tokens ----
 
   @Test
-  void aTokenEndsExactlyWhenItSaysPlusTheClocksTolerance() {
+  void tokenExpiresAfterLifetimePlusClockSkew() {
     String token = one.token(device);
     CLOCK.advance(Duration.ofMinutes(15).plusSeconds(4));
     assertThat(one.who(token).status()).isEqualTo(200);
@@ -353,7 +353,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void aTokenWithAnyCharacterAlteredIsRefused() {
+  void tokenWithAnyAlteredCharacterIsRejected() {
     String token = one.token(device);
 
     for (int at = 0; at < token.length(); at++) {
@@ -361,7 +361,7 @@ class IdentityServiceTest {
       String forged = token.substring(0, at) + altered + token.substring(at + 1);
       assertThat(one.who(forged).problem()).as(forged).isEqualTo("401 UNAUTHENTICATED");
     }
-    // The last character carries bits that mean nothing: another spelling is another token.
+    // The last character has unused bits. Non-canonical encodings must be rejected too.
     char last = token.charAt(token.length() - 1);
     for (char spelling :
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".toCharArray()) {
@@ -377,7 +377,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void onlyES256WithAKnownKeyIsBelieved() throws Exception {
+  void tokenRequiresEs256KnownKeyAndValidClaims() throws Exception {
     String real = one.token(device);
     ECKey signing = JWKSet.load(keys.toFile()).getKeys().get(0).toECKey();
     JWSHeader header =
@@ -387,7 +387,7 @@ class IdentityServiceTest {
             .build();
     String claims =
         new String(Base64.getUrlDecoder().decode(part(real, 1)), StandardCharsets.UTF_8);
-    // The forger's tools are sound: with the true key they make a token that is taken.
+    // Control: a token built this way with the real key is accepted.
     assertThat(one.who(signed(header, claims, signing)).status()).isEqualTo(200);
 
     String none =
@@ -465,7 +465,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void anotherAudiencesTokenIsRefused() {
+  void tokenForAnotherAudienceIsRejected() {
     IdentityFixture staging =
         gateway(IdentityOptions.keys(keys).withAudience("staging").withSelfRegistration(true));
     String challenge = staging.challenge(device);
@@ -484,7 +484,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void neitherIsAChallengeATokenNorATokenAChallenge() {
+  void challengesAndTokensAreNotInterchangeable() {
     String challenge = one.challenge(device);
     String token = one.token(device);
 
@@ -493,7 +493,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void theHeaderIsReadStrictly() {
+  void malformedAuthorizationHeaderIsRejected() {
     String token = one.token(device);
     assertThat(one.get("/who", "authorization", "bearer  " + token).status()).isEqualTo(200);
 
@@ -524,7 +524,7 @@ class IdentityServiceTest {
   // ---- cookies ----
 
   @Test
-  void theCookieLetsInOnlyWhatChangesNothing() {
+  void cookieAuthenticatesOnlyGetAndHead() {
     String challenge = one.challenge(device);
     IdentityFixture.Answer answer = post(TOKEN, device.cookieRequest("varve", challenge));
     String token = answer.ok().get("token").textValue();
@@ -547,7 +547,7 @@ class IdentityServiceTest {
         "Authorization");
 
     String second = one.token(device);
-    // Two tabs have one cookie and a token each: the header counts.
+    // Tabs share the cookie but have their own tokens, so the header takes precedence.
     assertThat(
             one.get("/who", "authorization", "Bearer " + second, "cookie", "varve_token=" + token)
                 .status())
@@ -576,7 +576,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void theCookieIsMarkedSecureWhereTheOperatorTrustsTheProxy() {
+  void cookieSecureFlagFollowsSettingAndForwardedProto() {
     IdentityFixture forwarded =
         gateway(
             IdentityOptions.keys(keys)
@@ -597,7 +597,7 @@ class IdentityServiceTest {
   // ---- revoking ----
 
   @Test
-  void aTokenThatWasGivenBackIsRefusedEverywhere() {
+  void revokedTokenIsRejectedOnEveryGateway() {
     String token = one.token(device);
     String kept = one.token(device);
     assertThat(other.who(token).status()).isEqualTo(200);
@@ -620,14 +620,14 @@ class IdentityServiceTest {
   }
 
   @Test
-  void revocationsOfTokensThatEndedLongAgoAreSweptAway() {
+  void revocationsOfLongExpiredTokensAreDeleted() {
     try (EmbeddedVarve fresh = EmbeddedVarve.start()) {
       IdentityFixture gateway =
           gateway(
               () -> fresh.clientBuilder().build(),
               IdentityOptions.keys(keys).withSelfRegistration(true));
       Instant longAgo = CLOCK.instant().minus(Duration.ofHours(2));
-      UUID old = UUID.fromString("ffffffff-ffff-4fff-bfff-ffffffffffff"); // Behind any start.
+      UUID old = UUID.fromString("ffffffff-ffff-4fff-bfff-ffffffffffff"); // Sorts last.
       UUID recent = UUID.fromString("ffffffff-ffff-4fff-bfff-fffffffffffe");
       fresh
           .client()
@@ -661,7 +661,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void aRevokedClientIsOutEverywhereAndItsOldTokensStayOutWhenItIsBack() {
+  void revokedClientsTokensStayInvalidAfterReregistration() {
     String token = one.token(device);
     assertThat(other.who(token).status()).isEqualTo(200);
     ClientRecord record = record();
@@ -681,7 +681,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void whereKeysMayNotRegisterThemselvesTheOperatorDoes() {
+  void withoutSelfRegistrationOnlyRegisteredKeysGetTokens() {
     IdentityFixture closed = gateway(IdentityOptions.keys(keys));
     String challenge = closed.challenge(device);
     nothingIsAppendedBy(() -> closed.exchange(device, challenge), "403 CLIENT_UNKNOWN", "");
@@ -698,7 +698,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void grantsActAtOnceAndOnEveryGateway() {
+  void grantChangeAppliesToExistingTokenOnEveryGateway() {
     String token = one.token(device);
     assertThat(append(one, token)).containsExactly("clients/" + device.clientId() + "/");
     assertThat(append(other, token)).containsExactly("clients/" + device.clientId() + "/");
@@ -746,7 +746,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void aRecordThatCannotBeReadLetsNobodyIn() {
+  void malformedClientRecordFailsTokenExchange() {
     varve
         .client()
         .append(
@@ -762,22 +762,22 @@ class IdentityServiceTest {
   // ---- the cluster ----
 
   @Test
-  void whenTheClusterCannotBeAskedWhoIsNotKnownStaysOut() {
+  void uncachedClientGets503WhileClusterIsDown() {
     EmbeddedVarve lost = EmbeddedVarve.start();
     try {
       IdentityOptions options = IdentityOptions.keys(keys).withSelfRegistration(true);
-      IdentityFixture knows = gateway(() -> lost.clientBuilder().build(), options);
-      IdentityFixture knowsNot =
+      IdentityFixture warmCache = gateway(() -> lost.clientBuilder().build(), options);
+      IdentityFixture coldCache =
           gateway(() -> lost.clientBuilder().deadline(Duration.ofSeconds(2)).build(), options);
-      String token = knows.token(device);
-      assertThat(knows.who(token).status()).isEqualTo(200);
+      String token = warmCache.token(device);
+      assertThat(warmCache.who(token).status()).isEqualTo(200);
 
       lost.close();
 
-      assertThat(knowsNot.who(token).problem()).isEqualTo("503 UNAVAILABLE");
-      assertThat(knowsNot.who(token).response().headers().get("retry-after")).isEqualTo("1");
-      assertThat(knowsNot.get("/v1/identity").status()).isEqualTo(200);
-      assertThat(post(knowsNot, CHALLENGE, device.challengeRequest()).problem())
+      assertThat(coldCache.who(token).problem()).isEqualTo("503 UNAVAILABLE");
+      assertThat(coldCache.who(token).response().headers().get("retry-after")).isEqualTo("1");
+      assertThat(coldCache.get("/v1/identity").status()).isEqualTo(200);
+      assertThat(post(coldCache, CHALLENGE, device.challengeRequest()).problem())
           .isIn("503 UNAVAILABLE", "504 DEADLINE_EXCEEDED");
     } finally {
       lost.close();
@@ -785,7 +785,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void revocationsActAlsoAfterTheNodeThatWasFollowedCameBack() {
+  void revocationAppliesAfterNodeRestart() {
     try (EmbeddedVarve restarted = EmbeddedVarve.start()) {
       IdentityFixture gateway =
           gateway(
@@ -809,7 +809,7 @@ class IdentityServiceTest {
   // ---- open mode ----
 
   @Test
-  void anOpenGatewayAsksNobody() {
+  void openModeRequiresNoAuthentication() {
     IdentityFixture open = gateway(IdentityOptions.open());
 
     assertThat(open.get("/v1/identity").ok().get("mode").textValue()).isEqualTo("open");

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 @Isolated("reads what the process logs")
 class OpenGatewayWarningTest {
   @Test
-  void anOpenGatewaySaysSoLoudly() {
+  void openModeLogsWarning() {
     Logger logger = (Logger) LoggerFactory.getLogger(IdentityService.class);
     CopyOnWriteArrayList<ILoggingEvent> logged = new CopyOnWriteArrayList<>();
     AppenderBase<ILoggingEvent> appender =

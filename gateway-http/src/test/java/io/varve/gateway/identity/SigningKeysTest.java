@@ -27,7 +27,7 @@ class SigningKeysTest {
   private final String clientId = new Device().clientId();
 
   @Test
-  void aNewFileIsForItsOwnerOnlyAndIsNeverWrittenOver() throws IOException {
+  void newKeyFileIsOwnerOnlyAndNeverOverwritten() throws IOException {
     Path file = directory.resolve("keys.json");
 
     String id = SigningKeys.create(file);
@@ -44,7 +44,7 @@ class SigningKeysTest {
   }
 
   @Test
-  void aFileIsMadeOnlyWhenThatWasAskedFor() {
+  void missingKeyFileIsCreatedOnlyOnRequest() {
     Path file = directory.resolve("none.json");
 
     assertThatThrownBy(() -> SigningKeys.open(file, false))
@@ -60,7 +60,7 @@ class SigningKeysTest {
   }
 
   @Test
-  void aKeyIsReplacedInThreeStepsWithoutATokenBeingRefused() throws IOException {
+  void rotationKeepsTokensValidUntilTheirKeyIsRemoved() throws IOException {
     Path file = directory.resolve("keys.json");
     String first = SigningKeys.create(file);
     SigningKeys one = SigningKeys.open(file, false);
@@ -71,7 +71,7 @@ class SigningKeysTest {
     one.reload();
     assertThat(one.ids()).containsExactly(first, second);
     String added = token(one);
-    verify(other, added); // Still signed with the first, which the other one knows.
+    verify(other, added); // Still signed with the first key, which both instances have.
     other.reload();
 
     List<String> lines = new ArrayList<>(Files.readAllLines(file));
@@ -94,7 +94,7 @@ class SigningKeysTest {
   }
 
   @Test
-  void aFileThatCannotBeUsedLeavesTheKeysAsTheyWere() throws IOException {
+  void reloadOfCorruptOrMissingFileKeepsCurrentKeys() throws IOException {
     Path file = directory.resolve("keys.json");
     String id = SigningKeys.create(file);
     SigningKeys keys = SigningKeys.open(file, false);
@@ -113,7 +113,7 @@ class SigningKeysTest {
   }
 
   @Test
-  void whatIsWrongWithAFileIsSaid() throws Exception {
+  void invalidKeyFileErrorNamesFieldAndReason() throws Exception {
     Path good = directory.resolve("good.json");
     SigningKeys.create(good);
     ECKey key = JWKSet.load(good.toFile()).getKeys().get(0).toECKey();
@@ -148,7 +148,7 @@ class SigningKeysTest {
 
   @Tag("integration")
   @Test
-  void noMoreKeysAreAddedThanAFileMayHave() {
+  void addFailsAtKeyLimit() {
     Path file = directory.resolve("keys.json");
     SigningKeys.create(file);
     for (int i = 1; i < SigningKeys.MAX_KEYS; i++) {

@@ -1,4 +1,4 @@
-/** Tests of who a client is. */
+/** Tests of client authentication and grants. */
 @NullMarked
 package io.varve.gateway.identity;
 

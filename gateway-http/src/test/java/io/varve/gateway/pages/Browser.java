@@ -40,7 +40,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
  */
 public final class Browser implements AutoCloseable {
 
-  /** How long a page may take to get anywhere: the machine is slow and shared. */
+  /** The timeout for page operations, generous enough for a slow, shared machine. */
   public static final Duration TIMEOUT = Eventually.TIMEOUT;
 
   /** A script that returns all keys and values in the origin's IndexedDB, as text. */
@@ -87,11 +87,11 @@ public final class Browser implements AutoCloseable {
   }
 
   /**
-   * How it starts.
+   * Viewport and color scheme settings.
    *
    * @param width the window's width in CSS pixels
    * @param height the window's height in CSS pixels
-   * @param dark whether the system asks for dark pages
+   * @param dark whether the system prefers a dark color scheme
    * @param scale device pixels per CSS pixel
    */
   public record Look(int width, int height, boolean dark, double scale) {
@@ -101,18 +101,18 @@ public final class Browser implements AutoCloseable {
       return new Look(1280, 820, false, 1);
     }
 
-    /** A small phone, held upright. */
+    /** A small phone in portrait orientation. */
     public static Look phone() {
       return new Look(360, 740, false, 2);
     }
 
-    /** The same, where the system asks for dark pages. */
+    /** Returns a copy that prefers a dark color scheme. */
     public Look inTheDark() {
       return new Look(width, height, true, scale);
     }
   }
 
-  /** Fails the test where there is no Chromium. */
+  /** Fails the test if Chromium or its driver is missing. */
   public static void require() {
     if (executable("varve.browser", "chromium").isPresent()
         && executable("varve.browser.driver", "chromedriver").isPresent()) {
@@ -132,15 +132,15 @@ public final class Browser implements AutoCloseable {
   }
 
   /**
-   * Starts Chromium on a profile; the same profile again is the same browser again.
+   * Starts Chromium on a profile, which survives a restart.
    *
-   * @param profile the directory of its profile
-   * @param look its window
-   * @param more further arguments of Chromium
+   * @param profile the profile directory
+   * @param look the viewport and color scheme
+   * @param more additional Chromium arguments
    */
   public static Browser open(Path profile, Look look, String... more) {
     require();
-    // Chromium keeps the profile where it is told to, wherever it was started.
+    // Makes the profile's location independent of Chromium's working directory.
     Path home = profile.toAbsolutePath();
     ChromeOptions options = new ChromeOptions();
     options.setBinary(executable("varve.browser", "chromium").orElseThrow());
@@ -155,9 +155,9 @@ public final class Browser implements AutoCloseable {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
-        // Pages that Chromium prepares for itself, which take more than half of its start.
+        // Preloading these internal pages takes more than half of Chromium's startup time.
         "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess",
-        // A window nobody looks at is not put to sleep.
+        // Do not throttle background windows.
         "--disable-background-timer-throttling",
         "--disable-backgrounding-occluded-windows",
         "--disable-renderer-backgrounding",
@@ -184,12 +184,12 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  /** The driver, for what this class has no word for. */
+  /** Returns the driver, for operations that this class does not wrap. */
   public RemoteWebDriver driver() {
     return driver;
   }
 
-  /** Makes the current tab look so. */
+  /** Applies a viewport and color scheme to the current tab. */
   public void look(Look look) {
     cdp(
         "Emulation.setDeviceMetricsOverride",
@@ -210,10 +210,7 @@ public final class Browser implements AutoCloseable {
                 Map.of("name", "prefers-color-scheme", "value", look.dark() ? "dark" : "light"))));
   }
 
-  /**
-   * Goes on like a new browser as far as a site can tell: with one empty tab, nothing kept of that
-   * site, the network there, and nothing in the console.
-   */
+  /** Resets the browser to one empty, online tab, and clears the site's storage and the console. */
   public void forget(URI site) {
     closeTabs();
     network(true);
@@ -230,7 +227,7 @@ public final class Browser implements AutoCloseable {
     driver.get("about:blank");
   }
 
-  /** Takes the network from the current tab, or gives it back. */
+  /** Takes the current tab online or offline. */
   public void network(boolean connected) {
     cdp("Network.enable", Map.of());
     cdp(
@@ -239,7 +236,7 @@ public final class Browser implements AutoCloseable {
             "offline", !connected, "latency", 0, "downloadThroughput", -1, "uploadThroughput", -1));
   }
 
-  /** Sends a command of the browser's debugging protocol to the current tab. */
+  /** Sends a Chrome DevTools Protocol command to the current tab. */
   public Map<String, Object> cdp(String command, Map<String, Object> parameters) {
     return ((ChromeDriver) driver).executeCdpCommand(command, parameters);
   }
@@ -267,7 +264,7 @@ public final class Browser implements AutoCloseable {
     return value == null ? Optional.empty() : value;
   }
 
-  /** What one of the body's data attributes says now; empty when it has none. */
+  /** Returns a data attribute of the body, or an empty string if it is absent. */
   public String data(String attribute) {
     Object value =
         driver.executeScript(
@@ -275,17 +272,14 @@ public final class Browser implements AutoCloseable {
     return String.valueOf(value);
   }
 
-  /** Waits until one of the body's data attributes says so. */
+  /** Waits until a data attribute of the body has this value. */
   public void awaitData(String attribute, String value) {
     await(
         () -> "data-" + attribute + " to be " + value + " but it is " + data(attribute),
         () -> data(attribute).equals(value));
   }
 
-  /**
-   * Waits until something holds; what says what was waited for. The page may load another one
-   * meanwhile.
-   */
+  /** Waits for a condition, tolerating navigation. {@code what} describes it in a failure. */
   public void await(Supplier<String> what, BooleanSupplier holds) {
     Eventually.holds(
         "the page",
@@ -294,8 +288,8 @@ public final class Browser implements AutoCloseable {
           try {
             return holds.getAsBoolean();
           } catch (ScriptTimeoutException pageWasLeft) {
-            // ChromeDriver says this at once if the page goes while a script runs. A script that
-            // really takes too long has used up the patience, so the wait still fails.
+            // ChromeDriver throws this immediately if the page unloads during a script. A real
+            // script timeout also exhausts this wait's timeout, so the wait still fails.
             return false;
           } catch (WebDriverException e) {
             // WebKit's driver reports it this way.
@@ -309,7 +303,7 @@ public final class Browser implements AutoCloseable {
         () -> what.get() + "; the page says: " + log());
   }
 
-  /** What the page's console has said since last asked; nothing once the browser is gone. */
+  /** Returns the console messages since the last call, or none if the browser was killed. */
   public List<String> log() {
     if (killed) {
       return List.of();
@@ -322,7 +316,7 @@ public final class Browser implements AutoCloseable {
         .toList();
   }
 
-  /** Writes what the current tab shows to {@code target/screenshots/NAME.png}. */
+  /** Saves a screenshot of the current tab to {@code target/screenshots/NAME.png}. */
   public Path screenshot(String name) {
     try {
       Files.createDirectories(SCREENSHOTS);
@@ -334,7 +328,7 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  /** Kills every process of this browser at once, as a crash or a lost battery would. */
+  /** Kills all of this browser's processes to simulate a crash. */
   public void kill() {
     List<ProcessHandle> mine =
         ProcessHandle.current()
@@ -352,7 +346,7 @@ public final class Browser implements AutoCloseable {
     close();
   }
 
-  // One that has ended stays listed, as a zombie, until its parent asks; some parents never do.
+  // An exited process remains a zombie until its parent reaps it, which some parents never do.
   static boolean runs(ProcessHandle process) {
     try {
       String stat = Files.readString(Path.of("/proc", process.pid() + "", "stat"), ISO_8859_1);
@@ -362,14 +356,14 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  // The arguments as the system has them: the JDK's own view of long ones may be cut.
+  // Reads /proc, because the JDK may truncate long command lines.
   private boolean isOfThisProfile(ProcessHandle process) {
     try {
       String commandLine =
           Files.readString(Path.of("/proc", process.pid() + "", "cmdline"), ISO_8859_1);
       return List.of(commandLine.split("\0")).contains("--user-data-dir=" + profile);
     } catch (IOException e) {
-      return false; // it has ended meanwhile
+      return false; // The process has exited.
     }
   }
 
@@ -378,7 +372,7 @@ public final class Browser implements AutoCloseable {
     try {
       driver.quit();
     } catch (WebDriverException e) {
-      // The browser is gone already; the driver's own process is stopped all the same.
+      // The browser has already exited. The driver process is still stopped.
     }
   }
 

@@ -6,11 +6,11 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 
-/** The canvas in one tab: what a person can do with it and see on it. */
+/** Page object for the canvas in one tab. */
 final class CanvasPage {
   private final Browser browser;
 
-  /** What was painted and erased since the page was loaded. */
+  /** The number of cell edits since the page was loaded. */
   private int painted;
 
   private CanvasPage(Browser browser) {
@@ -23,7 +23,7 @@ final class CanvasPage {
     return new CanvasPage(browser).ready();
   }
 
-  /** Opens it in a further tab. */
+  /** Opens the canvas in a new tab. */
   static CanvasPage openTab(Browser browser, URI site, String canvas, Browser.Look look) {
     browser.driver().switchTo().newWindow(WindowType.TAB);
     browser.look(look);
@@ -42,7 +42,7 @@ final class CanvasPage {
   }
 
   /** Waits until the page can be opened without a network. */
-  CanvasPage keptForOffline() {
+  CanvasPage awaitOfflineCache() {
     browser.awaitData("offline-shell", "ready");
     return this;
   }
@@ -65,7 +65,7 @@ final class CanvasPage {
     painted += Boolean.TRUE.equals(changed) ? 1 : 0;
   }
 
-  /** The colour shown at a cell; empty when nobody painted it. */
+  /** Returns a cell's colour, or an empty string if it is unpainted. */
   String colour(int x, int y) {
     Object colour =
         browser.run(
@@ -73,16 +73,14 @@ final class CanvasPage {
     return String.valueOf(colour);
   }
 
-  /** {@code unsaved}, {@code pending} or {@code landed}. */
-  String standing(int x, int y) {
+  /** Returns a cell's sync state: {@code unsaved}, {@code pending} or {@code landed}. */
+  String syncState(int x, int y) {
     return String.valueOf(
         browser.run(
             "return (await import('/canvas/canvas.js')).standingAt(args[0], args[1])", x, y));
   }
 
-  /**
-   * The pixel drawn at a place counted in cells: 2.5 is the middle of the third, 3 its far edge.
-   */
+  /** Returns a pixel's colour. In cell units, 2.5 is the third cell's centre and 3 its far edge. */
   String pixel(double x, double y) {
     return String.valueOf(
         browser.run(
@@ -105,13 +103,13 @@ final class CanvasPage {
         () -> pixel(x, y).equals(colour));
   }
 
-  /** All painted cells as text: equal where two pages show the same. */
+  /** Serializes all painted cells, for comparing pages. */
   String picture() {
     return String.valueOf(
         browser.run("return JSON.stringify((await import('/canvas/canvas.js')).snapshot())"));
   }
 
-  /** Where a cell's middle is in the window. */
+  /** Returns the window coordinates of a cell's centre. */
   List<?> centre(int x, int y) {
     return (List<?>)
         browser.run(
@@ -133,7 +131,7 @@ final class CanvasPage {
         () -> picture().equals(picture));
   }
 
-  /** Waits until what was painted is saved, and nothing waits to be sent. */
+  /** Waits until all edits are saved and none is pending. */
   void awaitSent() {
     browser.await(
         () -> painted + " to be saved, not " + browser.data("saved"), () -> saved() >= painted);
@@ -146,10 +144,10 @@ final class CanvasPage {
     return saved.isEmpty() ? 0 : Integer.parseInt(saved);
   }
 
-  void awaitStanding(int x, int y, String standing) {
+  void awaitSyncState(int x, int y, String syncState) {
     browser.await(
-        () -> x + "," + y + " to be " + standing + ", not " + standing(x, y),
-        () -> standing(x, y).equals(standing));
+        () -> x + "," + y + " to be " + syncState + ", not " + syncState(x, y),
+        () -> syncState(x, y).equals(syncState));
   }
 
   void awaitState(String state) {
@@ -168,8 +166,8 @@ final class CanvasPage {
     return browser.driver().findElement(By.id(id));
   }
 
-  /** What comes to be said to those who cannot see is kept from now on. */
-  void listen() {
+  /** Starts recording screen reader announcements. */
+  void recordAnnouncements() {
     browser
         .driver()
         .executeScript(
@@ -179,8 +177,8 @@ final class CanvasPage {
                 + " { childList: true, characterData: true, subtree: true });");
   }
 
-  /** Waits until something that begins so has been said. */
-  void awaitHeard(String beginning) {
+  /** Waits for a screen reader announcement with this prefix. */
+  void awaitAnnouncement(String beginning) {
     browser.await(
         () -> "'" + beginning + "' to be said, among " + browser.run("return heard"),
         () ->
@@ -188,7 +186,7 @@ final class CanvasPage {
                 browser.run("return heard.some((text) => text.startsWith(args[0]))", beginning)));
   }
 
-  String words(String id) {
+  String text(String id) {
     return element(id).getText();
   }
 }

@@ -20,7 +20,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.interactions.Actions;
 
-/** The canvas in a real Chromium, before a gateway that comes and goes. */
+/** Tests the canvas in Chromium, against a gateway that stops and restarts. */
 @Timeout(600)
 @StartsFirst
 @Tag("system")
@@ -48,7 +48,7 @@ class CanvasPageTest {
   }
 
   @BeforeEach
-  void startOver() {
+  void resetSiteAndBrowser() {
     site.start();
     browser.forget(site.uri());
   }
@@ -64,7 +64,7 @@ class CanvasPageTest {
   }
 
   @Test
-  void aCellPaintedInOneBrowserIsShownInAnother() {
+  void paintedCellAppearsInAnotherBrowser() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), canvas);
     try (Browser other = Browser.open(profiles.resolve("b"), Browser.Look.desktop())) {
       CanvasPage theirs = CanvasPage.open(other, site.uri(), canvas);
@@ -82,7 +82,7 @@ class CanvasPageTest {
   }
 
   @Test
-  void bothShowTheSameAfterOneAndThenBothHavePaintedTheSameCellsOffline() {
+  void browsersConvergeAfterConflictingOfflineEdits() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), canvas);
     try (Browser other = Browser.open(profiles.resolve("b2"), Browser.Look.desktop())) {
       CanvasPage theirs = CanvasPage.open(other, site.uri(), canvas);
@@ -98,7 +98,7 @@ class CanvasPageTest {
       theirs.awaitSent();
       browser.network(true);
       page.awaitSent();
-      // The one that was offline landed last.
+      // The offline browser's edits committed last.
       for (int x = 0; x < 4; x++) {
         theirs.awaitColour(x, 8, RED);
       }
@@ -113,7 +113,7 @@ class CanvasPageTest {
       page.awaitPending(8);
       theirs.awaitPending(9);
       page.awaitState("offline");
-      page.awaitStanding(0, 9, "pending");
+      page.awaitSyncState(0, 9, "pending");
       assertThat(page.colour(0, 9)).isEqualTo(RED);
       assertThat(theirs.colour(0, 9)).isEqualTo(BLUE);
 
@@ -122,7 +122,7 @@ class CanvasPageTest {
       other.network(true);
       theirs.awaitSent();
 
-      // Theirs landed last.
+      // The other browser's edits committed last.
       for (int x = 0; x < 8; x++) {
         page.awaitColour(x, 9, BLUE);
       }
@@ -138,8 +138,8 @@ class CanvasPageTest {
   }
 
   @Test
-  void aReloadWithoutAGatewayShowsWhatWasPaintedAndPaintsOn() {
-    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).keptForOffline();
+  void offlineReloadKeepsCellsAndAcceptsEdits() {
+    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).awaitOfflineCache();
     page.paint(1, 1, RED);
     page.awaitSent();
     site.stop();
@@ -151,8 +151,8 @@ class CanvasPageTest {
     page.awaitColour(1, 1, RED);
     page.awaitColour(2, 1, BLUE);
     page.awaitState("offline");
-    page.awaitStanding(1, 1, "landed");
-    page.awaitStanding(2, 1, "pending");
+    page.awaitSyncState(1, 1, "landed");
+    page.awaitSyncState(2, 1, "pending");
     page.paint(3, 1, INK);
     page.awaitPending(2);
     String picture = page.picture();
@@ -161,12 +161,12 @@ class CanvasPageTest {
 
     page.awaitSent();
     assertThat(page.picture()).isEqualTo(picture);
-    page.awaitStanding(3, 1, "landed");
+    page.awaitSyncState(3, 1, "landed");
   }
 
   @Test
   void unreachableGatewayShowsPlainStatus() {
-    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).keptForOffline();
+    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).awaitOfflineCache();
     site.stop();
     try {
       page.reload().awaitState("offline");
@@ -179,10 +179,10 @@ class CanvasPageTest {
   }
 
   @Test
-  void aKilledBrowserHasLostNoCellThatWasShownAsSaved() {
+  void savedCellsSurviveBrowserKill() {
     String picture;
     try (Browser killed = Browser.open(profiles.resolve("killed"), Browser.Look.desktop())) {
-      CanvasPage page = CanvasPage.open(killed, site.uri(), canvas).keptForOffline();
+      CanvasPage page = CanvasPage.open(killed, site.uri(), canvas).awaitOfflineCache();
       page.awaitState("online");
       site.stop();
       for (int x = 0; x < 20; x++) {
@@ -215,9 +215,9 @@ class CanvasPageTest {
     second.awaitSent();
     browser.driver().switchTo().window(firstTab);
     first.awaitColour(5, 5, RED);
-    first.awaitStanding(5, 5, "landed");
+    first.awaitSyncState(5, 5, "landed");
 
-    // The tab that led is closed; the other goes on.
+    // Close the leader tab, so that the other takes over.
     first.paint(6, 5, BLUE);
     first.awaitSaved(1);
     browser.driver().close();
@@ -225,17 +225,17 @@ class CanvasPageTest {
     second.awaitColour(6, 5, BLUE);
     second.paint(7, 5, INK);
     second.awaitSent();
-    second.awaitStanding(7, 5, "landed");
+    second.awaitSyncState(7, 5, "landed");
   }
 
   @Test
-  void aDragPaintsALineWithoutGapsAndUndoTakesItBack() {
+  void dragPaintsContinuousLineAndUndoRevertsIt() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), canvas);
     page.paint(30, 20, INK);
 
     List<?> from = page.centre(10, 20);
     List<?> to = page.centre(50, 20);
-    // Two points only: what lies between is the page's to fill.
+    // Send only the end points. The page must interpolate.
     mouse("mousePressed", from);
     mouse("mouseMoved", to);
     mouse("mouseReleased", to);
@@ -253,18 +253,18 @@ class CanvasPageTest {
   }
 
   @Test
-  void theKeyboardPaintsErasesAndChoosesColours() {
+  void keyboardPaintsErasesAndSelectsColours() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), canvas);
-    // That it is online is said as well.
+    // Going online is announced too, so wait for it first.
     page.awaitState("online");
-    page.listen();
+    page.recordAnnouncements();
     WebElement board = page.element("board");
     browser.driver().executeScript("arguments[0].focus()", board);
 
     // The cursor begins in the middle.
     board.sendKeys("8", Keys.ARROW_RIGHT, Keys.SPACE);
     page.awaitColour(33, 32, BLUE);
-    page.awaitHeard("33, 32: Blue");
+    page.awaitAnnouncement("33, 32: Blue");
 
     board.sendKeys("d", Keys.ARROW_DOWN, Keys.ARROW_DOWN, "d", Keys.ARROW_DOWN);
     page.awaitColour(33, 34, BLUE);
@@ -281,7 +281,7 @@ class CanvasPageTest {
   }
 
   @Test
-  void theTabKeyReachesEveryControlAndEachHasAName() {
+  void controlsAreReachableByTabAndHaveAccessibleNames() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), canvas);
     browser.driver().executeScript("document.activeElement.blur()");
     assertThat(page.element("board").getAttribute("aria-label")).isNotEmpty();
@@ -300,20 +300,20 @@ class CanvasPageTest {
   }
 
   @Test
-  void theOfflineSwitchHoldsBackAndSaysSoInWordsAndOutlines() {
+  void offlineSwitchPausesSyncAndMarksPendingCells() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), canvas);
     page.awaitState("online");
-    browser.await(() -> "the word", () -> page.words("state-word").equals("Online"));
+    browser.await(() -> "the word", () -> page.text("state-word").equals("Online"));
 
     page.element("offline").findElement(By.xpath("..")).click();
     page.awaitState("offline");
     page.paint(0, 0, RED);
     page.awaitPending(1);
-    assertThat(page.words("chip-text")).isEqualTo("Offline");
-    assertThat(page.words("chip-count")).isEqualTo("1");
-    assertThat(page.words("f-pending")).isEqualTo("1");
+    assertThat(page.text("chip-text")).isEqualTo("Offline");
+    assertThat(page.text("chip-count")).isEqualTo("1");
+    assertThat(page.text("f-pending")).isEqualTo("1");
 
-    // One outline goes around neighbours that wait.
+    // Adjacent pending cells share one outline.
     page.paint(1, 0, BLUE);
     page.awaitPending(2);
     page.awaitPixel(2, 0.5, OUTLINE);
@@ -325,22 +325,22 @@ class CanvasPageTest {
 
     page.element("offline").findElement(By.xpath("..")).click();
     page.awaitSent();
-    browser.await(() -> "the word", () -> page.words("chip-text").equals("Online"));
+    browser.await(() -> "the word", () -> page.text("chip-text").equals("Online"));
     assertThat(page.element("chip-count").isDisplayed()).isFalse();
     page.awaitPixel(1.9, 0.5, BLUE);
     assertThat(page.pixel(2.5, 0.5)).isEqualTo("#faf7f0");
   }
 
   @Test
-  void whatTheGatewayRefusesIsShownUntilDiscarded() {
-    // Everybody may look at it, and nobody may paint on it.
+  void rejectedEventIsShownUntilDiscarded() {
+    // This canvas is read-only for all clients.
     CanvasPage page = CanvasPage.open(browser, site.uri(), "locked");
     page.awaitState("online");
     page.paint(4, 4, RED);
 
     page.awaitState("rejected");
     browser.awaitData("rejected", "1");
-    assertThat(page.words("state-word")).isEqualTo("Rejected");
+    assertThat(page.text("state-word")).isEqualTo("Rejected");
     WebElement item = page.element("refused-list").findElement(By.tagName("li"));
     assertThat(item.getText()).contains("4,4");
     browser.screenshot("canvas-rejected");
@@ -354,7 +354,7 @@ class CanvasPageTest {
   }
 
   @Test
-  void aPageThatIsNotSecureSaysSo() {
+  void insecureContextShowsHttpsHint() {
     try (Browser other =
         Browser.open(
             profiles.resolve("c"),
@@ -368,8 +368,8 @@ class CanvasPageTest {
   }
 
   @Test
-  void thePageBreaksNoRuleOfItsContentSecurityPolicyAndLogsNoError() {
-    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).keptForOffline();
+  void pageLogsNoCspViolationOrError() {
+    CanvasPage page = CanvasPage.open(browser, site.uri(), canvas).awaitOfflineCache();
     page.paint(1, 2, "#123456");
     page.element("share").click();
     page.awaitSent();
@@ -380,7 +380,7 @@ class CanvasPageTest {
   }
 
   @Test
-  void itFitsPhonesAndDesktopsInLightAndDark() {
+  void layoutFitsPhoneAndDesktopInBothThemes() {
     CanvasPage page = CanvasPage.open(browser, site.uri(), "t-lake");
     Picture.paint(browser);
     page.awaitSent();

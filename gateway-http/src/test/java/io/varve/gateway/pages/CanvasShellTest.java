@@ -22,15 +22,12 @@ import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 
-/**
- * What the canvas is made of: that nothing is missing offline and nothing is fetched from
- * elsewhere.
- */
+/** Checks that the canvas's static files are self-contained and all cached for offline use. */
 class CanvasShellTest {
   private static final Pattern LISTED = Pattern.compile("'(/[^']*)'");
 
   @Test
-  void theServiceWorkerKeepsEveryFileOfThePageAndOnlyFilesThatExist() throws Exception {
+  void serviceWorkerCacheListMatchesPageFiles() throws Exception {
     String worker = text("/canvas/sw.js");
     String list = worker.substring(worker.indexOf("const SHELL"), worker.indexOf("];"));
     Set<String> kept =
@@ -54,7 +51,7 @@ class CanvasShellTest {
   }
 
   @Test
-  void nothingIsInlineAndNothingComesFromElsewhere() throws Exception {
+  void pagesHaveNoInlineCodeOrExternalResources() throws Exception {
     for (String page : new String[] {"/canvas/index.html", "/index.html"}) {
       String html = text(page);
       assertThat(html).as(page).doesNotContainPattern("<style|\\sstyle=|\\son[a-z]+=|javascript:");
@@ -75,7 +72,7 @@ class CanvasShellTest {
   }
 
   @Test
-  void theManifestNamesIconsOfTheSizesItSays() throws Exception {
+  void manifestIconsHaveDeclaredSizes() throws Exception {
     JsonNode manifest = new ObjectMapper().readTree(bytes("/canvas/manifest.webmanifest"));
 
     assertThat(manifest.get("scope").asText()).isEqualTo("/canvas/");
@@ -95,12 +92,12 @@ class CanvasShellTest {
         assertThat(new String(bytes, UTF_8)).startsWith("<svg");
       }
     }
-    // What browsers ask for before they offer to install.
+    // Browsers require these sizes before they offer installation.
     assertThat(sizes).contains("192x192 any", "512x512 any", "512x512 maskable");
   }
 
   @Test
-  void everyElementTheScriptAsksForIsInThePage() throws Exception {
+  void everyElementIdUsedByScriptExists() throws Exception {
     String html = text("/canvas/index.html");
     Set<String> ids =
         Pattern.compile("\\bid=\"([^\"]+)\"")

@@ -19,7 +19,7 @@ import java.util.Set;
 final class ConsoleGateways {
   private ConsoleGateways() {}
 
-  /** One that asks nobody who they are. */
+  /** Starts a gateway without authentication. */
   static Gateway open(TestCluster nodes) {
     return openAt(nodes, 0);
   }
@@ -37,7 +37,7 @@ final class ConsoleGateways {
     return Gateway.start(config(nodes, IdentityOptions.open()).withListen(Ports.awaitFree(port)));
   }
 
-  /** One where keys register themselves and may then do nothing with others' sources. */
+  /** Starts a gateway where clients self-register and can access only their own sources. */
   static Gateway keys(TestCluster nodes, Path signingKeys, int port, String... administrators) {
     return Gateway.start(
         config(
@@ -50,7 +50,7 @@ final class ConsoleGateways {
             .withListen(Ports.awaitFree(port)));
   }
 
-  /** What {@code varve token grant --client ID --read '*' --append '*'} does. */
+  /** Does the same as {@code varve token grant --client ID --read '*' --append '*'}. */
   static void grantEverything(VarveClient client, String clientId) {
     Event newest =
         client

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
 
-/** The console as a person has it before them. For one thread. */
+/** Page object for the console. Not thread-safe. */
 final class ConsolePage {
   private final Browser browser;
   private final String address;
@@ -22,7 +22,7 @@ final class ConsolePage {
   ConsolePage open(String view, String title) {
     String target = address + "#" + view;
     if (!target.equals(browser.driver().getCurrentUrl())) {
-      // So that the title is the new view's, also where the old one has the same.
+      // Clear the title, in case the old and new views have the same one.
       browser.driver().executeScript("document.title = ''");
     }
     browser.driver().get(target);
@@ -30,27 +30,25 @@ final class ConsolePage {
     return this;
   }
 
-  /** Waits until the view has a title. */
   void awaitTitle(String title) {
     browser.await(
         () -> "the title " + title + ", not " + browser.driver().getTitle(),
         () -> title().equals(title));
   }
 
-  /** The view's title. */
   String title() {
     return Objects.requireNonNull(browser.driver().getTitle(), "title")
         .replace(" – Varve console", "");
   }
 
-  /** Waits until something of the page says something. */
+  /** Waits until the text of the matching elements contains {@code part}. */
   void awaitText(String css, String part) {
     browser.await(
         () -> "'" + part + "' in " + css + ", which says: " + text(css),
         () -> text(css).contains(part));
   }
 
-  /** What all that a selector finds says. */
+  /** Returns the joined text of all visible matching elements. */
   String text(String css) {
     return String.valueOf(
         browser
@@ -62,7 +60,7 @@ final class ConsolePage {
                 css));
   }
 
-  /** What each that a selector finds says. */
+  /** Returns the text of each matching element. */
   List<String> texts(String css) {
     Object found =
         browser
@@ -73,17 +71,15 @@ final class ConsolePage {
         .stream().map(String::valueOf).toList();
   }
 
-  /** How many a selector finds. */
   int count(String css) {
     return texts(css).size();
   }
 
-  /** Waits until a selector finds so many. */
   void awaitCount(String css, int count) {
     browser.await(() -> count + " of " + css + ", not " + count(css), () -> count(css) == count);
   }
 
-  /** Clicks what a selector finds and whose text begins so. */
+  /** Clicks the first enabled matching element whose text starts with {@code text}. */
   void click(String css, String text) {
     browser.await(
         () -> css + " that says " + text + ", among " + texts(css),
@@ -99,7 +95,7 @@ final class ConsolePage {
                         text)));
   }
 
-  /** Types into the field that has a label. */
+  /** Sets the value of the field with this label. */
   void type(String label, String text) {
     browser
         .driver()
@@ -123,12 +119,12 @@ final class ConsolePage {
             name);
   }
 
-  /** Presses keys, wherever the focus is. */
+  /** Sends keys to the focused element. */
   void press(CharSequence... keys) {
     try {
       browser.driver().switchTo().activeElement().sendKeys(keys);
     } catch (StaleElementReferenceException e) {
-      // The view was drawn anew in between: the page has the focus.
+      // The view was re-rendered, which moved the focus to the page.
       browser.driver().switchTo().activeElement().sendKeys(keys);
     }
   }
@@ -138,12 +134,12 @@ final class ConsolePage {
     press(Keys.ESCAPE);
   }
 
-  /** Waits until the state of the cluster, in the page's head, is so. */
+  /** Waits until the page header shows this cluster state. */
   void awaitState(String state) {
     awaitText("#now-state", state);
   }
 
-  /** Everything fits: nobody has to scroll sideways. */
+  /** Asserts that the page has no horizontal overflow. */
   void assertFits(String what) {
     Object over =
         browser
@@ -154,7 +150,7 @@ final class ConsolePage {
         .isLessThanOrEqualTo(0);
   }
 
-  /** Nothing that came from the log became part of the page, and nothing of it ran. */
+  /** Asserts that no event content was rendered as HTML or executed. */
   void assertNothingInjected() {
     assertThat(count("#view script, #view img, #view iframe, #view style")).isZero();
     assertThat(browser.driver().executeScript("return window.owned ?? 'safe'")).isEqualTo("safe");

@@ -52,22 +52,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** Each view of the console, in a real browser, before a gateway of three real nodes. */
+/** Tests each console view in a real browser, against a gateway and three nodes. */
 @StartsFirst
 @Tag("system")
 class ConsolePageTest {
 
-  /** What would run if any of it were taken for markup. */
+  /** Markup that runs a script if it is not escaped. */
   private static final String HOSTILE =
       "<script>window.owned='script'</script><img src=x onerror=\"window.owned='image'\">";
 
   private static final int ACCOUNTS = 12;
 
-  /** Between the appends that make the plots move. */
+  /** The interval between the appends that feed the plots. */
   private static final Duration LOAD_PACE = Duration.ofMillis(50);
 
-  /** What the overview says while the gateway has answered nothing. */
-  private static final String OVERVIEW_WITHOUT_AN_ANSWER =
+  /** A script that returns the overview's text before the gateway's first response. */
+  private static final String OVERVIEW_BEFORE_FIRST_RESPONSE =
       """
       const { Live } = await import('/console/live.js');
       const live = new Live({ get: () => new Promise(() => {}) });
@@ -96,7 +96,7 @@ class ConsolePageTest {
     nodes = TestCluster.whole(directory.resolve("nodes"), 3).start().awaitReady();
     client = VarveClient.builder().target(nodes.target()).deadline(Eventually.TIMEOUT).build();
     gateway = ConsoleGateways.open(nodes);
-    // The sign for "live" pulses without end, and a browser without a GPU would draw every frame.
+    // The "live" indicator pulses constantly, and a browser without a GPU would draw every frame.
     browser =
         Browser.open(
             directory.resolve("profile"), Browser.Look.desktop(), "--force-prefers-reduced-motion");
@@ -153,8 +153,8 @@ class ConsolePageTest {
   }
 
   @AfterEach
-  void nothingWasRefusedByThePolicyOrFailedInThePage() {
-    // A refused request is told by the browser too; those are the tests' own doing.
+  void assertNoConsoleErrorsOrInjection() {
+    // The browser also logs failed requests, which the tests cause on purpose.
     assertThat(browser.log())
         .filteredOn(line -> line.startsWith("SEVERE") && !line.contains("Failed to load resource"))
         .isEmpty();
@@ -162,7 +162,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void showsMembersLeaderAndRatesThatMove() {
+  void overviewShowsMembersLeaderAndLivePlots() {
     AtomicBoolean over = new AtomicBoolean();
     Thread load = new Thread(() -> appendUntil(over), "console-load");
     load.start();
@@ -198,7 +198,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void knowsThePastTheNodesAndWhatToDo() {
+  void showsSubscribersNodesWarningsAuditTrailAndStatsHistory() {
     append(
         NewEvent.builder("_varve/access", "AccessGranted")
             .key("billing")
@@ -240,8 +240,8 @@ class ConsolePageTest {
     """)));
   }
 
-  /** Returns its client id. */
-  private static String letThisBrowserIn(
+  /** Gives the browser all grants and returns its client id. */
+  private static String authorizeBrowser(
       TestCluster at, VarveClient log, Path signingKeys, int port) {
     try (Gateway keys = ConsoleGateways.keys(at, signingKeys, port)) {
       ConsolePage there = new ConsolePage(browser, keys.uri()).open("/access", "Access");
@@ -254,7 +254,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void anAdministratorErasesAndSeesWhatIsGone() {
+  void administratorErasesAndViewsMarkErasedAndExpiredEvents() {
     Path signingKeys = directory.resolve("signing-keys.json");
     int port = Ports.reserve();
     try (TestCluster node =
@@ -263,7 +263,7 @@ class ConsolePageTest {
             VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
         Gateway keys =
             ConsoleGateways.keys(
-                node, signingKeys, port, letThisBrowserIn(node, log, signingKeys, port))) {
+                node, signingKeys, port, authorizeBrowser(node, log, signingKeys, port))) {
       long expired =
           log.append(NewEvent.builder("leaving", "T").data("1").build()).orThrow().lastPosition();
       long erased =
@@ -310,7 +310,7 @@ class ConsolePageTest {
         .orThrow();
     try (Gateway keys =
         ConsoleGateways.keys(
-            nodes, signingKeys, port, letThisBrowserIn(nodes, client, signingKeys, port))) {
+            nodes, signingKeys, port, authorizeBrowser(nodes, client, signingKeys, port))) {
       ConsolePage there = new ConsolePage(browser, keys.uri()).open("/shares", "Shares");
       there.type("With id", "alice");
       there.click(".shares button", "Filter");
@@ -347,7 +347,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void theTailDropsTheEventsUpToANoticesVersion() {
+  void tailDropsEventsUpToErasureNoticeVersion() {
     page.open("/tail", "Tail");
     page.awaitText(".view-head .state", "live");
     // Only nodes can write notices, so the page is made to read another type as one.
@@ -387,7 +387,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void aGroupShowsWhyASourceIsParkedAndResumesAndSkipsIt() {
+  void groupViewExplainsSkipsAndResumesParkedSources() {
     try (TestCluster node = TestCluster.whole(directory.resolve("groups"), 1).start().awaitReady();
         VarveClient log =
             VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
@@ -434,7 +434,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void rulesAndFiltersAreShownInWordsAndTypesUncut() {
+  void describesRulesAndFiltersAndDoesNotTruncateTypes() {
     String type = "CustomerBillingAddressVerificationRequestedByBackOffice";
     client.rules().set(Rule.under("unused/").withMaxCount(5).withNewestPerKey());
     client
@@ -493,7 +493,7 @@ class ConsolePageTest {
   @Test
   void buildingIndexShowsItsProgressAndCannotBeSearched() {
     page.open("/rules", "Retention");
-    // A real build of this log ends before the page can ask.
+    // A real index build on this log would finish before the page could observe it.
     browser
         .driver()
         .executeScript(
@@ -510,7 +510,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void followsAChainOfCausesOnceItsIndexesExist() {
+  void followsCausationChainOnceIndexesExist() {
     long placed = append(NewEvent.builder("chain", "Placed").id("order-1").build());
     long billed = append(causedBy("Billed", "order-1"));
     long mailed = append(causedBy("Mailed", "default@" + billed));
@@ -572,7 +572,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void aSchemaIsTriedAndAddedAndTheModeIsSet() {
+  void schemaViewChecksAndAddsSchemaAndSetsMode() {
     try (TestCluster node =
             TestCluster.whole(directory.resolve("schemas"), 1).start().awaitReady();
         VarveClient log =
@@ -599,7 +599,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void anAdministratorGrantsAndRevokes() {
+  void administratorEditsGrantsAndRevokesClient() {
     Device device = new Device();
     append(
         IdentityRecords.event(
@@ -608,7 +608,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
     String view = "/clients?id=" + device.clientId();
     Path signingKeys = directory.resolve("signing-keys.json");
     int port = Ports.reserve();
-    String own = letThisBrowserIn(nodes, client, signingKeys, port);
+    String own = authorizeBrowser(nodes, client, signingKeys, port);
     try (Gateway keys = ConsoleGateways.keys(nodes, signingKeys, port, own)) {
       ConsolePage there = new ConsolePage(browser, keys.uri()).open(view, "Clients");
       there.click(".clients button", "Change");
@@ -634,9 +634,9 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void plotsAreReadByKeyboard() {
+  void plotsAreKeyboardAccessible() {
     page.open("/overview", "Overview");
-    assertThat(String.valueOf(browser.run(OVERVIEW_WITHOUT_AN_ANSWER)))
+    assertThat(String.valueOf(browser.run(OVERVIEW_BEFORE_FIRST_RESPONSE)))
         .contains("not known yet", "nothing measured yet")
         .doesNotContain("No requests", "no node", "none")
         .endsWith("connecting");
@@ -655,7 +655,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void saysWhenAMemberIsAwayAndWhenThereIsNoMajority() {
+  void reportsDownMemberAndLostQuorum() {
     page.open("/overview", "Overview");
     page.awaitCount(".members tbody tr", 3);
     List<String> stopped = new ArrayList<>();
@@ -677,7 +677,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void saysThatWhatIsShownIsOldWhenTheGatewayIsGone() {
+  void marksDataStaleWhileGatewayIsDown() {
     int port = Ports.reserve();
     Gateway other = ConsoleGateways.openAt(nodes, port);
     ConsolePage there = new ConsolePage(browser, other.uri());
@@ -739,7 +739,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
         .allMatch(type -> type.equals("MoneyDeposited") || type.equals("AccountOpened"));
     assertThat(page.texts(".event .event-labels"))
         .allMatch(labels -> labels.contains("region:north"));
-    // The address says it all: a link shows the same.
+    // The URL holds the filter, so a link restores the view.
     String link = String.valueOf(browser.driver().getCurrentUrl());
     page.open("/overview", "Overview");
     browser.driver().get(link);
@@ -843,7 +843,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
     page.open("/sources?prefix=%3Cscript", "Sources");
     page.awaitText("#view tbody", HOSTILE);
     page.assertNothingInjected();
-    // Of that source alone: others append much, and the tail keeps the newest 500.
+    // Filter by source: other tests append many events, and the tail keeps only 500.
     page.open("/tail?after=0&filter=" + encoded(only), "Tail");
     page.awaitText(".events", HOSTILE);
     page.assertNothingInjected();
@@ -944,7 +944,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void doesNotSendWhatIsNotJson() {
+  void appendFormRejectsInvalidJsonAndIncompleteScope() {
     page.open("/append?source=append%2F2", "Append");
     page.type("Type", "Opened");
     page.type("Data, as JSON", "{\"amount\": }");
@@ -958,7 +958,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void goesByKeysAndSkipsToTheContent() {
+  void keyboardShortcutsAndSkipLinkNavigate() {
     page.open("/overview", "Overview");
     for (String[] to :
         new String[][] {
@@ -1007,7 +1007,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void saysWhatToGrantAClientThatMayNotLook() {
+  void showsGrantCommandToUnauthorizedClient() {
     try (Gateway keys = ConsoleGateways.keys(nodes, directory.resolve("signing-keys.json"), 0)) {
       ConsolePage there = new ConsolePage(browser, keys.uri());
       there.open("/overview", "Overview");
@@ -1094,7 +1094,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
     }
   }
 
-  /** The first event's position when fifty are shown; else 0. One look, as views are redrawn. */
+  /** Returns the first position if 50 events are shown, else 0. Reads once, as views re-render. */
   private long firstOf50() {
     List<String> positions = page.texts(".event-position");
     return positions.size() == 50 ? Long.parseLong(positions.get(0)) : 0;
@@ -1104,7 +1104,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
     return Long.parseLong(page.texts(".event-position").get(row));
   }
 
-  /** Of how many points the longest line of a plot is made. */
+  /** Counts the points of a plot's longest line. */
   private static int points(String title) {
     Object points =
         browser
@@ -1119,7 +1119,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void aLogIsChosenFromTheList() {
+  void selectingLogFromListShowsItsEvents() {
     client.logs().create(List.of("tenant-acme", "tenant-birch"));
     client.log("tenant-acme").append(NewEvent.builder("invoice-1", "InvoiceSent").build());
     page.open("/logs", "All logs");
@@ -1190,7 +1190,7 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
   }
 
   @Test
-  void unknownLogIsReportedAndOnlyValidNamesAreGranted() {
+  void unknownLogIsReportedAndGrantCommandOmitsInvalidLogName() {
     browser.driver().get(gateway.uri().resolve("/console/?log=gone").toString());
     page.awaitText("#view .problem", "LOG_NOT_FOUND");
     page.awaitState("log not found");

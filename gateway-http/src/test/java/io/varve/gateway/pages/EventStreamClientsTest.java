@@ -33,9 +33,8 @@ import org.openqa.selenium.Cookie;
 import org.openqa.selenium.WindowType;
 
 /**
- * The clients of event streams that docs/http-api.md names, each against a gateway and through
- * three proxies as they come, while the gateway is gone for a while and tokens end: what the page's
- * table says of each is so.
+ * Verifies the table of SSE clients in docs/http-api.md. Each client connects directly and through
+ * three proxies with default settings, during a gateway outage and token expiry.
  */
 @StartsFirst
 @Tag("system")
@@ -49,7 +48,7 @@ class EventStreamClientsTest {
 
   @TempDir Path directory;
 
-  private final Map<String, URI> places = new LinkedHashMap<>();
+  private final Map<String, URI> endpoints = new LinkedHashMap<>();
   private final Map<String, String> tabs = new LinkedHashMap<>();
   private final List<Follower> followers = new ArrayList<>();
   private final List<Long> appended = new ArrayList<>();
@@ -64,19 +63,19 @@ class EventStreamClientsTest {
     NodePackages.install(PACKAGES, packages);
     site = opened(new GatewaySite(directory));
     int port = site.uri().getPort();
-    place(DIRECT, port);
-    place("nginx", opened(Proxy.nginx(directory, port, "")).port());
-    place("haproxy", opened(Proxy.haproxy(directory, port)).port());
-    place("varnish", opened(Proxy.varnish(directory, port)).port());
+    endpoint(DIRECT, port);
+    endpoint("nginx", opened(Proxy.nginx(directory, port, "")).port());
+    endpoint("haproxy", opened(Proxy.haproxy(directory, port)).port());
+    endpoint("varnish", opened(Proxy.varnish(directory, port)).port());
     browser = opened(Browser.open(directory.resolve("profile"), Browser.Look.desktop()));
     String page = bundle(packages);
-    for (Map.Entry<String, URI> place : places.entrySet()) {
+    for (Map.Entry<String, URI> endpoint : endpoints.entrySet()) {
       browser.driver().switchTo().newWindow(WindowType.TAB);
-      browser.driver().get(place.getValue() + "/openapi.json");
+      browser.driver().get(endpoint.getValue() + "/openapi.json");
       browser.driver().executeScript(page);
       browser.run("await page.signIn(); page.follow(args[0]);", SOURCE);
-      tabs.put(place.getKey(), browser.driver().getWindowHandle());
-      followers.add(opened(new Follower(place.getValue(), token(""))));
+      tabs.put(endpoint.getKey(), browser.driver().getWindowHandle());
+      followers.add(opened(new Follower(endpoint.getValue(), token(""))));
     }
   }
 
@@ -88,20 +87,20 @@ class EventStreamClientsTest {
   }
 
   @Test
-  void eachGoesOnOrGivesUpAsTheDocumentationSays() throws Exception {
+  void sseClientsReconnectOrCloseAsDocumented() throws Exception {
     Map<String, String> table = table();
     Map<String, Boolean> expected = new TreeMap<>();
     table.forEach(
         (client, behindProxy) -> {
-          for (String place : places.keySet()) {
+          for (String endpoint : endpoints.keySet()) {
             expected.put(
-                place + " " + client, place.equals(DIRECT) || behindProxy.startsWith("retries"));
+                endpoint + " " + client, endpoint.equals(DIRECT) || behindProxy.startsWith("retries"));
           }
         });
     append();
     awaitAll(expected, true);
 
-    // The first tokens last long, so every client has an open stream and is told of the stop.
+    // The first tokens are long-lived, so every client has an open stream and sees the shutdown.
     site.stop();
     append();
     browser.await(
@@ -111,17 +110,17 @@ class EventStreamClientsTest {
     site.start(SHORT_LIFETIME);
     append();
     awaitAll(expected, false);
-    for (String place : places.keySet()) {
-      assertThat(heard(place))
-          .as("the first token is refused, at " + place)
+    for (String endpoint : endpoints.keySet()) {
+      assertThat(receivedEventNames(endpoint))
+          .as("the first token is refused, at " + endpoint)
           .contains("reauthenticate");
     }
 
-    // Longer than a token lasts.
+    // Let the tokens expire.
     TimeUnit.SECONDS.sleep(SHORT_LIFETIME.toSeconds() + 1);
     append();
     awaitAll(expected, false);
-    assertThat(heard(DIRECT))
+    assertThat(receivedEventNames(DIRECT))
         .contains("hello", "caught-up", "reconnect")
         .doesNotContain("reset", "problem");
     assertThat(browser.driver().executeScript("return document.cookie"))
@@ -135,19 +134,19 @@ class EventStreamClientsTest {
     }
   }
 
-  /** Each event once and in order, wherever the client did not give up. */
+  /** Waits until every client that has not closed has received each event once, in order. */
   private void awaitAll(Map<String, Boolean> expected, boolean beforeAnyGaveUp) {
     browser.await(
-        () -> appended + " but there are " + got(),
+        () -> appended + " but there are " + received(),
         () -> {
-          Map<String, List<Long>> got = got();
-          assertThat(got.keySet()).isEqualTo(expected.keySet());
-          got.forEach(
+          Map<String, List<Long>> received = received();
+          assertThat(received.keySet()).isEqualTo(expected.keySet());
+          received.forEach(
               (who, positions) ->
                   assertThat(positions)
                       .as(who)
                       .isEqualTo(appended.stream().limit(positions.size()).toList()));
-          return got.entrySet().stream()
+          return received.entrySet().stream()
               .allMatch(
                   entry ->
                       entry.getValue().size() == appended.size()
@@ -155,25 +154,25 @@ class EventStreamClientsTest {
         });
   }
 
-  private Map<String, List<Long>> got() {
-    Map<String, List<Long>> got = new TreeMap<>();
+  private Map<String, List<Long>> received() {
+    Map<String, List<Long>> received = new TreeMap<>();
     int i = 0;
-    for (String place : tabs.keySet()) {
-      browser.driver().switchTo().window(tabs.get(place));
+    for (String endpoint : tabs.keySet()) {
+      browser.driver().switchTo().window(tabs.get(endpoint));
       Map<?, ?> page = (Map<?, ?>) browser.run("return page.got");
       page.forEach(
           (client, positions) ->
-              got.put(
-                  place + " " + client,
+              received.put(
+                  endpoint + " " + client,
                   ((List<?>) positions).stream().map(p -> ((Number) p).longValue()).toList()));
       Follower follower = followers.get(i++);
       follower.token = token(follower.token);
-      got.put(place + " " + JAVA, List.copyOf(follower.got));
+      received.put(endpoint + " " + JAVA, List.copyOf(follower.received));
     }
-    return got;
+    return received;
   }
 
-  /** The one that the current tab has by now. */
+  /** Returns the current tab's token, or {@code before} if it has none. */
   private String token(String before) {
     Cookie cookie = browser.driver().manage().getCookieNamed("varve_token");
     return cookie == null ? before : cookie.getValue();
@@ -181,8 +180,8 @@ class EventStreamClientsTest {
 
   private List<String> closed() {
     List<String> closed = new ArrayList<>();
-    for (String place : tabs.keySet()) {
-      browser.driver().switchTo().window(tabs.get(place));
+    for (String endpoint : tabs.keySet()) {
+      browser.driver().switchTo().window(tabs.get(endpoint));
       Map<?, ?> states =
           (Map<?, ?>)
               browser.run(
@@ -190,19 +189,19 @@ class EventStreamClientsTest {
       states.forEach(
           (client, state) -> {
             if (((Number) state).longValue() == CLOSED) {
-              closed.add(place + " " + client);
+              closed.add(endpoint + " " + client);
             }
           });
     }
     return closed.stream().sorted().toList();
   }
 
-  private List<String> heard(String place) {
-    browser.driver().switchTo().window(tabs.get(place));
+  private List<String> receivedEventNames(String endpoint) {
+    browser.driver().switchTo().window(tabs.get(endpoint));
     return ((List<?>) browser.run("return [...page.heard]")).stream().map(String::valueOf).toList();
   }
 
-  /** What the page says of each client when a proxy has no gateway. */
+  /** Parses each client's documented behavior when a proxy cannot reach the gateway. */
   private static Map<String, String> table() throws IOException {
     Map<String, String> rows = new TreeMap<>();
     boolean inside = false;
@@ -217,9 +216,9 @@ class EventStreamClientsTest {
     return rows;
   }
 
-  private void place(String name, int port) {
-    // A host of its own each: cookies are for all ports of a host.
-    places.put(name, URI.create("http://" + name + ".localhost:" + port));
+  private void endpoint(String name, int port) {
+    // Use separate hosts, because all ports of a host share cookies.
+    endpoints.put(name, URI.create("http://" + name + ".localhost:" + port));
   }
 
   private <T extends AutoCloseable> T opened(T resource) {
@@ -241,17 +240,17 @@ class EventStreamClientsTest {
     return Files.readString(output);
   }
 
-  /** Java's client, with the token that the place's tab has. */
+  /** The Java SSE client, which uses the token of its endpoint's tab. */
   private static final class Follower implements AutoCloseable {
-    private final List<Long> got = new CopyOnWriteArrayList<>();
+    private final List<Long> received = new CopyOnWriteArrayList<>();
     private final EventSource events;
     private volatile String token;
 
-    Follower(URI place, String token) {
+    Follower(URI endpoint, String token) {
       this.token = token;
-      // The JDK does not know the names below localhost, which browsers do.
+      // Unlike browsers, the JDK does not resolve subdomains of localhost.
       URI stream =
-          URI.create("http://127.0.0.1:" + place.getPort() + "/v1/stream?source=" + SOURCE);
+          URI.create("http://127.0.0.1:" + endpoint.getPort() + "/v1/stream?source=" + SOURCE);
       events =
           new EventSource.Builder(
                   ConnectStrategy.http(stream)
@@ -275,7 +274,7 @@ class EventStreamClientsTest {
       try {
         for (MessageEvent event : events.messages()) {
           if (event.getEventName().equals("message")) {
-            got.add(Long.parseLong(event.getLastEventId()));
+            received.add(Long.parseLong(event.getLastEventId()));
           }
         }
       } catch (RuntimeException e) {

@@ -23,7 +23,7 @@ class FirefoxTest {
   @TempDir Path directory;
 
   @Test
-  void theyGoOnWhateverTheBrowserDoes() throws Exception {
+  void clientSurvivesDialogBrowserKillAndOfflineLoad() throws Exception {
     Path firefox = Programs.find("firefox-esr");
     Path packages = Files.createDirectory(directory.resolve("packages"));
     NodePackages.install(PACKAGES, packages);

@@ -22,9 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A gateway before a real node that can be stopped and started again at the same address. Clients
- * register themselves and may read and append where the canvas does, except that only canvases
- * whose name begins with {@code t-} may be painted on.
+ * A real node and a gateway that can restart at the same address. Clients self-register and can use
+ * the canvas's sources, but can paint only canvases whose name starts with {@code t-}.
  */
 final class GatewaySite implements AutoCloseable {
   private final EmbeddedVarve varve = EmbeddedVarve.start();
@@ -37,35 +36,35 @@ final class GatewaySite implements AutoCloseable {
     start();
   }
 
-  /** Where it is: browsers trust localhost as they trust https. */
+  /** Returns a localhost URI, which browsers treat as a secure context. */
   URI uri() {
     return URI.create("http://localhost:" + port);
   }
 
-  /** Stops listening; returns when nobody is answered any more. */
+  /** Stops the gateway and waits for its shutdown. */
   void stop() {
     gateway.ifPresent(Gateway::close);
     gateway = Optional.empty();
   }
 
-  /** Listens again: another gateway, at the same address. */
+  /** Starts a new gateway at the same address, unless one is running. */
   void start() {
     start(Duration.ofMinutes(15));
   }
 
-  /** The same, and the tokens that it gives end after that time. */
+  /** Like {@link #start()}, with this token lifetime. */
   void start(Duration tokenLifetime) {
     if (gateway.isEmpty()) {
       gateway = Optional.of(open(tokenLifetime));
     }
   }
 
-  /** Makes the next gateway refuse all tokens that were given so far. */
+  /** Makes the next gateway reject all tokens issued so far. */
   void discardSigningKeys() throws IOException {
     Files.delete(signingKeys);
   }
 
-  /** Appends an event as a service does, past the gateway, and answers its position. */
+  /** Appends an event directly to the node and returns its position. */
   long append(String source, String key, String data) {
     return varve
         .client()
@@ -74,7 +73,7 @@ final class GatewaySite implements AutoCloseable {
         .firstPosition();
   }
 
-  /** The events of a source, as the log holds them. */
+  /** Reads a source's events directly from the node. */
   List<Event> events(String source) {
     List<Event> events = new ArrayList<>();
     try (EventStream stream = varve.client().read(ReadOptions.ofSource(source))) {
@@ -106,7 +105,7 @@ final class GatewaySite implements AutoCloseable {
             .withDrain(Duration.ofSeconds(1)));
   }
 
-  /** The log behind it. */
+  /** Returns a client of the node. */
   VarveClient log() {
     return varve.client();
   }

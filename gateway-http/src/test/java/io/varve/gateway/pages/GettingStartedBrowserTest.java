@@ -20,14 +20,14 @@ class GettingStartedBrowserTest {
   @TempDir Path directory;
 
   @Test
-  void theSnippetSyncs() throws IOException {
+  void documentedSnippetSyncsItsEvent() throws IOException {
     Browser.require();
     Matcher block = Pattern.compile("(?ms)^```js\n(.*?)^```$").matcher(Files.readString(PAGE));
     assertThat(block.find()).isTrue();
     String snippet =
         block
             .group(1)
-            // The test's canvases are what its gateway lets clients write.
+            // This gateway lets clients write only to test canvases.
             .replace("'board/main'", "'canvas/t-start'");
     try (GatewaySite site = new GatewaySite(directory);
         Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A browser drops what was erased, and loads again what it has missed. */
+/** Tests that a browser drops erased events, and reloads a source after unseen events expire. */
 @Tag("system")
 @Tag("sample")
 class GoneEventsBrowserTest {
@@ -45,7 +45,7 @@ class GoneEventsBrowserTest {
   }
 
   @InEachBrowser
-  void nothingOfAnErasedEventStaysInIndexedDb(Browser.Engine engine) {
+  void erasedEventsAreRemovedFromIndexedDb(Browser.Engine engine) {
     try (GatewaySite site = new GatewaySite(directory);
         Browser browser = Browser.open(engine, directory.resolve("profile"))) {
       Runnable open =

@@ -64,7 +64,7 @@ class ListsAndIntentsBrowserTest {
   private static GroupConsumer boxOffice(VarveClient log) {
     log.groups().create("box-office", IntentHandlers.settings());
     return IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
-        .on(SeatWanted.class, (wish, intent) -> new TakeSeat(wish.hall(), wish.seat()))
+        .on(SeatWanted.class, (wanted, intent) -> new TakeSeat(wanted.hall(), wanted.seat()))
         .build()
         .consumer(log, "box-office")
         .start();
@@ -78,7 +78,7 @@ class ListsAndIntentsBrowserTest {
 
   @InEachBrowser
   @SuppressWarnings("try") // A consumer works for as long as it is open.
-  void wishesMadeOfflineAreDecidedAndShowInAList(Browser.Engine engine) {
+  void offlineIntentsAreDecidedAndShownInList(Browser.Engine engine) {
     try (GatewaySite site = new GatewaySite(directory);
         Browser browser = Browser.open(engine, directory.resolve("profile"))) {
       Consumer<String> reload =

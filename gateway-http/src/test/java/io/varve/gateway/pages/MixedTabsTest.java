@@ -90,7 +90,7 @@ class MixedTabsTest {
   }
 
   @Test
-  void newTabLeadsAndServesAReleasedOne() throws IOException {
+  void currentTabLeadsAndServesTabOfOlderRelease() throws IOException {
     loadRelease();
     browser.run(
         """
@@ -107,7 +107,7 @@ class MixedTabsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"released", "current"})
-  void keptViewsAreLiveBesideATabOfTheFirstReleaseWithAReplica(String leader) throws IOException {
+  void replicaViewsStayLiveAcrossMixedVersionTabs(String leader) throws IOException {
     loadRelease("38875f8");
     browser.run(
         """
@@ -131,7 +131,7 @@ class MixedTabsTest {
   }
 
   @Test
-  void rolledBackPageNeitherSplitsNorDiscardsAUnit() throws IOException {
+  void downgradedPageNeitherSplitsNorDiscardsAtomicBatch() throws IOException {
     loadRelease();
     browser.run(
         """
@@ -149,7 +149,7 @@ class MixedTabsTest {
   }
 
   @Test
-  void rolledBackPageRecognizesAUnitWhoseResponseWasLost() throws IOException {
+  void downgradedPageDeduplicatesBatchAfterLostResponse() throws IOException {
     loadRelease();
     browser.run("window.tab = await openTab(current, 'after'); await tab.append(unit('a', 'b'));");
     await("tab.status.error?.code === 'NETWORK'");

@@ -35,12 +35,12 @@ final class Picture {
 
   private Picture() {}
 
-  /** Paints it, cell by cell, as a person would with much patience. */
+  /** Paints the picture cell by cell. */
   static void paint(Browser browser) {
     browser.run(DRAW);
   }
 
-  /** Waits until the page has drawn what it was last told. */
+  /** Waits until the page has rendered pending changes. */
   static void painted(Browser browser) {
     browser.run(
         "await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");

@@ -17,21 +17,19 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 
 /**
- * Tabs of one browser as they are: frozen, standing still with a dialogue, put aside in the
- * back/forward cache, with a database connection that the browser closed, with one cookie.
+ * Tests sync across tabs with freezing, modal dialogs, the back/forward cache, closed IndexedDB
+ * connections and a shared cookie.
  */
 @Tag("system")
 @Tag("sample")
 class TabsTest {
   private static final String SOURCE = "canvas/t-tabs";
 
-  /** Milliseconds; less than half of the silence after which a stream is given up anyhow. */
-  private static final long AT_ONCE = 20_000;
+  /** Less than half of the idle timeout after which a stream would reconnect anyway. */
+  private static final long MAX_SYNC_MILLIS = 20_000;
 
-  /**
-   * How long a page does not run: Chromium cuts its connections without a word after some seconds.
-   */
-  private static final long ASLEEP = 5_000;
+  /** Chromium silently drops a suspended page's connections after a few seconds. */
+  private static final long SUSPEND_MILLIS = 5_000;
 
   private static final String OPEN =
       """
@@ -78,17 +76,17 @@ class TabsTest {
   }
 
   @Test
-  void aTabThatWasFrozenShowsAtOnceWhatItMissed() throws InterruptedException {
+  void frozenTabCatchesUpPromptlyOnResume() throws InterruptedException {
     use(Browser.Engine.CHROMIUM);
     open(false);
     awaitStream();
 
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "frozen"));
     site.append(SOURCE, "meanwhile", "1");
-    Thread.sleep(ASLEEP);
+    Thread.sleep(SUSPEND_MILLIS);
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "active"));
 
-    awaitAtOnce("meanwhile");
+    awaitPromptSync("meanwhile");
   }
 
   @Test
@@ -106,19 +104,19 @@ class TabsTest {
     browser.driver().switchTo().window(second);
     long start = System.nanoTime();
     append("own");
-    awaitAtOnce("own");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(AT_ONCE));
+    awaitPromptSync("own");
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(MAX_SYNC_MILLIS));
     awaitLeading(true);
 
     browser.driver().switchTo().window(first);
     browser.cdp("Page.setWebLifecycleState", Map.of("state", "active"));
-    awaitAtOnce("last");
+    awaitPromptSync("last");
     assertThat(browser.run("return errors.join()")).isEqualTo("");
   }
 
   /** WebKit's driver hangs when it switches to a tab that shows a dialog. */
   @Test
-  void anotherTabGoesOnWhileTheLeadingOneShowsADialogue() {
+  void anotherTabTakesOverWhileLeaderShowsDialog() {
     use(Browser.Engine.CHROMIUM);
     String first = open(false);
     awaitLeading(true);
@@ -132,23 +130,23 @@ class TabsTest {
             "setTimeout(async () => {"
                 + " await source.append({ type: 'T', key: 'first', data: 1 }); alert('saved'); })");
     browser.driver().switchTo().window(second);
-    awaitAtOnce("first");
+    awaitPromptSync("first");
     site.append(SOURCE, "others", "1");
-    awaitAtOnce("others");
+    awaitPromptSync("others");
     append("own");
-    awaitAtOnce("own");
+    awaitPromptSync("own");
     awaitLeading(true);
 
     browser.driver().switchTo().window(first);
     browser.driver().switchTo().alert().accept();
-    awaitAtOnce("own");
+    awaitPromptSync("own");
     awaitLeading(false);
     append("after");
-    awaitAtOnce("after");
+    awaitPromptSync("after");
   }
 
   @InEachBrowser
-  void aPageFromTheBackForwardCacheShowsAtOnceWhatItMissed(Browser.Engine engine)
+  void pageRestoredFromBackForwardCacheCatchesUpPromptly(Browser.Engine engine)
       throws InterruptedException {
     use(engine);
     open(false);
@@ -157,16 +155,16 @@ class TabsTest {
 
     browser.driver().get(site.uri() + "/home.css");
     site.append(SOURCE, "meanwhile", "1");
-    Thread.sleep(ASLEEP);
+    Thread.sleep(SUSPEND_MILLIS);
     browser.driver().navigate().back();
 
     assertThat(browser.run("return window.kept ?? false"))
         .as("it was in the cache")
         .isEqualTo(true);
-    awaitAtOnce("meanwhile");
+    awaitPromptSync("meanwhile");
     awaitLeading(true);
     append("own");
-    awaitAtOnce("own");
+    awaitPromptSync("own");
   }
 
   @InEachBrowser
@@ -205,13 +203,13 @@ class TabsTest {
   }
 
   @InEachBrowser
-  void aDatabaseConnectionThatTheBrowserClosedIsOpenedAgain(Browser.Engine engine) {
+  void closedIndexedDbConnectionIsReopened(Browser.Engine engine) {
     use(engine);
     open(false);
 
     browser.run("databases.forEach((database) => database.close());");
     append("one");
-    awaitAtOnce("one");
+    awaitPromptSync("one");
     browser.run(
         """
         databases.forEach((database) => {
@@ -220,21 +218,21 @@ class TabsTest {
         });
         """);
     append("two");
-    awaitAtOnce("two");
+    awaitPromptSync("two");
 
     assertThat(browser.run("return databases.length")).isEqualTo(3L);
     assertThat(browser.run("return errors.join()")).isEqualTo("");
   }
 
   @InEachBrowser
-  void twoTabsWithACookieBothGoOn(Browser.Engine engine) {
+  void twoTabsSharingCookieBothSync(Browser.Engine engine) {
     use(engine);
     String first = open(true);
     String second = openAnother(true);
 
     append("second");
     browser.driver().switchTo().window(first);
-    awaitAtOnce("second");
+    awaitPromptSync("second");
     append("first");
     // A source that is opened now is pulled by this tab itself.
     assertThat(
@@ -242,17 +240,17 @@ class TabsTest {
                 "const s = varve.source('canvas/t-more'); await s.ready; return s.error?.code"))
         .isEqualTo(Optional.empty());
     browser.driver().switchTo().window(second);
-    awaitAtOnce("first");
+    awaitPromptSync("first");
   }
 
   @InEachBrowser
-  void whoSignsOutIsGoneFromAllTabs(Browser.Engine engine) {
+  void signOutNotifiesOtherTabsAndClearsStorage(Browser.Engine engine) {
     use(engine);
     String first = open(true);
     String second = openAnother(true);
     Object client = browser.run("return varve.clientId");
     append("one");
-    awaitAtOnce("one");
+    awaitPromptSync("one");
 
     browser.run("await varve.drained(); await varve.signOut();");
 
@@ -265,7 +263,7 @@ class TabsTest {
     browser.driver().switchTo().window(second);
     open(true);
     assertThat(browser.run("return varve.clientId")).isNotEqualTo(client);
-    awaitAtOnce("one");
+    awaitPromptSync("one");
   }
 
   private void followLinkAndSync() {
@@ -281,7 +279,7 @@ class TabsTest {
     browser.run(OPEN, SOURCE, false);
 
     append("second");
-    awaitAtOnce("second");
+    awaitPromptSync("second");
     awaitLeading(true);
   }
 
@@ -304,7 +302,7 @@ class TabsTest {
     browser.await(
         () -> "to be online", () -> browser.run("return varve.status.state").equals("online"));
     site.append(SOURCE, "before", "1");
-    awaitAtOnce("before");
+    awaitPromptSync("before");
   }
 
   private void append(String key) {
@@ -317,13 +315,13 @@ class TabsTest {
         () -> browser.run("return varve.status.leader").equals(leads));
   }
 
-  /** Until the current tab shows that key as the log has it. */
-  private void awaitAtOnce(String key) {
+  /** Waits until the current tab shows the key as committed, and asserts that it did so in time. */
+  private void awaitPromptSync(String key) {
     long start = System.nanoTime();
     browser.await(
         () -> "the key " + key + "; the errors are " + browser.run("return errors.join()"),
         () -> browser.run("return source.state.get(args[0])?.position > 0", key).equals(true));
     long millis = (System.nanoTime() - start) / 1_000_000;
-    assertThat(millis).as("milliseconds until %s was shown", key).isLessThan(AT_ONCE);
+    assertThat(millis).as("milliseconds until %s was shown", key).isLessThan(MAX_SYNC_MILLIS);
   }
 }

@@ -35,8 +35,8 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 
 /**
- * Serves the application of docs/web-application.md as it stands there, from another origin than
- * the gateway's, and uses it in a browser.
+ * Serves the application in docs/web-application.md from a different origin than the gateway, and
+ * drives it in a browser.
  */
 @Tag("system")
 class WebApplicationPageTest {
@@ -44,10 +44,10 @@ class WebApplicationPageTest {
 
   @TempDir Path directory;
 
-  private final List<String> letIn = new CopyOnWriteArrayList<>();
+  private final List<String> registeredClients = new CopyOnWriteArrayList<>();
 
   @Test
-  void somebodySignsInWritesSignsOutAndFindsTheListAgain() throws Exception {
+  void listIsRestoredAfterSignOutAndSignIn() throws Exception {
     signedIn(
         (browser, varve) -> {
           add(browser, "Milk");
@@ -57,8 +57,8 @@ class WebApplicationPageTest {
 
           signIn(browser);
           awaitText(browser, "#list", "Milk");
-          assertThat(letIn).as("one key before signing out, another after").hasSize(2);
-          assertThat(letIn).doesNotHaveDuplicates();
+          assertThat(registeredClients).as("one key before signing out, another after").hasSize(2);
+          assertThat(registeredClients).doesNotHaveDuplicates();
         });
   }
 
@@ -175,7 +175,7 @@ class WebApplicationPageTest {
               .client()
               .append(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record))
               .orThrow();
-          letIn.add(key.clientId());
+          registeredClients.add(key.clientId());
           answer(with, "text/plain", "");
         });
     server.start();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stream through nginx as Debian has it, with its buffering of answers on (the default). */
+/** Tests the gateway behind Debian's nginx, with response buffering on (the default). */
 @Timeout(120)
 @Tag("system")
 class NginxTest {
@@ -71,12 +71,9 @@ class NginxTest {
     }
   }
 
-  /**
-   * In lockstep: no event is appended before the one before it has come through, so one that is
-   * held back until more follow would never come.
-   */
+  /** Appends each event only after the previous one arrives, so buffering would block the test. */
   @Test
-  void noEventWaitsForTheNextOne() throws Exception {
+  void streamEventsAreNotBufferedByNginx() throws Exception {
     List<Long> through = new ArrayList<>();
     List<Long> direct = new ArrayList<>();
     try (VarveClient client = varve.clientBuilder().build();
@@ -100,7 +97,7 @@ class NginxTest {
   }
 
   @Test
-  void pushesAndPullsPassIt() throws Exception {
+  void pushSucceedsThroughNginx() throws Exception {
     HttpResponse<String> pushed =
         HttpClient.newHttpClient()
             .send(
@@ -117,9 +114,9 @@ class NginxTest {
     assertThat(pushed.body()).contains("\"landedThrough\":1");
   }
 
-  /** It weakens the tags of what it compresses. */
+  /** Compression makes nginx weaken a response's ETag. */
   @Test
-  void aTagThatItHasChangedIsTakenBack() throws Exception {
+  void etagWeakenedByNginxWorksInPreconditions() throws Exception {
     try (VarveClient client = varve.clientBuilder().build()) {
       client.append(NewEvent.builder(SOURCE, "Painted").build());
     }
@@ -174,7 +171,7 @@ class NginxTest {
         new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8)));
   }
 
-  /** A stream, line by line. */
+  /** Reads an SSE stream line by line. */
   private record Following(BufferedReader lines) implements AutoCloseable {
 
     void awaitCaughtUp() throws IOException {

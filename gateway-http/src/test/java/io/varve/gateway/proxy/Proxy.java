@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A proxy as Debian has it, before a gateway on this machine. */
+/** Runs one of Debian's reverse proxies in front of a local gateway. */
 public final class Proxy implements AutoCloseable {
   private final Process process;
   private final int port;
@@ -25,10 +25,10 @@ public final class Proxy implements AutoCloseable {
   }
 
   /**
-   * nginx.
+   * Starts nginx.
    *
-   * @param directory for its files
-   * @param server more for its server, in its own language
+   * @param directory the directory for its files
+   * @param server additional directives for the server block
    */
   public static Proxy nginx(Path directory, int gateway, String server) throws IOException {
     int port = Ports.reserve();
@@ -60,7 +60,7 @@ public final class Proxy implements AutoCloseable {
     return start(directory, port, "nginx", "-p", directory + "", "-c", configuration + "");
   }
 
-  /** HAProxy, with the times that Debian's configuration has. */
+  /** Starts HAProxy with Debian's default timeouts. */
   public static Proxy haproxy(Path directory, int gateway) throws IOException {
     int port = Ports.reserve();
     Path configuration =
@@ -80,7 +80,7 @@ public final class Proxy implements AutoCloseable {
     return start(directory, port, "haproxy", "-db", "-f", configuration + "");
   }
 
-  /** Varnish. */
+  /** Starts Varnish. */
   public static Proxy varnish(Path directory, int gateway) throws IOException {
     int port = Ports.reserve();
     return start(
@@ -98,7 +98,7 @@ public final class Proxy implements AutoCloseable {
         "malloc,16m");
   }
 
-  /** Where it listens, on 127.0.0.1. */
+  /** Returns the listening port on 127.0.0.1. */
   public int port() {
     return port;
   }

@@ -1,4 +1,4 @@
-/** What stands between clients and the gateway. */
+/** Tests of the gateway behind reverse proxies. */
 @NullMarked
 package io.varve.gateway.proxy;
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A client that nobody here wrote: npm's {@code eventsource}, under Node.js, which resumes by
- * itself when its line is cut.
+ * Tests npm's {@code eventsource} under Node.js, a third-party client that reconnects
+ * automatically.
  */
 @Tag("system")
 class EventSourceClientTest {
@@ -30,7 +30,7 @@ class EventSourceClientTest {
   @TempDir Path directory;
 
   @Test
-  void aForeignClientResumesWithoutAGapOrADuplicate() throws Exception {
+  void npmEventSourceResumesWithoutGapsOrDuplicates() throws Exception {
     NodePackages.install(PACKAGES, directory);
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         TestGateway one =
@@ -39,7 +39,7 @@ class EventSourceClientTest {
         TestGateway other =
             TestGateway.withStreams(
                 () -> varve.clientBuilder().build(), OPEN, StreamOptions.defaults());
-        Forwarder line = new Forwarder(one.port())) {
+        Forwarder forwarder = new Forwarder(one.port())) {
       List<String> expected = new ArrayList<>();
       append(varve, expected, 20);
       Path output = directory.resolve("output.txt");
@@ -47,7 +47,7 @@ class EventSourceClientTest {
           new ProcessBuilder(
                   "node",
                   "follow.mjs",
-                  "http://127.0.0.1:" + line.port() + "/v1/stream?source=a&source=b",
+                  "http://127.0.0.1:" + forwarder.port() + "/v1/stream?source=a&source=b",
                   "80")
               .directory(directory.toFile())
               .redirectErrorStream(true)
@@ -56,24 +56,24 @@ class EventSourceClientTest {
       try {
         awaitLines(output, "event ", 20);
         awaitLines(output, "caught-up", 1);
-        line.cut();
+        forwarder.cut();
         append(varve, expected, 20);
         awaitLines(output, "event ", 40);
         append(varve, expected, 20);
         awaitLines(output, "event ", 60);
         // Another gateway takes over.
-        line.leadTo(other.port());
+        forwarder.redirectTo(other.port());
         append(varve, expected, 20);
         assertThat(node.waitFor(1, TimeUnit.MINUTES)).as(() -> read(output)).isTrue();
       } finally {
         node.destroyForcibly();
       }
       assertThat(node.exitValue()).as(() -> read(output)).isZero();
-      List<String> said = Files.readAllLines(output);
-      assertThat(said.stream().filter(text -> text.startsWith("event ")).toList())
+      List<String> outputLines = Files.readAllLines(output);
+      assertThat(outputLines.stream().filter(text -> text.startsWith("event ")).toList())
           .isEqualTo(expected);
-      assertThat(said.stream().filter("open"::equals).count()).isGreaterThanOrEqualTo(3);
-      assertThat(said).contains("caught-up");
+      assertThat(outputLines.stream().filter("open"::equals).count()).isGreaterThanOrEqualTo(3);
+      assertThat(outputLines).contains("caught-up");
     }
   }
 

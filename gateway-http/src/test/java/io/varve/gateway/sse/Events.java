@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Events as a log might hold them. */
+/** Creates test events. */
 final class Events {
   private Events() {}
 

@@ -26,7 +26,7 @@ class FeedSelectionTest {
   }
 
   @Test
-  void theSameInOtherOrderIsTheSame() {
+  void equalityIgnoresOrderAndDuplicates() {
     FilterItem first = FilterItem.builder().types("A", "B").tags("x", "y").build();
     FilterItem swapped = FilterItem.builder().types("B", "A", "B").tags("y", "x").build();
     FilterItem second = FilterItem.builder().source("s").build();
@@ -37,7 +37,7 @@ class FeedSelectionTest {
   }
 
   @Test
-  void everyLabelThatIsNamedMustMatch() {
+  void everySpecifiedLabelMustMatch() {
     assertThat(matching(FilterItem.builder().source("a").build()).includes(event)).isTrue();
     assertThat(matching(FilterItem.builder().source("b").build()).includes(event)).isFalse();
     assertThat(matching(FilterItem.builder().types("U", "T").build()).includes(event)).isTrue();
@@ -65,7 +65,7 @@ class FeedSelectionTest {
   }
 
   @Test
-  void whatIsLeftOutIsNotIncluded() {
+  void exceptTypesExcludeMatchingEvents() {
     Filter tagged = Filter.tags("x");
     assertThat(new FeedSelection.Matching(Filter.anyEvent()).includes(event)).isTrue();
     assertThat(new FeedSelection.Matching(Filter.anyEvent().except("U", "T")).includes(event))
@@ -79,7 +79,7 @@ class FeedSelectionTest {
   }
 
   @Test
-  void asManySourcesAsAFilterTakesHaveASubscriptionOfTheirOwn() {
+  void upTo16SourcesGetDedicatedSubscription() {
     assertThat(sources(1).subscription()).isPresent();
     assertThat(sources(16).subscription()).isPresent();
     assertThat(sources(17).subscription()).isEmpty();

@@ -49,7 +49,7 @@ class FeedsTest {
 
   @AfterEach
   void end() {
-    onTheirThread(
+    onStreamThread(
         () -> {
           feeds.closeAll();
           return true;
@@ -59,13 +59,13 @@ class FeedsTest {
     cluster.close();
   }
 
-  private <T> T onTheirThread(Supplier<T> task) {
+  private <T> T onStreamThread(Supplier<T> task) {
     return CompletableFuture.supplyAsync(task, streams.thread()::execute).join();
   }
 
-  /** The feed that a new stream of a selection follows. */
+  /** Attaches to a selection's feed, as a new stream would. */
   private Feed follow(FeedSelection selection) {
-    return onTheirThread(
+    return onStreamThread(
         () -> {
           Feed feed = feeds.of(selection);
           feed.attach();
@@ -78,7 +78,7 @@ class FeedsTest {
   }
 
   @Test
-  void pastSomeSelectionsStreamsShareTheWholeLog() {
+  void selectionsOverLimitShareWholeLogFeed() {
     Feed first = follow(source("a"));
     Feed second = follow(source("b"));
     assertThat(second).isNotSameAs(first);
@@ -93,7 +93,7 @@ class FeedsTest {
   }
 
   @Test
-  void whatOneSubscriptionCannotNameIsPickedOutOfTheWholeLog() {
+  void selectionOfTooManySourcesUsesWholeLogFeed() {
     FeedSelection many =
         new FeedSelection.Sources(
             IntStream.range(0, 17)
@@ -103,14 +103,14 @@ class FeedsTest {
   }
 
   @Test
-  void aFeedThatNobodyFollowsGivesWay() {
-    Feed idle = onTheirThread(() -> feeds.of(source("a")));
+  void idleFeedIsEvictedForNewSelection() {
+    Feed idle = onStreamThread(() -> feeds.of(source("a")));
     follow(source("b"));
     follow(source("c"));
-    assertThat(onTheirThread(idle::isClosed)).isTrue();
+    assertThat(onStreamThread(idle::isClosed)).isTrue();
     assertThat(feeds.count()).isEqualTo(2);
 
-    onTheirThread(
+    onStreamThread(
         () -> {
           feeds.closeIdle(Duration.ZERO, System.nanoTime());
           return true;

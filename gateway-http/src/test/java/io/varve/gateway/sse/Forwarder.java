@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A line that can be cut, and led elsewhere. */
+/** A TCP proxy that can drop its connections and switch targets. */
 final class Forwarder implements AutoCloseable {
   private final ServerSocket listening;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -29,18 +29,18 @@ final class Forwarder implements AutoCloseable {
     return listening.getLocalPort();
   }
 
-  /** How many lines are open, both ends counted. */
+  /** Counts the open sockets, two per connection. */
   int connections() {
     return open.size();
   }
 
-  /** Cuts all connections. */
+  /** Closes all connections. */
   void cut() {
     open.forEach(Forwarder::closeQuietly);
   }
 
-  /** Leads to another port from now on. */
-  void leadTo(int port) {
+  /** Closes all connections and forwards new ones to this port. */
+  void redirectTo(int port) {
     to = port;
     cut();
   }
@@ -58,7 +58,7 @@ final class Forwarder implements AutoCloseable {
         start(() -> copy(there, here));
       }
     } catch (IOException closed) {
-      // Over.
+      // The forwarder was closed.
     }
   }
 
@@ -71,7 +71,7 @@ final class Forwarder implements AutoCloseable {
         into.getOutputStream().write(bytes, 0, read);
       }
     } catch (IOException cut) {
-      // As is meant.
+      // Expected when a connection is dropped.
     } finally {
       open.remove(from);
       open.remove(into);

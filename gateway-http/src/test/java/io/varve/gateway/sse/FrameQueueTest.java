@@ -15,7 +15,7 @@ class FrameQueueTest {
   }
 
   @Test
-  void aPieceIsTakenBeforeTheNextIsHandedOut() {
+  void onlyOneChunkIsInFlight() {
     Frame first = event(1, 40_000);
     Frame second = event(2, 40_000);
     queue.add(first);
@@ -33,7 +33,7 @@ class FrameQueueTest {
   }
 
   @Test
-  void smallFramesGoTogetherAndALargeOneAlone() {
+  void smallFramesAreBatchedAndLargeFrameIsSentAlone() {
     List<Frame> small = List.of(event(1, 10), event(2, 10));
     Frame large = event(3, 100_000);
     small.forEach(queue::add);
@@ -48,7 +48,7 @@ class FrameQueueTest {
   }
 
   @Test
-  void allThatLiesHereIsCountedUntilItIsTakenOrDropped() {
+  void framesCountAgainstMemoryUntilConsumedOrCleared() {
     Frame frame = event(1, 1_000);
     queue.add(frame);
     assertThat(queue.take()).hasSize(1);
@@ -62,7 +62,7 @@ class FrameQueueTest {
   }
 
   @Test
-  void itIsStalledOnlyWhileAPieceIsNotTaken() {
+  void queueIsStalledOnlyWhileChunkIsUnconsumed() {
     long later = System.nanoTime() + Duration.ofMinutes(1).toNanos();
     assertThat(queue.stalledNanos(later)).isZero();
     assertThat(queue.isSilent(Duration.ofSeconds(50), later)).isTrue();

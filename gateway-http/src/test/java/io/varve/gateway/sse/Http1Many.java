@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Very many clients over HTTP/1.1, a connection each, read by one thread. */
+/** Many HTTP/1.1 SSE clients with one connection each, read by a single thread. */
 final class Http1Many implements AutoCloseable {
   private final Selector selector;
   private final Thread thread;
@@ -31,8 +31,8 @@ final class Http1Many implements AutoCloseable {
     thread.start();
   }
 
-  /** Asks for a stream. What it says is handed on by the one thread. */
-  void add(int port, String query, Consumer<Said> heard) {
+  /** Opens a stream. The listener runs on the reader thread. */
+  void add(int port, String query, Consumer<Said> listener) {
     try {
       SocketChannel channel = SocketChannel.open();
       channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -42,7 +42,7 @@ final class Http1Many implements AutoCloseable {
         channel.write(bytes);
       }
       channel.configureBlocking(false);
-      channel.register(selector, SelectionKey.OP_READ, new Reply(new SseParser(heard)));
+      channel.register(selector, SelectionKey.OP_READ, new Reply(new SseParser(listener)));
       selector.wakeup();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -86,7 +86,7 @@ final class Http1Many implements AutoCloseable {
     }
   }
 
-  /** Takes headers and chunks apart. */
+  /** Parses a response's headers and chunked body. */
   private static final class Reply {
     private enum Part {
       HEADERS,

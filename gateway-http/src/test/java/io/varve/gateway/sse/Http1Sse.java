@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** A client over a plain socket: what is not read stays with the sender. */
+/** An SSE client on a plain socket. It reads only on demand, which causes backpressure. */
 public final class Http1Sse implements SseClient {
   private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -25,17 +25,17 @@ public final class Http1Sse implements SseClient {
 
   private final Socket socket = new Socket();
   private final InputStream in;
-  private final Deque<Said> heard = new ArrayDeque<>();
-  private final SseParser parser = new SseParser(heard::addLast);
+  private final Deque<Said> messages = new ArrayDeque<>();
+  private final SseParser parser = new SseParser(messages::addLast);
   private final Map<String, String> headers = new HashMap<>();
   private final int status;
   private long received;
 
   /**
-   * Asks for a stream.
+   * Opens a stream.
    *
-   * @param query with its question mark, or empty
-   * @param lines further header lines
+   * @param query the query string including its question mark, or empty
+   * @param lines additional header lines
    */
   public Http1Sse(int port, String query, String... lines) {
     this(port, query, false, lines);
@@ -86,7 +86,7 @@ public final class Http1Sse implements SseClient {
     return received;
   }
 
-  /** The body of an answer that is no stream. */
+  /** Reads the body of a non-streaming response. */
   public String body() {
     try {
       int length = Integer.parseInt(header("content-length"));
@@ -99,7 +99,7 @@ public final class Http1Sse implements SseClient {
   @Override
   public Optional<Said> poll() {
     try {
-      while (heard.isEmpty()) {
+      while (messages.isEmpty()) {
         int length = Integer.parseInt(line(), 16);
         byte[] chunk = in.readNBytes(length);
         if (chunk.length < length || !line().isEmpty()) {
@@ -111,7 +111,7 @@ public final class Http1Sse implements SseClient {
         received += length;
         parser.take(chunk, 0, length);
       }
-      return Optional.of(heard.removeFirst());
+      return Optional.of(messages.removeFirst());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

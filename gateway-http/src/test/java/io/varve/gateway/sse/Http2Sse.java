@@ -24,34 +24,34 @@ import java.util.function.Consumer;
 import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 
-/** A client over HTTP/2 that asks for a piece only when it is read; many share a connection. */
+/** An HTTP/2 SSE client that requests one chunk at a time. Many can share a connection. */
 final class Http2Sse implements SseClient {
   private static final Said ENDED = new Said("ended", "", "");
 
-  private final BlockingQueue<Said> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Said> messages = new LinkedBlockingQueue<>();
   private final SseParser parser;
   private final HttpResponse response;
   private final ClientRequestContext context;
   private volatile Subscription subscription;
 
   /**
-   * Asks for a stream.
+   * Opens a stream.
    *
-   * @param query with its question mark, or empty
-   * @param headers names and values in turn
+   * @param query the query string including its question mark, or empty
+   * @param headers alternating names and values
    */
   Http2Sse(ClientFactory factory, int port, String query, String... headers) {
     this(factory, port, query, false, Optional.empty(), headers);
   }
 
-  /** One that takes nothing until {@link #resume}. */
+  /** Opens a stream that is not read until {@link #resume}. */
   static Http2Sse paused(ClientFactory factory, int port, String query) {
     return new Http2Sse(factory, port, query, true, Optional.empty());
   }
 
-  /** One that hands what it hears to somebody else. */
-  static Http2Sse to(Consumer<Said> heard, ClientFactory factory, int port, String query) {
-    return new Http2Sse(factory, port, query, false, Optional.of(heard));
+  /** Opens a stream that passes its messages to a consumer. */
+  static Http2Sse to(Consumer<Said> messages, ClientFactory factory, int port, String query) {
+    return new Http2Sse(factory, port, query, false, Optional.of(messages));
   }
 
   private Http2Sse(
@@ -59,10 +59,10 @@ final class Http2Sse implements SseClient {
       int port,
       String query,
       boolean paused,
-      Optional<Consumer<Said>> elsewhere,
+      Optional<Consumer<Said>> customListener,
       String... headers) {
-    Consumer<Said> hearer = elsewhere.orElse(heard::add);
-    this.parser = new SseParser(hearer);
+    Consumer<Said> listener = customListener.orElse(messages::add);
+    this.parser = new SseParser(listener);
     WebClient client =
         WebClient.builder(SessionProtocol.H2C, Endpoint.of("127.0.0.1", port))
             .factory(factory)
@@ -91,7 +91,7 @@ final class Http2Sse implements SseClient {
           @Override
           public void onNext(HttpObject object) {
             if (object instanceof ResponseHeaders status && status.status().code() != 200) {
-              hearer.accept(new Said("status", "", status.status().codeAsText()));
+              listener.accept(new Said("status", "", status.status().codeAsText()));
             } else if (object instanceof HttpData data) {
               parser.take(data.array(), 0, data.length());
             }
@@ -100,18 +100,18 @@ final class Http2Sse implements SseClient {
 
           @Override
           public void onError(Throwable failure) {
-            hearer.accept(new Said("failed", "", failure.toString()));
-            heard.add(ENDED);
+            listener.accept(new Said("failed", "", failure.toString()));
+            messages.add(ENDED);
           }
 
           @Override
           public void onComplete() {
-            heard.add(ENDED);
+            messages.add(ENDED);
           }
         });
   }
 
-  /** Begins to take what comes. */
+  /** Starts reading. */
   void resume() {
     Eventually.holds("the request is made", () -> subscription != null);
     subscription.request(1);
@@ -120,12 +120,12 @@ final class Http2Sse implements SseClient {
   @Override
   public Optional<Said> poll() {
     try {
-      Said said = heard.poll(60, TimeUnit.SECONDS);
+      Said said = messages.poll(60, TimeUnit.SECONDS);
       if (said == null) {
         throw new AssertionError("nothing was said for a minute");
       }
       if (said.equals(ENDED)) {
-        heard.add(ENDED);
+        messages.add(ENDED);
         return Optional.empty();
       }
       return Optional.of(said);

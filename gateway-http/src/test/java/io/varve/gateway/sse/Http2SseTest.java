@@ -51,7 +51,7 @@ class Http2SseTest {
     assertThat(connections).hasSize(1);
   }
 
-  /** Each in a frame of its own; the stream stays open behind them. */
+  /** Writes each event in its own frame and leaves the stream open. */
   private static HttpResponse manyEvents() {
     HttpResponseWriter response = HttpResponse.streaming();
     response.write(ResponseHeaders.of(200));

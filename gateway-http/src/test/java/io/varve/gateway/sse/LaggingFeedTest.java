@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class LaggingFeedTest {
 
   @Test
-  void aStreamHasNotCaughtUpBeforeItHasReachedTheHeadThatItWasTold(EmbeddedVarve varve) {
+  void caughtUpIsSentOnlyAfterReachingAnnouncedHead(EmbeddedVarve varve) {
     try (TestGateway gateway =
             TestGateway.withStreams(
-                () -> hearingNothingNew(varve), TestGateway.OPEN, StreamOptions.defaults());
+                () -> withSilentSubscriptions(varve), TestGateway.OPEN, StreamOptions.defaults());
         Http1Sse first = new Http1Sse(gateway.port(), "?source=s")) {
       first.next("caught-up");
       long position =
@@ -36,7 +36,7 @@ class LaggingFeedTest {
   }
 
   /** A client whose subscriptions catch up and then deliver nothing. */
-  private static VarveClient hearingNothingNew(EmbeddedVarve varve) {
+  private static VarveClient withSilentSubscriptions(EmbeddedVarve varve) {
     VarveClient real = varve.clientBuilder().build();
     return (VarveClient)
         Proxy.newProxyInstance(

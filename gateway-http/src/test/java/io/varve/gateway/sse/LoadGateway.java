@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * A process that serves streams and nothing else: {@code LoadGateway HOST:PORT}. Says {@code port
- * N} once it does, and its figures when asked {@code figures}; ends with its input.
+ * A process that serves streams: {@code LoadGateway HOST:PORT}. It prints {@code port N} when
+ * ready, prints its metrics for each input line, and exits at the end of input.
  */
 final class LoadGateway {
   private LoadGateway() {}
@@ -25,16 +25,16 @@ final class LoadGateway {
             () -> VarveClient.builder().target(args[0]).deadline(Duration.ofSeconds(60)).build(),
             TestGateway.OPEN,
             StreamOptions.defaults())) {
-      say("port " + gateway.port());
+      printLine("port " + gateway.port());
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       while (in.readLine() != null) {
-        say(figures(gateway));
+        printLine(stats(gateway));
       }
     }
   }
 
-  private static String figures(TestGateway gateway) {
+  private static String stats(TestGateway gateway) {
     var lag = gateway.metrics().timer("varve_gateway_stream_delivery").getSnapshot();
     long cpu =
         ((com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
@@ -58,8 +58,8 @@ final class LoadGateway {
         peak >> 20);
   }
 
-  @SuppressWarnings("SystemOut") // What its parent reads.
-  private static void say(String line) {
+  @SuppressWarnings("SystemOut") // The parent process reads stdout.
+  private static void printLine(String line) {
     System.out.println(line);
     System.out.flush();
   }

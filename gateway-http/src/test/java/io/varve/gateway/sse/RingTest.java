@@ -13,7 +13,7 @@ class RingTest {
   }
 
   @Test
-  void itHasEverythingBehindItsFloor() {
+  void returnsMatchingEventsAfterPosition() {
     Ring ring = new Ring(1 << 20, 10);
     assertThat(ring.floor()).isEqualTo(10);
     ring.add(Events.event(12, "a", "T", DATA));
@@ -28,7 +28,7 @@ class RingTest {
   }
 
   @Test
-  void theOldestGiveWayAndTheFloorRises() {
+  void evictsOldestEventsAndRaisesFloor() {
     Ring ring = new Ring(10_000, 0);
     for (int position = 1; position <= 100; position++) {
       ring.add(Events.event(position, "a", "T", DATA));
@@ -39,7 +39,7 @@ class RingTest {
   }
 
   @Test
-  void anEventLargerThanTheRingIsKeptAlone() {
+  void eventLargerThanRingIsKeptAlone() {
     Ring ring = new Ring(10, 0);
     ring.add(Events.event(1, "a", "T", DATA));
     ring.add(Events.event(2, "a", "T", DATA));
@@ -48,7 +48,7 @@ class RingTest {
   }
 
   @Test
-  void anEventIsSerializedOnceAndKeepsItsLabels() {
+  void eventIsSerializedOnceAndKeepsLabels() {
     Ring ring = new Ring(1 << 20, 0);
     Ring.Recent recent = ring.add(Events.event(1, "a", "T", DATA, "tag"));
     Frame frame = recent.frame();

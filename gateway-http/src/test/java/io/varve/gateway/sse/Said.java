@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * One thing a stream said.
+ * One message of an SSE stream.
  *
- * @param event its name; {@code message} without one, {@code retry} or {@code comment} for those
- * @param id the id line; empty = none
- * @param data the data, the milliseconds or the comment
+ * @param event the event name ({@code message} by default), {@code retry} or {@code comment}
+ * @param id the id, or empty if there is none
+ * @param data the data, the retry delay in milliseconds, or the comment
  */
 public record Said(String event, String id, String data) {
   private static final ObjectMapper JSON = new ObjectMapper();

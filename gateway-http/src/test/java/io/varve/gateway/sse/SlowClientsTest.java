@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SlowClientsTest {
   private static final int EVENT_BYTES = 16 << 10;
 
-  /** Events of twice the 4 MiB up to which Linux lets a send buffer grow. */
+  /** Enough events for twice Linux's maximum send buffer of 4 MiB. */
   private static final int MORE_THAN_SOCKETS_HOLD = 512;
 
   private static EmbeddedVarve varve;
@@ -45,13 +45,13 @@ class SlowClientsTest {
   }
 
   @Test
-  void whoTakesNothingHoldsLittleHereSlowsNobodyAndMissesNothing() {
+  void stalledClientsUseBoundedMemoryBlockNobodyAndMissNoEvents() {
     long budget = 1 << 20;
     StreamOptions options =
         StreamOptions.defaults()
             .withBufferBytes(budget, 64 << 10)
             .withRingBytes(512 << 10)
-            // They are read one after the other, each when it is its turn.
+            // The clients are drained one by one, so the last stalls for a long time.
             .withStallLimit(Duration.ofMinutes(30));
     try (ClientFactory factory = TestGateway.clientFactory();
         TestGateway gateway =
@@ -75,14 +75,14 @@ class SlowClientsTest {
                   && gateway.gauge("varve_gateway_streams_behind") == 0);
 
       List<Long> positions = new ArrayList<>();
-      long most = 0;
+      long peakBytes = 0;
       while (positions.size() < MORE_THAN_SOCKETS_HOLD) {
         positions.add(append("a"));
         assertThat(fast.positions(1)).containsExactly(positions.get(positions.size() - 1));
-        most = Math.max(most, gateway.gauge("varve_gateway_stream_buffer_bytes"));
+        peakBytes = Math.max(peakBytes, gateway.gauge("varve_gateway_stream_buffer_bytes"));
       }
       Eventually.holds("all of them lag", () -> gateway.gauge("varve_gateway_streams_behind") == 9);
-      assertThat(most).isBetween(1L, budget + 10 * 2 * EVENT_BYTES);
+      assertThat(peakBytes).isBetween(1L, budget + 10 * 2 * EVENT_BYTES);
 
       paused.forEach(Http2Sse::resume);
       for (SseClient client : slow) {
@@ -96,7 +96,7 @@ class SlowClientsTest {
   }
 
   @Test
-  void whoTookNothingIsToldWhenItHasCaughtUpAgain() {
+  void laggingClientGetsCaughtUpEventAfterDraining() {
     StreamOptions options = StreamOptions.defaults().withBufferBytes(1 << 20, 64 << 10);
     try (TestGateway gateway =
             TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options);
@@ -105,14 +105,14 @@ class SlowClientsTest {
       client.next("caught-up");
       fast.next("caught-up");
       long last = 0;
-      // It is behind until it is read.
+      // The slow client lags until the test reads from it.
       for (int i = 0; i < MORE_THAN_SOCKETS_HOLD; i++) {
         last = append("b");
         assertThat(fast.positions(1)).containsExactly(last);
       }
       Eventually.holds("it lags", () -> gateway.gauge("varve_gateway_streams_behind") == 1);
       long behind = last;
-      // It may have fallen behind before, and have been told that it had caught up from that.
+      // Skip any caught-up events from earlier periods of lag.
       assertThat(
               client.until(said -> said.event().equals("caught-up") && said.position() >= behind))
           .isPresent();
@@ -122,7 +122,7 @@ class SlowClientsTest {
   }
 
   @Test
-  void whoTakesNothingForTooLongLosesItsConnectionAndResumes() {
+  void stalledClientIsDisconnectedAfterTimeoutAndCanResume() {
     StreamOptions options = StreamOptions.defaults().withStallLimit(Duration.ofSeconds(5));
     try (TestGateway gateway =
         TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {

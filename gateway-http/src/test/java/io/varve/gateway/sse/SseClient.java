@@ -6,27 +6,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A client of a stream that reads when it is asked to. */
+/** A pull-based SSE client. */
 public interface SseClient extends AutoCloseable {
 
-  /** The next thing said, waiting up to a minute; empty = the stream has ended. */
+  /** Waits up to a minute for the next message. Returns empty at the end of the stream. */
   Optional<Said> poll();
 
-  /** Cuts the connection. */
+  /** Aborts the stream. */
   @Override
   void close();
 
-  /** The next thing said. */
+  /** Returns the next message, and fails if the stream has ended. */
   default Said next() {
     return poll().orElseThrow(() -> new AssertionError("the stream has ended"));
   }
 
-  /** The next thing of this name; what comes before is passed over. */
+  /** Skips to the next message with this event name. */
   default Said next(String event) {
     return until(said -> said.event().equals(event)).orElseThrow(() -> new AssertionError(event));
   }
 
-  /** Reads up to the first that matches; empty = the stream has ended without. */
+  /** Skips to the first matching message. Returns empty if the stream ends first. */
   default Optional<Said> until(Predicate<Said> wanted) {
     long begin = System.nanoTime();
     for (Optional<Said> said = poll(); said.isPresent(); said = poll()) {
@@ -50,7 +50,7 @@ public interface SseClient extends AutoCloseable {
     return positions;
   }
 
-  /** All that is said until the stream ends. */
+  /** Reads all messages until the stream ends. */
   default List<Said> rest() {
     List<Said> rest = new ArrayList<>();
     for (Optional<Said> said = poll(); said.isPresent(); said = poll()) {

@@ -43,9 +43,7 @@ class StreamAuthorizationTest {
   private final SettableClock clock = new SettableClock();
   private TestGateway gateway;
 
-  /**
-   * Knows what each token stands for; a failure stands for a token that is not valid (any more).
-   */
+  /** Maps each token to a caller, or to a failure if the token is invalid. */
   private static final class Tokens implements Authenticator {
     final Map<String, Supplier<CompletableFuture<Caller>>> known = new ConcurrentHashMap<>();
     final AtomicInteger asked = new AtomicInteger();
@@ -109,7 +107,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void withoutATokenNothingIsTold() {
+  void streamWithoutTokenReturns401() {
     try (Http1Sse client = new Http1Sse(gateway.port(), "?source=mine/a")) {
       assertThat(client.status()).isEqualTo(401);
       assertThat(client.header("www-authenticate")).startsWith("Bearer");
@@ -118,7 +116,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aHeaderOrACookieTellsWhoAsks() {
+  void bearerHeaderOrCookieAuthenticatesStream() {
     tokens.grant("t", Optional.empty(), "mine/");
     for (String line : List.of("Authorization: Bearer t", "Cookie: varve_token=t")) {
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=mine/a", line)) {
@@ -140,7 +138,7 @@ class StreamAuthorizationTest {
         "{\"anyOf\":[{\"source\":\"mine/a\"},{\"source\":\"theirs/a\"}]}",
         "{\"anyOf\":[{\"source\":\"_varve/identity\"}]}",
       })
-  void whatNoGrantCoversIsNotFollowed(String asked) {
+  void streamOutsideGrantsIsDenied(String asked) {
     tokens.grant("t", Optional.empty(), "mine/", "_varve/");
     String query =
         asked.startsWith("{")
@@ -153,7 +151,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aFilterWithinTheGrantsIsFollowed() {
+  void filterWithinGrantsIsAllowed() {
     tokens.grant("t", Optional.empty(), "mine/");
     String filter = "{\"anyOf\":[{\"source\":\"mine/a\",\"types\":[\"T\"]}]}";
     try (Http1Sse client = follow("?filter=" + URLEncoder.encode(filter, StandardCharsets.UTF_8))) {
@@ -162,7 +160,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void whoMayReadEverythingFollowsTheGatewaysOwnSourcesToo() {
+  void readAllGrantAllowsStreamingSystemSources() {
     tokens.grant("t", Optional.empty(), "*");
     try (Http1Sse client = follow("?source=_varve/identity")) {
       client.next("caught-up");
@@ -170,7 +168,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aTokenThatIsRevokedEndsItsStreams() {
+  void tokenRevocationEndsItsStreams() {
     tokens.grant("t", Optional.empty(), "mine/");
     try (Http1Sse one = follow("?source=mine/a");
         Http1Sse two = follow("?source=mine/a")) {
@@ -185,7 +183,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aClientThatIsRevokedIsToldSo() {
+  void clientRevocationEndsStreamWithError() {
     tokens.grant("t", Optional.empty(), "mine/");
     try (Http1Sse client = follow("?source=mine/a")) {
       client.next("caught-up");
@@ -196,7 +194,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aGrantThatIsWithdrawnEndsWhatItCovered() {
+  void grantWithdrawalEndsOnlyAffectedStreams() {
     tokens.grant("t", Optional.empty(), "mine/", "ours/");
     try (Http1Sse mine = follow("?source=mine/a");
         Http1Sse ours = follow("?source=ours/a")) {
@@ -211,7 +209,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aTokenThatCannotBeCheckedKeepsItsStreams() {
+  void streamStaysOpenWhenTokenCannotBeRechecked() {
     tokens.grant("t", Optional.empty(), "mine/");
     try (Http1Sse client = follow("?source=mine/a")) {
       client.next("caught-up");
@@ -250,7 +248,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aTokenIsToldOfBeforeItEndsAndEndsItsStreams() {
+  void streamWarnsOnceBeforeTokenExpiryAndEndsAtExpiry() {
     Instant expires = clock.instant().plus(Duration.ofMinutes(15));
     tokens.grant("t", Optional.of(expires), "mine/");
     try (Http1Sse client = follow("?source=mine/a")) {
@@ -259,7 +257,7 @@ class StreamAuthorizationTest {
       clock.advance(Duration.ofMinutes(14));
       assertThat(client.next("reauthenticate").json().get("expires").textValue())
           .isEqualTo(expires.toString());
-      // Once only.
+      // The warning is not repeated.
       assertThat(client.next().event()).isEqualTo("comment");
       assertThat(client.next().event()).isEqualTo("comment");
       clock.advance(Duration.ofSeconds(60));
@@ -270,7 +268,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aTokenThatIsAboutToEndIsNotAnnounced() {
+  void streamOpenedNearTokenExpiryGetsNoAdvanceWarning() {
     Instant expires = clock.instant().plusSeconds(30);
     tokens.grant("t", Optional.of(expires), "mine/");
     try (Http1Sse client = follow("?source=mine/a")) {
@@ -283,7 +281,7 @@ class StreamAuthorizationTest {
   }
 
   @Test
-  void aClientHasItsPlaces() {
+  void streamOverPerClientLimitReturns429() {
     tokens.grant("t", Optional.empty(), "mine/");
     Http1Sse one = follow("?source=mine/a");
     try (Http1Sse two = follow("?source=mine/a");

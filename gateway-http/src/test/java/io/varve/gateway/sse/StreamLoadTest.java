@@ -32,15 +32,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Very many streams on one gateway, in a process of its own with a heap of 512 MiB; half of them
- * over HTTP/1.1 with a connection each, half over HTTP/2 on a few.
+ * Opens many streams on a gateway process with a 512 MiB heap. Half use HTTP/1.1 with one
+ * connection each, and half share a few HTTP/2 connections.
  */
 @Tag("integration")
 class StreamLoadTest {
-  /** Of a round of load. */
+  /** The parameters of a load run. */
   private record Load(int streams, int followersOfEach, int eventsPerSecond, int seconds) {}
 
-  /** What one stream has got. */
+  /** Records the events that one stream receives. */
   private static final class Follower implements Consumer<Said> {
     final int source;
     final List<Long> positions = new ArrayList<>();
@@ -85,7 +85,7 @@ class StreamLoadTest {
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx512m",
                     "-XX:TieredStopAtLevel=1",
-                    // What logback has to say of itself would come before the port.
+                    // Logback's status output would precede the port line.
                     "-Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener",
                     "-cp",
                     System.getProperty("java.class.path"),
@@ -107,7 +107,7 @@ class StreamLoadTest {
       return Integer.parseInt(line.substring("port ".length()));
     }
 
-    String figures() {
+    String stats() {
       try {
         in.write("figures\n");
         in.flush();
@@ -143,13 +143,13 @@ class StreamLoadTest {
   }
 
   @Test
-  void aFewHundredStreamsGetWhatTheyFollowOnce() {
+  void twoHundredStreamsReceiveTheirEventsExactlyOnce() {
     run(new Load(200, 20, 100, 5));
   }
 
   @Tag("faults")
   @Test
-  void twoThousandStreamsGetWhatTheyFollowOnce() {
+  void twoThousandStreamsReceiveTheirEventsExactlyOnce() {
     run(new Load(2_000, 20, 200, 30));
   }
 
@@ -187,19 +187,19 @@ class StreamLoadTest {
         List<Long> wanted = expected.getOrDefault(follower.source, List.of());
         Eventually.holds("all has come", () -> follower.count() >= wanted.size());
       }
-      String figures = gateway.figures();
+      String stats = gateway.stats();
       for (Follower follower : followers) {
         assertThat(follower.positions).isEqualTo(expected.getOrDefault(follower.source, List.of()));
       }
-      assertThat(figures).contains("streams=" + load.streams() + " ");
-      // 64 of their own at most, and the whole log for the rest.
-      assertThat(figures).contains("upstreams=" + (sources <= 64 ? sources : 65) + " ");
+      assertThat(stats).contains("streams=" + load.streams() + " ");
+      // At most 64 dedicated subscriptions, plus one of the whole log for the rest.
+      assertThat(stats).contains("upstreams=" + (sources <= 64 ? sources : 65) + " ");
     } finally {
       factories.forEach(ClientFactory::close);
     }
   }
 
-  /** Which source got an event at which position. */
+  /** Appends at the load's rate and returns the source of each position. */
   private static Map<Long, Integer> append(EmbeddedVarve varve, Load load, int sources) {
     Random random = new Random(5);
     Bytes data = Bytes.utf8("{\"text\":\"" + "x".repeat(200) + "\"}");

@@ -10,7 +10,7 @@ class StreamOptionsTest {
   private final StreamOptions defaults = StreamOptions.defaults();
 
   @Test
-  void eachBoundCanBeSetAlone() {
+  void eachOptionCanBeSetIndividually() {
     assertThat(defaults.withMaxStreams(7, 3).maxStreams()).isEqualTo(7);
     assertThat(defaults.withMaxStreams(7, 3).maxStreamsPerClient()).isEqualTo(3);
     assertThat(defaults.withMaxSelections(0).maxSelections()).isZero();
@@ -31,7 +31,7 @@ class StreamOptionsTest {
   }
 
   @Test
-  void aBoundThatBoundsNothingIsRefusedByName() {
+  void invalidLimitErrorNamesOption() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> defaults.withMaxStreams(0, 1))
         .withMessage("maxStreams must be at least 1: 0");

@@ -30,7 +30,7 @@ class StreamQueryTest {
   }
 
   @Test
-  void nothingNamedIsTheWholeLogFromItsFirstEvent() {
+  void emptyQuerySelectsWholeLogFromStart() {
     StreamQuery query = query("", NONE);
     assertThat(query.selection()).isEqualTo(new FeedSelection.WholeLog());
     assertThat(query.after()).hasValue(0);
@@ -39,7 +39,7 @@ class StreamQueryTest {
   }
 
   @Test
-  void sourcesAreJustNames() {
+  void sourceNamesAreDecodedWithoutPathNormalization() {
     UUID identity = UUID.randomUUID();
     StreamQuery query =
         query(
@@ -55,13 +55,13 @@ class StreamQueryTest {
   }
 
   @Test
-  void whatAClientResumesWithGoesBeforeWhatItAskedFor() {
+  void lastEventIdOverridesAfterParameter() {
     RequestHeaders resumed = NONE.withMutations(headers -> headers.add("Last-Event-ID", "7"));
     StreamQuery query = query("after=3", resumed);
     assertThat(query.after()).hasValue(7);
     assertThat(query.afterField()).isEqualTo("Last-Event-ID");
     assertThat(query("after=3", NONE).after()).hasValue(3);
-    // Polyfills say it in the address, which an EventSource then keeps.
+    // Polyfills put the id in the URL, which an EventSource then reuses.
     StreamQuery polyfill = query("&after=3&lastEventId=5&lastEventId=6", NONE);
     assertThat(polyfill.after()).hasValue(6);
     assertThat(polyfill.afterField()).isEqualTo("lastEventId");
@@ -91,14 +91,14 @@ class StreamQueryTest {
         "a",
         "source=a&",
       })
-  void whatIsMalformedIsRefused(String query) {
+  void malformedQueryIsRejected(String query) {
     assertThatExceptionOfType(ProblemException.class)
         .isThrownBy(() -> query(query, NONE))
         .satisfies(refused -> assertThat(refused.problem().status().code()).isEqualTo(400));
   }
 
   @Test
-  void aSourceOfMoreThan512BytesIsRefused() {
+  void sourceOver512BytesIsRejected() {
     assertThat(query("source=" + "x".repeat(512), NONE).selection())
         .isInstanceOf(FeedSelection.Sources.class);
     assertThatExceptionOfType(ProblemException.class)

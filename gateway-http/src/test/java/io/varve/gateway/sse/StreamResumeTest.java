@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * However often a client's line is cut, on whichever gateway and by whichever protocol it comes
- * back: it gets what the log has, once, in order.
+ * Tests that clients receive each event once and in order across reconnects to any gateway, over
+ * either HTTP version.
  */
 @Tag("integration")
 class StreamResumeTest {
@@ -44,7 +44,7 @@ class StreamResumeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void randomCutsAndResumesGiveExactlyTheLogsSequence(long seed) throws Exception {
+  void randomReconnectsDeliverEventsExactlyOnceInOrder(long seed) throws Exception {
     Random random = new Random(seed);
     // A follower of a few sources learns of the end from a checkpoint.
     StreamOptions plenty =
@@ -170,15 +170,15 @@ class StreamResumeTest {
       int port = gateways.get(random.nextInt(gateways.size())).port();
       try (SseClient client = open(factory, port, query, last, random)) {
         int take = random.nextInt(8) == 0 ? 2_000 : random.nextInt(60);
-        boolean toldToComeBack = false; // A busy machine may not find the cluster in time.
+        boolean reconnectRequested = false; // The cluster may time out on a busy machine.
         for (int i = 0; i < take; i++) {
           Optional<Said> said = client.poll();
           if (said.isEmpty()) {
-            assertThat(toldToComeBack).as("a stream says so before it ends").isTrue();
+            assertThat(reconnectRequested).as("a stream says so before it ends").isTrue();
             break;
           }
           assertThat(said.get().event()).as(said.get().data()).isNotEqualTo("failed");
-          toldToComeBack = said.get().event().equals("reconnect");
+          reconnectRequested = said.get().event().equals("reconnect");
           if (!said.get().id().isEmpty()) {
             last = said.get().id();
           }

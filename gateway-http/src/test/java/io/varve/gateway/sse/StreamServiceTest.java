@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @StartsFirst
 @Tag("integration")
 class StreamServiceTest {
-  /** What no browser's {@code EventSource} can send. */
+  /** A header that a browser's {@code EventSource} cannot send. */
   private static final String BEARER = "Authorization: Bearer t";
 
   private static EmbeddedVarve varve;
@@ -78,7 +78,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void aStreamSaysHelloThenWhatIsThereThenThatItHasCaughtUpThenWhatComes() {
+  void streamSendsHelloBacklogCaughtUpThenLiveEvents() {
     String source = fresh() + "/%/../ü";
     long first = append(source, "Painted");
     append(fresh(), "Other");
@@ -118,7 +118,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void aStreamBeginsBehindWhereItIsToldTo() {
+  void streamStartsAfterRequestedPosition() {
     String source = fresh();
     append(source, "T");
     long second = append(source, "T");
@@ -128,7 +128,7 @@ class StreamServiceTest {
       try (Http1Sse client = new Http1Sse(gateway.port(), query + "&after=" + second)) {
         assertThat(client.positions(1)).containsExactly(third);
       }
-      // What a browser resumes with is newer than what the page had asked for.
+      // Last-Event-ID is newer than the position in the URL, so it takes precedence.
       try (Http1Sse client =
           new Http1Sse(gateway.port(), query + "&after=0", "Last-Event-ID: " + second)) {
         assertThat(client.positions(1)).containsExactly(third);
@@ -143,7 +143,7 @@ class StreamServiceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 16, 17, 40, 64, 200})
-  void sourcesOnOneStreamComeInTheOrderOfTheLog(int count) {
+  void multiSourceStreamPreservesLogOrder(int count) {
     List<String> sources = IntStream.range(0, count).mapToObj(i -> fresh()).toList();
     long after = varve.client().head().position();
     String query =
@@ -170,7 +170,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void aFilterIsFollowedByItsOwnSubscriptionOrOutOfTheWholeLogAlike() {
+  void filterMatchesAlikeOnDedicatedAndWholeLogFeeds() {
     String tag = "t:" + UUID.randomUUID();
     String filter = "{\"anyOf\":[{\"types\":[\"A\",\"B\"],\"tags\":[\"" + tag + "\"]}]}";
     for (int selections : new int[] {64, 0}) {
@@ -194,7 +194,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void theWholeLogIsFollowedWithoutAGap() {
+  void wholeLogStreamHasNoGaps() {
     append(fresh(), "T");
     try (TestGateway gateway = gateway(StreamOptions.defaults());
         Http1Sse client = new Http1Sse(gateway.port(), "")) {
@@ -208,28 +208,28 @@ class StreamServiceTest {
   }
 
   @Test
-  void checkpointsTellOfStretchesWithoutAMatch() {
+  void checkpointIsSentAfterEnoughUnmatchedEvents() {
     StreamOptions options =
         StreamOptions.defaults().withCheckpoints(8, Duration.ofHours(1)).withMaxSelections(0);
     try (TestGateway gateway = gateway(options);
         Http1Sse client = new Http1Sse(gateway.port(), "?source=nothing&after=head")) {
       long from = client.next("caught-up").position();
-      long told = from;
-      while (told < from + 12) {
-        // As many as may go by: one that is told of later may tell of more that came meanwhile.
-        long last = told;
-        while (last < told + 8) {
+      long reported = from;
+      while (reported < from + 12) {
+        // Append only up to the threshold, because a delayed checkpoint also covers later events.
+        long last = reported;
+        while (last < reported + 8) {
           last = append(fresh(), "T");
         }
         Said checkpoint = client.next("checkpoint");
-        assertThat(checkpoint.position()).isBetween(told + 1, last);
-        told = checkpoint.position();
+        assertThat(checkpoint.position()).isBetween(reported + 1, last);
+        reported = checkpoint.position();
       }
     }
   }
 
   @Test
-  void aShortStretchIsToldOfAfterATime() {
+  void checkpointIsSentAfterInterval() {
     StreamOptions options =
         StreamOptions.defaults()
             .withCheckpoints(10_000, Duration.ofMillis(100))
@@ -244,7 +244,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void silenceIsFilledWithHeartbeats() {
+  void idleStreamSendsHeartbeats() {
     try (TestGateway gateway =
             gateway(StreamOptions.defaults().withHeartbeat(Duration.ofMillis(100)));
         Http1Sse client = new Http1Sse(gateway.port(), "?source=nothing&after=head")) {
@@ -254,7 +254,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void aPositionFromAnotherHistoryIsReset() {
+  void positionAboveHeadResetsStream() {
     long above = varve.client().head().position() + 1_000_000;
     try (TestGateway gateway = gateway(StreamOptions.defaults())) {
       for (String[] asked : new String[][] {{"?after=" + above}, {"", "Last-Event-ID: " + above}}) {
@@ -276,7 +276,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void anotherIdentityThanExpectedIsReset() {
+  void logIdentityMismatchResetsStream() {
     append(fresh(), "T");
     UUID identity = varve.client().logIdentity().orElseThrow();
     try (TestGateway gateway = gateway(StreamOptions.defaults())) {
@@ -292,16 +292,16 @@ class StreamServiceTest {
   }
 
   @Test
-  void aLogThatIsReplacedResetsEveryStream() {
+  void logReplacementResetsEveryStream() {
     append(fresh(), "T");
     try (EmbeddedVarve before = EmbeddedVarve.start();
-        Forwarder line = new Forwarder(port(before))) {
+        Forwarder forwarder = new Forwarder(port(before))) {
       before.client().append(NewEvent.builder("a", "Old").build());
       try (TestGateway replaced =
           TestGateway.withStreams(
               () ->
                   VarveClient.builder()
-                      .target("127.0.0.1:" + line.port())
+                      .target("127.0.0.1:" + forwarder.port())
                       .learnAddresses(false)
                       .deadline(Duration.ofSeconds(60))
                       .build(),
@@ -311,7 +311,7 @@ class StreamServiceTest {
             Http1Sse all = new Http1Sse(replaced.port(), "")) {
           one.next("caught-up");
           all.next("caught-up");
-          line.leadTo(port(varve));
+          forwarder.redirectTo(port(varve));
           String identity = varve.client().logIdentity().orElseThrow().toString();
           for (Http1Sse client : List.of(one, all)) {
             List<Said> said = client.rest();
@@ -329,15 +329,15 @@ class StreamServiceTest {
   }
 
   @Test
-  void aStreamThatFindsTheLogReplacedBeginsWithTheNewOne() {
+  void streamOpenedAfterLogReplacementUsesNewLog() {
     append(fresh(), "T");
     try (EmbeddedVarve before = EmbeddedVarve.start();
-        Forwarder line = new Forwarder(port(before));
+        Forwarder forwarder = new Forwarder(port(before));
         TestGateway gateway =
             TestGateway.withStreams(
                 () ->
                     VarveClient.builder()
-                        .target("127.0.0.1:" + line.port())
+                        .target("127.0.0.1:" + forwarder.port())
                         .learnAddresses(false)
                         .deadline(Duration.ofSeconds(60))
                         .build(),
@@ -346,7 +346,7 @@ class StreamServiceTest {
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=a")) {
         client.next("caught-up");
       }
-      line.leadTo(port(varve));
+      forwarder.redirectTo(port(varve));
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=a")) {
         assertThat(client.status()).isEqualTo(200);
         String identity = varve.client().logIdentity().orElseThrow().toString();
@@ -379,7 +379,7 @@ class StreamServiceTest {
         "?filter=%7B%22anyOf%22%3A%5B%5D%7D|filter|",
         "?filter=%7B%22anyOf%22%3A%5B%7B%7D%5D%7D|filter|",
       })
-  void whatCannotBeAskedForIsAProblemBeforeAStreamBegins(
+  void invalidQueryReturns400BeforeStreaming(
       String query, String field, String detail) {
     try (Http1Sse client = new Http1Sse(defaults.port(), query)) {
       assertThat(client.status()).isEqualTo(400);
@@ -391,7 +391,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void aHeaderThatIsNoPositionIsAProblem() {
+  void invalidLastEventIdReturns400() {
     try (Http1Sse client = new Http1Sse(defaults.port(), "", "Last-Event-ID: 7f")) {
       assertThat(client.status()).isEqualTo(400);
       assertThat(client.body()).contains("\"field\":\"Last-Event-ID\"");
@@ -399,7 +399,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void tooManySourcesAreAProblem() {
+  void tooManySourcesReturn400() {
     String query =
         IntStream.rangeClosed(1, 1_025)
             .mapToObj(i -> "source=s" + i)
@@ -411,7 +411,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void whoFollowsTheSameSharesASubscription() {
+  void streamsWithSameSelectionShareSubscription() {
     List<String> sources = List.of(fresh(), fresh(), fresh());
     for (int selections : new int[] {64, 2, 1, 0}) {
       try (TestGateway gateway =
@@ -449,7 +449,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void aStreamResumesFromMemory() {
+  void streamResumesFromMemoryWithoutCatchUpRead() {
     String source = fresh();
     try (TestGateway gateway = gateway(StreamOptions.defaults());
         Http1Sse first = new Http1Sse(gateway.port(), "?after=head&source=" + source)) {
@@ -469,7 +469,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void theLossOfANodeEndsNoStream() {
+  void streamSurvivesNodeRestart() {
     try (EmbeddedVarve node = EmbeddedVarve.start();
         TestGateway gateway =
             TestGateway.withStreams(
@@ -485,9 +485,9 @@ class StreamServiceTest {
   }
 
   @Test
-  void shutdownHandsClientsOver() {
+  void shutdownAsksClientsToReconnectWithJitter() {
     String source = fresh();
-    // Neither a heartbeat nor the end of its patience comes between.
+    // Keep heartbeats and the drain timeout from interfering.
     StreamOptions options =
         StreamOptions.defaults()
             .withHeartbeat(Duration.ofMinutes(5))
@@ -512,13 +512,13 @@ class StreamServiceTest {
         assertThat(late.header("retry-after")).isNotEmpty();
       }
       try (Http1Sse late = new Http1Sse(gateway.port(), "?source=" + source)) {
-        assertToldToComeBack(late, 1_000, "this gateway is shutting down; try another one");
+        assertReconnectRequested(late, 1_000, "this gateway is shutting down; try another one");
       }
     }
   }
 
   @Test
-  void shutdownDoesNotWaitForWhoTakesNothing() {
+  void shutdownCompletesDespiteStalledClient() {
     String source = fresh();
     try (TestGateway gateway = gateway(StreamOptions.defaults().withDrain(Duration.ofMillis(200)));
         Http1Sse client = Http1Sse.slow(gateway.port(), "?source=" + source)) {
@@ -533,7 +533,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void streamsArePlaces() {
+  void streamOverGatewayLimitIsRejectedUntilSlotIsFree() {
     try (TestGateway gateway = gateway(StreamOptions.defaults().withMaxStreams(2, 2))) {
       Http1Sse first = new Http1Sse(gateway.port(), "");
       try (Http1Sse second = new Http1Sse(gateway.port(), "");
@@ -544,7 +544,7 @@ class StreamServiceTest {
         assertThat(third.status()).isEqualTo(429);
         assertThat(third.header("retry-after")).isEqualTo("5");
         assertThat(third.body()).contains("\"code\":\"OVERLOADED\"");
-        assertToldToComeBack(
+        assertReconnectRequested(
             eventSource, 5_000, "this gateway has too many open streams (limit 2)");
         first.close();
         Eventually.holds(
@@ -558,9 +558,9 @@ class StreamServiceTest {
     }
   }
 
-  /** As it is while a gateway that has just started has no way to the cluster yet. */
+  /** This happens when a gateway has just started and is not yet connected to the cluster. */
   @Test
-  void anEventSourceWhoseCallerCannotBeToldComesBack() {
+  void eventSourceGetsReconnectWhenAuthenticationIsUnavailable() {
     Problem unknown =
         Problem.of(ProblemCode.UNAVAILABLE, "the gateway cannot look up the client")
             .retryAfter(Duration.ofSeconds(1));
@@ -577,15 +577,15 @@ class StreamServiceTest {
               new Http1Sse(gateway.port(), "?source=a", "Cookie: varve_token=t");
           Http1Sse polyfill = new Http1Sse(gateway.port(), "?source=a&lastEventId=0", BEARER);
           Http1Sse other = new Http1Sse(gateway.port(), "?source=a", BEARER)) {
-        assertToldToComeBack(eventSource, 1_000, unknown.detail());
-        assertToldToComeBack(polyfill, 1_000, unknown.detail());
+        assertReconnectRequested(eventSource, 1_000, unknown.detail());
+        assertReconnectRequested(polyfill, 1_000, unknown.detail());
         assertThat(other.status()).isEqualTo(503);
       }
     }
   }
 
   @Test
-  void anEventSourceWithoutATokenIsToldSoUnlessItComesBack() {
+  void unauthenticatedEventSourceGets401UnlessResuming() {
     Authenticator nobody =
         headers ->
             CompletableFuture.failedFuture(
@@ -607,13 +607,13 @@ class StreamServiceTest {
     }
   }
 
-  private static void assertToldToComeBack(Http1Sse client, int leastMillis, String reason) {
+  private static void assertReconnectRequested(Http1Sse client, int minMillis, String reason) {
     assertThat(client.status()).isEqualTo(200);
     assertThat(client.header("content-type")).isEqualTo("text/event-stream; charset=utf-8");
     Matcher said =
         Pattern.compile("retry: (\\d+)\n\nevent: reconnect\ndata: (.*)\n\n").matcher(client.body());
     assertThat(said.matches()).isTrue();
-    assertThat(Integer.parseInt(said.group(1))).isBetween(leastMillis, 5_000);
+    assertThat(Integer.parseInt(said.group(1))).isBetween(minMillis, 5_000);
     assertThat(said.group(2)).isEqualTo("{\"reason\":\"" + reason + "\"}");
   }
 }

@@ -10,37 +10,37 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StreamSlotsTest {
-  private final StreamSlots places = new StreamSlots(3, 2);
+  private final StreamSlots slots = new StreamSlots(3, 2);
 
   private static Caller client(String id) {
     return new Caller(Optional.of(id), Grants.everything(), Optional.empty());
   }
 
   private void assertFull(Caller caller, String detail) {
-    assertThatThrownBy(() -> places.take(caller))
+    assertThatThrownBy(() -> slots.take(caller))
         .isInstanceOf(ProblemException.class)
         .hasMessageStartingWith(ProblemCode.OVERLOADED.name())
         .hasMessageContaining(detail);
   }
 
   @Test
-  void oneClientTakesNoMoreThanItsOwn() {
-    Runnable first = places.take(client("a"));
-    places.take(client("a"));
+  void enforcesPerClientAndGatewayLimits() {
+    Runnable first = slots.take(client("a"));
+    slots.take(client("a"));
     assertFull(client("a"), "this client has too many open streams (limit 2)");
 
-    // The refusal has taken nothing.
-    places.take(client("b"));
+    // The rejected request did not use a slot.
+    slots.take(client("b"));
     assertFull(client("b"), "this gateway has too many open streams (limit 3)");
     first.run();
-    places.take(client("a"));
+    slots.take(client("a"));
   }
 
   @Test
-  void whoeverIsNotKnownTakesFromAllPlaces() {
+  void anonymousCallerIsBoundOnlyByGatewayLimit() {
     Caller anybody = new Caller(Optional.empty(), Grants.everything(), Optional.empty());
     for (int i = 0; i < 3; i++) {
-      places.take(anybody);
+      slots.take(anybody);
     }
     assertFull(anybody, "this gateway has too many open streams (limit 3)");
   }

@@ -23,27 +23,27 @@ class EntityTagsTest {
         "\"4--gzip\"",
         "\"4;gzip\""
       })
-  void aTagIsFoundHoweverItsBodyWasPacked(String header) {
+  void matchIgnoresWeakPrefixAndCompressionSuffix(String header) {
     assertThat(EntityTags.matches(header, "\"4\"")).isTrue();
     assertThat(EntityTags.matches(header, "W/\"4\"")).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "4", "\"5\"", "\"5\", \"44\"", "\"4-5\"", "\"4-\"", "\"-gzip\""})
-  void anotherTagIsNone(String header) {
+  void differentOrMalformedTagDoesNotMatch(String header) {
     assertThat(EntityTags.matches(header, "\"4\"")).isFalse();
   }
 
-  /** Digests are base64url: one may end as if something had been added to it. */
+  /** Digests are base64url, so one can end in a compression suffix by chance. */
   @Test
-  void aTagMayItselfEndLikeWhatProxiesAdd() {
+  void tagEndingInCompressionSuffixStillMatches() {
     assertThat(EntityTags.matches("\"abc-br\"", "\"abc-br\"")).isTrue();
     assertThat(EntityTags.matches("\"abc-br-gzip\"", "\"abc-br\"")).isTrue();
     assertThat(EntityTags.matches("\"abc\"", "\"abc-br\"")).isFalse();
   }
 
   @Test
-  void oneTagIsWhatStandsInItsQuotes() {
+  void onlyExtractsValueOfSingleQuotedTag() {
     assertThat(EntityTags.only("\"4\"")).contains("4");
     assertThat(EntityTags.only("W/\"4-gzip\"")).contains("4");
     assertThat(EntityTags.only("\"4\", \"5\"")).isEmpty();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ProblemsTest {
   @Test
-  void aDisconnectedClientIsNoInternalError() {
+  void clientDisconnectMapsToUnavailable() {
     assertThat(
             List.of(
                 ClosedSessionException.get(),
@@ -29,7 +29,7 @@ class ProblemsTest {
   }
 
   @Test
-  void failuresOfTheClusterNameNoNode() {
+  void clusterErrorsDoNotLeakNodeAddresses() {
     String inside = "node-2 at 10.0.0.2:4520";
     assertThat(
             List.of(

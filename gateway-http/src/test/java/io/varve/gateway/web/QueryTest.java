@@ -16,7 +16,7 @@ class QueryTest {
   }
 
   @Test
-  void valuesAreDecodedAsFormsWriteThem() {
+  void valuesAreFormUrlDecoded() {
     assertThat(of("/x?a=1+2%2B3%20%C3%BC").text("a")).contains("1 2+3 \u00fc");
     assertThat(of("/x").text("a")).isEmpty();
     assertThat(of("/x?").text("a")).isEmpty();
@@ -42,20 +42,20 @@ class QueryTest {
         "/x?A=1",
         "/x?=1"
       })
-  void whatIsNotKnownOrIllFormedIsRefused(String path) {
+  void unknownDuplicateOrMalformedParameterIsRejected(String path) {
     assertThatThrownBy(() -> of(path))
         .isInstanceOf(ProblemException.class)
         .hasMessageStartingWith("INVALID_ARGUMENT");
   }
 
   @Test
-  void aQueryHasSoManyParametersAtMost() {
+  void queryIsLimitedTo4096Parameters() {
     assertThatThrownBy(() -> of("/x?" + "tag=1&".repeat(4_097))).hasMessageContaining("4096");
     assertThat(of("/x?" + "tag=1&".repeat(4_096)).all("tag")).hasSize(4_096);
   }
 
   @Test
-  void numbersAreWrittenOneWay() {
+  void positionsMustBeCanonicalDecimals() {
     assertThat(of("/x?a=0").position("a")).hasValue(0);
     assertThat(of("/x?a=9223372036854775807").position("a")).hasValue(Long.MAX_VALUE);
     for (String bad :
@@ -67,7 +67,7 @@ class QueryTest {
   }
 
   @Test
-  void uuidsAreWrittenInFull() {
+  void uuidsMustBeCanonical() {
     assertThat(of("/x?a=3f2504e0-4f89-41d3-9a0c-0305e82c3301").uuid("a")).isPresent();
     for (String bad : new String[] {"1-1-1-1-1", "", "3f2504e04f8941d39a0c0305e82c3301"}) {
       assertThatThrownBy(() -> of("/x?a=" + bad).uuid("a")).as(bad).hasMessageContaining("'a'");

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every route that takes a body says the same of one that nobody could read. */
+/** Tests that routes report unreadable request bodies consistently. */
 @VarveTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BodiesTest {
   private static final String APPEND = "/v1/events?source=s";
   private static final String JSON = "application/json";
 
-  /** The most objects and arrays within each other. */
+  /** The maximum JSON nesting depth. */
   private static final int MAX_DEPTH = 1_000;
 
   private Gateway gateway;
@@ -59,7 +59,7 @@ class BodiesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/push", APPEND, "/v1/identity/challenge", "/v1/identity/token"})
-  void whatIsWrongWithABodyIsSaidOnEveryRoute(String route) throws IOException {
+  void mediaTypeAndEncodingErrorsAreConsistentAcrossRoutes(String route) throws IOException {
     byte[] json = "{}".getBytes(StandardCharsets.UTF_8);
 
     assertProblem(
@@ -82,15 +82,15 @@ class BodiesTest {
         http.postAs(route, "\ufeff{}".getBytes(StandardCharsets.UTF_16BE), "Content-Type", JSON),
         "400 INVALID_ARGUMENT body",
         "UTF-16");
-    // As it is, and said to be: what is missing is what the body lacks.
+    // The identity encoding is accepted, so the error is about a missing field.
     Http.Answer plain = http.post(route, "{}", "Content-Encoding", "identity");
     assertThat(plain.status()).isEqualTo(400);
     assertThat(plain.json().path("field").asText()).isIn("bufferId", "events", "publicKey");
   }
 
-  /** What curl says unless it is told otherwise is a form. */
+  /** By default, curl sends the form content type. */
   @Test
-  void whoeverForgetsTheTypeOfJsonLearnsWhichOneToSend() {
+  void formContentTypeErrorSuggestsJson() {
     byte[] json = "{}".getBytes(StandardCharsets.UTF_8);
     String form = "application/x-www-form-urlencoded";
 
@@ -112,9 +112,9 @@ class BodiesTest {
         "use 'Content-Type: application/json'");
   }
 
-  /** Kept packed, it would be given to readers who know nothing of it. */
+  /** Readers would not know that the stored payload is compressed. */
   @Test
-  void aCompressedPayloadIsRefusedToo(EmbeddedVarve varve) throws IOException {
+  void compressedRawPayloadIsRejected(EmbeddedVarve varve) throws IOException {
     Http.Answer answer =
         http.postAs(
             "/v1/events?source=packed&type=T",
@@ -132,20 +132,20 @@ class BodiesTest {
   }
 
   @Test
-  void whatIsNestedTooDeepIsNamedWithTheLimit(EmbeddedVarve varve) {
-    // The body, its events and the event lie around the data.
-    String most = nested(MAX_DEPTH - 3);
-    String more = nested(MAX_DEPTH - 2);
+  void excessiveNestingErrorNamesFieldAndLimit(EmbeddedVarve varve) {
+    // The body, the events array and the event add three levels.
+    String atLimit = nested(MAX_DEPTH - 3);
+    String overLimit = nested(MAX_DEPTH - 2);
     String append = "{\"events\":[{\"type\":\"A\"},{\"type\":\"T\",\"data\":%s}]}";
     String push =
         "{\"bufferId\":\"b\",\"events\":[{\"clientSeq\":1,\"source\":\"s\",\"type\":\"T\",\"data\":%s}]}";
 
     assertProblem(
-        http.post(APPEND, append.formatted(more)),
+        http.post(APPEND, append.formatted(overLimit)),
         "400 INVALID_ARGUMENT events[1].data",
         "nested too deep",
         "limit 1000 ");
-    Http.Answer pushed = http.post("/v1/push", push.formatted(more));
+    Http.Answer pushed = http.post("/v1/push", push.formatted(overLimit));
     assertProblem(pushed, "400 INVALID_ARGUMENT events[0].data", "limit 1000 ");
     assertThat(pushed.json().path("clientSeq").asLong()).isEqualTo(1);
     assertProblem(
@@ -157,10 +157,10 @@ class BodiesTest {
         "400 INVALID_ARGUMENT body",
         "limit 1000 ");
 
-    Http.Answer landed = http.post("/v1/events?source=deep", append.formatted(most));
-    assertThat(landed.status()).as(landed.toString()).isEqualTo(200);
+    Http.Answer accepted = http.post("/v1/events?source=deep", append.formatted(atLimit));
+    assertThat(accepted.status()).as(accepted.toString()).isEqualTo(200);
     try (EventStream events = varve.client().read(ReadOptions.ofSource("deep"))) {
-      assertThat(events.stream().map(Event::data).toList().get(1).toUtf8()).isEqualTo(most);
+      assertThat(events.stream().map(Event::data).toList().get(1).toUtf8()).isEqualTo(atLimit);
     }
   }
 
@@ -181,10 +181,10 @@ class BodiesTest {
   }
 
   private static byte[] gzip(byte[] bytes) throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
       out.write(bytes);
     }
-    return packed.toByteArray();
+    return compressed.toByteArray();
   }
 }

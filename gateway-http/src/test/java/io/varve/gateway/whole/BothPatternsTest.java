@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Live writes and local-first ones on one source: what a service decided on a version from before a
- * device's sync is refused, naming the device's event; what the device wrote lands all the same.
+ * Tests conditional appends and local-first pushes on one source. An append that expects a version
+ * from before a push conflicts with the pushed event, while pushes always commit.
  */
 class BothPatternsTest extends WholeGatewayTest {
   private String source = "";
@@ -55,7 +55,7 @@ class BothPatternsTest extends WholeGatewayTest {
     }
   }
 
-  /** Pushes what a device wrote a while ago; its position. */
+  /** Pushes one event as a device and returns its position. */
   private long push(long number, String type) {
     Http.Answer answer =
         asAlice.post(
@@ -76,7 +76,7 @@ class BothPatternsTest extends WholeGatewayTest {
   }
 
   @Test
-  void aServicesStaleAppendIsRefusedNamingTheDevicesEventAndTheDevicesPushLands() {
+  void staleAppendConflictsWithPushedEventButPushesCommit() {
     long read = log.version(source);
     assertThat(read).isEqualTo(3);
 
@@ -95,12 +95,12 @@ class BothPatternsTest extends WholeGatewayTest {
                   .contains(new AppendResult.ConflictingEvent(synced, source, "PaintedOffline"));
             });
 
-    // It reads what the device wrote and decides again.
+    // The service reads the new version and retries.
     long readAgain = log.version(source);
     Appended decided =
         log.append(live("Decided"), ExpectedVersion.exactly(source, readAgain)).orThrow();
     assertThat(decided.version(source)).isEqualTo(5);
-    // The device knows nothing of that, and needs not.
+    // The device can push without having seen that append.
     long later = push(2, "PaintedOffline");
 
     assertThat(later).isGreaterThan(decided.lastPosition());
@@ -112,7 +112,7 @@ class BothPatternsTest extends WholeGatewayTest {
   }
 
   @Test
-  void aServiceThatSpeaksOnlyHttpIsToldTheSame() {
+  void staleHttpAppendConflictsWithPushedEvent() {
     String encoded = Http.encoded(source);
     String address = "/v1/events?source=" + encoded;
     String decision = "{\"events\":[{\"type\":\"Decided\"}]}";
@@ -155,7 +155,7 @@ class BothPatternsTest extends WholeGatewayTest {
   }
 
   @Test
-  void aScopeIsRefusedForTheDevicesEventToo() {
+  void concurrencyScopeConflictsWithPushedEvent() {
     long known = head();
     long synced = push(1, "PaintedOffline");
     Http.Answer refused =
@@ -175,7 +175,7 @@ class BothPatternsTest extends WholeGatewayTest {
   }
 
   @Test
-  void aDeviceWithARealBufferSyncsIntoAServicesDecision(@TempDir Path directory) throws Exception {
+  void localBufferSyncFailsStaleAppendsAndStateConverges(@TempDir Path directory) throws Exception {
     try (LocalBuffer device =
         LocalBuffer.builder().gateway(gateway.uri()).directory(directory).open()) {
       LocalSource<Map<String, LocalEvent>> mine = device.source(source);
@@ -183,7 +183,7 @@ class BothPatternsTest extends WholeGatewayTest {
       device.simulateOffline(true);
       mine.append(mine.event("PaintedOffline").key("1,1").data("\"red\"").build());
       mine.append(mine.event("PaintedOffline").key("1,2").data("\"blue\"").build());
-      // Offline changes nothing for anybody else.
+      // Unsynced events do not affect other writers.
       long read = log.version(source);
       assertThat(
               log.append(live("Decided"), ExpectedVersion.exactly(source, read))
@@ -213,8 +213,8 @@ class BothPatternsTest extends WholeGatewayTest {
                       "\"4\""));
       assertThat(overHttp.json().at("/failed/0/position").asLong()).isEqualTo(newest.position());
 
-      // The service overwrites a cell that the device believes it painted; then the device paints
-      // another, on what it knew.
+      // The service overwrites one of the device's cells. The offline device then paints another,
+      // based on stale state.
       device.simulateOffline(true);
       log.append(
               NewEvent.builder(source, "Decided").key("1,1").data("\"green\"").build(),
@@ -242,7 +242,7 @@ class BothPatternsTest extends WholeGatewayTest {
   }
 
   @Test
-  void underContentionEachDecisionSawEverythingBeforeItAndEachPushLandsOnce() {
+  void expectedVersionsHoldAndPushesCommitOnceUnderContention() {
     int pushes = 60;
     int decisions = 40;
     CompletableFuture<Void> device =

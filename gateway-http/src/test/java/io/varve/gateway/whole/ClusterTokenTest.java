@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that knows gateways by a token: nobody can go past the gateway and write as a client. */
+/** Tests that gateway tokens prevent callers from bypassing the gateway to write as a client. */
 @Timeout(120)
 @Tag("integration")
 class ClusterTokenTest {
@@ -51,7 +51,7 @@ class ClusterTokenTest {
                 config -> config.withApi(api -> api.withGateways(GatewayTokens.of(List.of(TOKEN)))))
             .start();
     service = VarveClient.builder().target(node.target()).deadline(Duration.ofSeconds(60)).build();
-    service.head(); // It serves: a gateway waits less long.
+    service.head(); // Wait for the node, because the gateway's deadline is shorter.
   }
 
   @AfterEach
@@ -72,7 +72,7 @@ class ClusterTokenTest {
   }
 
   @Test
-  void onlyThroughTheGatewayDoesAnythingLandAsAClient() {
+  void appendWithOriginRequiresGatewayToken() {
     String source = "clients/" + device.clientId() + "/notes";
     String run = WholeGatewayTest.run("buffer", 1, source, "");
     try (Gateway gateway = Gateway.start(config().withClusterToken(TOKEN))) {
@@ -104,9 +104,9 @@ class ClusterTokenTest {
         .hasMessageContaining("append.shares[0]");
   }
 
-  /** Its clients are not at fault: they are not refused, and go on trying. */
+  /** The client is not at fault, so it gets a server error and keeps retrying. */
   @Test
-  void aGatewayThatTheClusterRefusesSaysThatTheFaultIsItsOwn() {
+  void gatewayWithoutClusterTokenReturns500() {
     try (Gateway gateway = Gateway.start(config())) {
       Http http = new Http(gateway.uri()).as("");
       Http.Answer token =

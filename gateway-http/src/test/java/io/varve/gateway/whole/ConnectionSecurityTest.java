@@ -22,25 +22,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Connections that smuggle, that dawdle, and too many of them. */
+/** Tests the defenses against request smuggling, slow requests and too many connections. */
 @Tag("integration")
 class ConnectionSecurityTest extends WholeGatewayTest {
   private static final Duration SHORT = Duration.ofSeconds(2);
 
-  /** Long after the limits of the test, and no longer than a person would wait. */
+  /** An upper bound well above the configured timeouts. */
   private static final long BOUND_SECONDS = 60;
 
-  private Gateway hasty;
-  private Http atHasty;
+  private Gateway shortTimeoutGateway;
+  private Http shortTimeoutHttp;
 
   @BeforeAll
-  void startHasty() {
-    hasty =
+  void startShortTimeoutGateway() {
+    shortTimeoutGateway =
         start(
             config ->
                 config.withLimits(
                     Limits.defaults().withIdleTimeout(SHORT).withRequestTimeout(SHORT)));
-    atHasty = new Http(hasty.uri()).as(aliceToken);
+    shortTimeoutHttp = new Http(shortTimeoutGateway.uri()).as(aliceToken);
   }
 
   private String push(String framing, String body) {
@@ -59,7 +59,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
         + "\r\n0\r\n\r\n";
   }
 
-  /** Framings on which two readers of one connection could disagree. */
+  /** Framings that two HTTP parsers could interpret differently. */
   static Stream<String> ambiguousFramings() {
     return Stream.of(
         "Content-Length: LENGTH\r\nTransfer-Encoding: chunked\r\n",
@@ -87,7 +87,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
 
   @ParameterizedTest
   @MethodSource("ambiguousFramings")
-  void anAmbiguousFramingEndsTheConnectionWithNothingAppended(String framing) {
+  void ambiguousFramingClosesConnectionAndAppendsNothing(String framing) {
     String smuggled = run(fresh("buffer-"), 1, "canvas/main", ",\"key\":\"smuggled\"");
     String second = push("Content-Length: " + smuggled.length() + "\r\n", smuggled);
     String body = run(fresh("buffer-"), 1, "canvas/main", "");
@@ -97,7 +97,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
 
       List<RawHttp.Answer> answers = nothingIsAppended(() -> RawHttp.send(gateway.port(), request));
 
-      // Whatever is looked at is refused, and the connection ends.
+      // Every parsed request is rejected, and the connection is closed.
       assertThat(answers).as(framing).hasSizeBetween(1, 2);
       assertThat(answers)
           .as(framing)
@@ -108,7 +108,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aSoundFramingIsTaken() {
+  void pipelinedRequestsWithValidFramingSucceed() {
     String one = run(fresh("buffer-"), 1, "canvas/main", "");
     String two = run(fresh("buffer-"), 1, "canvas/main", "");
     List<RawHttp.Answer> answers =
@@ -120,7 +120,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aMalformedChunkIsRefused() {
+  void malformedChunkIsRejected() {
     String body = run(fresh("buffer-"), 1, "canvas/main", "");
     String size = Integer.toHexString(body.length());
     for (String chunks :
@@ -133,14 +133,14 @@ class ConnectionSecurityTest extends WholeGatewayTest {
             "\r\n" + body)) {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
-              () -> RawHttp.send(hasty.port(), push("Transfer-Encoding: chunked\r\n", chunks)));
+              () -> RawHttp.send(shortTimeoutGateway.port(), push("Transfer-Encoding: chunked\r\n", chunks)));
       assertThat(answers).as(chunks).hasSize(1);
       assertThat(answers.get(0).status()).as(chunks + answers).isEqualTo(400);
     }
   }
 
   @Test
-  void aRequestLineIsReadStrictly() {
+  void malformedOrUnsupportedRequestLineIsRejected() {
     for (String line :
         List.of(
             "GET /v1/identity",
@@ -154,7 +154,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
             "GET http://evil.example/v1/push HTTP/1.1")) {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
-              () -> RawHttp.send(hasty.port(), line + "\r\nHost: x\r\nConnection: close\r\n\r\n"));
+              () -> RawHttp.send(shortTimeoutGateway.port(), line + "\r\nHost: x\r\nConnection: close\r\n\r\n"));
       assertThat(answers.size()).as(line).isLessThanOrEqualTo(1);
       assertThat(answers)
           .as(line)
@@ -162,10 +162,10 @@ class ConnectionSecurityTest extends WholeGatewayTest {
     }
   }
 
-  // ---- time ----
+  // ---- timeouts ----
 
-  /** Sends a character every now and then until the connection is closed. */
-  private static Optional<RawHttp.Answer> dawdle(RawHttp connection, String begin, String chunk)
+  /** Sends a chunk every 100 ms until the connection is closed. */
+  private static Optional<RawHttp.Answer> sendSlowly(RawHttp connection, String begin, String chunk)
       throws InterruptedException {
     long start = System.nanoTime();
     connection.write(begin);
@@ -177,7 +177,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
                   TimeUnit.MILLISECONDS.sleep(100);
                 }
               } catch (InterruptedException e) {
-                // The answer is here.
+                // The response has arrived.
               }
             });
     trickle.setDaemon(true);
@@ -194,53 +194,53 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aConnectionThatSaysNothingIsClosed() {
-    try (RawHttp connection = new RawHttp(hasty.port())) {
+  void idleConnectionIsClosed() {
+    try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
       assertThat(connection.answer()).isEmpty();
     }
   }
 
   @Test
-  void headersThatDawdleEndInBoundedTime() throws Exception {
+  void slowHeadersTimeOut() throws Exception {
     Map<String, String> beginnings = new LinkedHashMap<>();
     beginnings.put("a request line", "GET /v1/");
     beginnings.put("a header", "GET /v1/identity HTTP/1.1\r\nHost: x\r\nX-Slow: ");
     beginnings.put("a preface of HTTP/2", "PRI * HTTP/2.0\r\n");
     for (Map.Entry<String, String> beginning : beginnings.entrySet()) {
-      try (RawHttp connection = new RawHttp(hasty.port())) {
-        dawdle(connection, beginning.getValue(), "x");
+      try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
+        sendSlowly(connection, beginning.getValue(), "x");
       }
     }
-    try (RawHttp connection = new RawHttp(hasty.port())) {
-      // Whole headers, one after the other, without an end.
-      dawdle(connection, "GET /v1/identity HTTP/1.1\r\nHost: x\r\n", "X: y\r\n");
+    try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
+      // An endless sequence of complete headers.
+      sendSlowly(connection, "GET /v1/identity HTTP/1.1\r\nHost: x\r\n", "X: y\r\n");
     }
-    try (RawHttp connection = new RawHttp(hasty.port())) {
-      // Behind a request that was answered.
+    try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
+      // After a completed request on the same connection.
       connection.write("GET /v1/identity HTTP/1.1\r\nHost: x\r\n\r\n");
       assertThat(connection.answer())
           .hasValueSatisfying(a -> assertThat(a.status()).isEqualTo(200));
-      dawdle(connection, "GET /v1/identity HTTP/1.1\r\nHost: x\r\nX-Slow: ", "x");
+      sendSlowly(connection, "GET /v1/identity HTTP/1.1\r\nHost: x\r\nX-Slow: ", "x");
     }
   }
 
   @Test
-  void aBodyThatDawdlesEndsInBoundedTime() throws Exception {
+  void slowBodyTimesOut() throws Exception {
     String prefix = "{\"bufferId\":\"b\",\"events\":[";
     for (String framing :
         List.of("Content-Length: 1000000\r\n", "Transfer-Encoding: chunked\r\n")) {
       boolean chunked = framing.startsWith("T");
       long before = head();
-      try (RawHttp connection = new RawHttp(hasty.port())) {
+      try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
         Optional<RawHttp.Answer> answer =
-            dawdle(connection, push(framing, chunked ? "" : prefix), chunked ? "1\r\n \r\n" : " ");
+            sendSlowly(connection, push(framing, chunked ? "" : prefix), chunked ? "1\r\n \r\n" : " ");
         assertThat(answer).isPresent();
         assertThat(answer.get().problem()).isEqualTo("504 DEADLINE_EXCEEDED");
       }
       assertThat(head()).isEqualTo(before);
     }
-    try (RawHttp connection = new RawHttp(hasty.port())) {
-      dawdle(
+    try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
+      sendSlowly(
           connection,
           push("Content-Length: 10000\r\n", "").replace("/v1/push", "/v1/identity/challenge"),
           " ");
@@ -248,12 +248,12 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aStreamIsNotCutForBeingQuiet() throws Exception {
+  void idleStreamOutlivesIdleAndRequestTimeouts() throws Exception {
     try (Http1Sse stream =
         new Http1Sse(
-            hasty.port(), "?source=canvas%2Fquiet", "Authorization: Bearer " + aliceToken)) {
+            shortTimeoutGateway.port(), "?source=canvas%2Fquiet", "Authorization: Bearer " + aliceToken)) {
       stream.next("caught-up");
-      // Well beyond both limits; the statement is about time.
+      // Sleep well past both timeouts, which are what this test checks.
       TimeUnit.MILLISECONDS.sleep(3 * SHORT.toMillis());
       assertThat(
               asAlice
@@ -264,10 +264,10 @@ class ConnectionSecurityTest extends WholeGatewayTest {
     }
   }
 
-  // ---- numbers ----
+  // ---- limits ----
 
   @Test
-  void noMoreThanSoManyConnectionsAreOpen() {
+  void connectionOverLimitIsClosed() {
     Gateway small = start(config -> config.withLimits(Limits.defaults().withConnections(3)));
     String ask = "GET /v1/identity HTTP/1.1\r\nHost: x\r\n\r\n";
     List<RawHttp> open = new ArrayList<>();
@@ -299,16 +299,16 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void bodiesThatAreNotSentTakeNoMoreThanTheirShare() {
+  void stalledUploadsHoldBodyBudgetUntilDisconnect() {
     List<RawHttp> open = new ArrayList<>();
     try {
-      // Each says that it is as large as may be: ten of 6 MiB, of 64 MiB for all together.
+      // Ten requests declare the maximum of 6 MiB each, out of a 64 MiB budget.
       for (int i = 0; i < 10; i++) {
         RawHttp connection = new RawHttp(gateway.port());
         open.add(connection);
         connection.write(push("Content-Length: " + (6 << 20) + "\r\n", "{"));
       }
-      // Not by asking until one is refused: what asks could be held when one of these comes.
+      // Poll the metric: a probe request could hold part of the budget when one of these arrives.
       Eventually.value(
           () -> http.get("/metrics").text(),
           text -> text.contains("varve_gateway_held_body_bytes " + 10 * (6 << 20) + "\n"));
@@ -319,13 +319,13 @@ class ConnectionSecurityTest extends WholeGatewayTest {
     } finally {
       open.forEach(RawHttp::close);
     }
-    // What those who went away held is free again.
+    // Disconnecting releases the budget.
     Eventually.value(() -> asAlice.post("/v1/push", largest()), answer -> answer.status() != 429);
     Eventually.value(
-        () -> atHasty.get("/v1/source?source=canvas%2Fmain").status(), status -> status == 200);
+        () -> shortTimeoutHttp.get("/v1/source?source=canvas%2Fmain").status(), status -> status == 200);
   }
 
-  /** A body of 5 MiB that is otherwise nothing. */
+  /** Returns 5 MiB of whitespace. */
   private static String largest() {
     return " ".repeat(5 << 20);
   }

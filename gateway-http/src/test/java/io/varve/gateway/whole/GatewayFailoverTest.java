@@ -35,10 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Streams of clients before a cluster of three nodes: they move from one gateway to another, and
- * stay where they are when nodes go.
- */
+/** Tests streams during gateway failover and node failures in a three-node cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class GatewayFailoverTest {
@@ -114,7 +111,7 @@ class GatewayFailoverTest {
     }
   }
 
-  /** Appends until it is told to stop; how many. */
+  /** Appends until {@code stop} is set, and completes with the number of events. */
   private CompletableFuture<Integer> appending(AtomicBoolean stop) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -127,39 +124,39 @@ class GatewayFailoverTest {
   }
 
   @Test
-  void aStreamMovesBetweenGatewaysWithoutLossOrDuplicate() {
+  void streamMovesBetweenGatewaysWithoutGapsOrDuplicates() {
     List<Gateway> two = List.of(startGateway(), startGateway());
-    // Each lets in who showed itself to the other.
+    // Both gateways accept a token from either.
     String token = token(two.get(0));
     AtomicBoolean stop = new AtomicBoolean();
     CompletableFuture<Integer> appending = appending(stop);
-    List<Long> heard = new ArrayList<>();
+    List<Long> received = new ArrayList<>();
     Random random = new Random(7);
     try {
       long last = 0;
       for (int move = 0; move < 30; move++) {
-        // Cut without a word, after any number of events, none included.
+        // Disconnect abruptly after a random number of events, possibly zero.
         try (Http1Sse stream = stream(two.get(move % 2), token, last)) {
           List<Long> some = stream.positions(random.nextInt(20));
-          heard.addAll(some);
-          last = heard.isEmpty() ? 0 : heard.get(heard.size() - 1);
+          received.addAll(some);
+          last = received.isEmpty() ? 0 : received.get(received.size() - 1);
         }
       }
     } finally {
       stop.set(true);
     }
     int appended = appending.orTimeout(60, TimeUnit.SECONDS).join();
-    try (Http1Sse stream = stream(two.get(1), token, heard.get(heard.size() - 1))) {
-      heard.addAll(stream.positions(appended - heard.size()));
+    try (Http1Sse stream = stream(two.get(1), token, received.get(received.size() - 1))) {
+      received.addAll(stream.positions(appended - received.size()));
       assertThat(stream.next("caught-up").position())
-          .isGreaterThanOrEqualTo(heard.get(heard.size() - 1));
+          .isGreaterThanOrEqualTo(received.get(received.size() - 1));
     }
 
-    assertThat(heard).hasSize(appended).isEqualTo(positions());
+    assertThat(received).hasSize(appended).isEqualTo(positions());
   }
 
   @Test
-  void aGatewayThatClosesHandsItsClientsOver() {
+  void clientsResumeOnOtherGatewayAfterShutdown() {
     Gateway closing = startGateway();
     Gateway other = startGateway();
     String token = token(closing);
@@ -170,35 +167,35 @@ class GatewayFailoverTest {
     try {
       for (int i = 0; i < clients; i++) {
         Http1Sse first = stream(closing, token, 0);
-        List<Long> heard = new ArrayList<>(first.positions(3));
+        List<Long> received = new ArrayList<>(first.positions(3));
         following.add(
             CompletableFuture.supplyAsync(
                 () -> {
                   try (first) {
-                    boolean told = false;
+                    boolean reconnectRequested = false;
                     for (Optional<Said> said = first.poll();
                         said.isPresent();
                         said = first.poll()) {
                       if (said.get().isEvent()) {
-                        assertThat(told).as("nothing follows the farewell").isFalse();
-                        heard.add(said.get().position());
+                        assertThat(reconnectRequested).as("nothing follows the farewell").isFalse();
+                        received.add(said.get().position());
                       } else if (said.get().event().equals("reconnect")) {
                         assertThat(said.get().json().path("reason").asText()).isEqualTo("shutdown");
-                        told = true;
+                        reconnectRequested = true;
                       }
                     }
-                    assertThat(told).as("told to reconnect before the end").isTrue();
+                    assertThat(reconnectRequested).as("told to reconnect before the end").isTrue();
                   }
-                  try (Http1Sse next = stream(other, token, heard.get(heard.size() - 1))) {
-                    heard.addAll(next.positions(20));
+                  try (Http1Sse next = stream(other, token, received.get(received.size() - 1))) {
+                    received.addAll(next.positions(20));
                   }
-                  return heard;
+                  return received;
                 }));
       }
       closing.close();
       for (CompletableFuture<List<Long>> follower : following) {
-        List<Long> heard = follower.orTimeout(60, TimeUnit.SECONDS).join();
-        assertThat(heard).isEqualTo(positions().subList(0, heard.size()));
+        List<Long> received = follower.orTimeout(60, TimeUnit.SECONDS).join();
+        assertThat(received).isEqualTo(positions().subList(0, received.size()));
       }
     } finally {
       stop.set(true);
@@ -207,21 +204,21 @@ class GatewayFailoverTest {
   }
 
   @Test
-  void noNodesLossDropsAStream() {
+  void streamsSurviveLossOfAnyOneNode() {
     Gateway gateway = startGateway();
     String token = token(gateway);
     int clients = 5;
     List<Http1Sse> streams = new ArrayList<>();
-    List<List<Long>> heard = new ArrayList<>();
+    List<List<Long>> received = new ArrayList<>();
     try {
       for (int i = 0; i < clients; i++) {
         Http1Sse stream = stream(gateway, token, 0);
         stream.next("caught-up");
         streams.add(stream);
-        heard.add(new ArrayList<>());
+        received.add(new ArrayList<>());
       }
       int number = 0;
-      // One after the other, so that it is also the one that the gateway follows; the leader first.
+      // Stop each node in turn, leader first, to include the one that the gateway subscribes to.
       List<String> order = new ArrayList<>(List.of("node-1", "node-2", "node-3"));
       String leader = nodes.awaitLeader();
       order.remove(leader);
@@ -232,9 +229,9 @@ class GatewayFailoverTest {
           append(++number);
         }
         for (int i = 0; i < clients; i++) {
-          heard.get(i).addAll(streams.get(i).positions(5));
+          received.get(i).addAll(streams.get(i).positions(5));
         }
-        // What is pushed through the gateway lands meanwhile, too.
+        // Pushes also commit while the node is down.
         Http.Answer pushed =
             new Http(gateway.uri())
                 .as(token)
@@ -243,19 +240,19 @@ class GatewayFailoverTest {
                     WholeGatewayTest.run(WholeGatewayTest.fresh("buffer-"), 1, source, ""));
         assertThat(pushed.status()).as(pushed.toString()).isEqualTo(200);
         for (int i = 0; i < clients; i++) {
-          heard.get(i).addAll(streams.get(i).positions(1));
+          received.get(i).addAll(streams.get(i).positions(1));
         }
         nodes.start(node);
         nodes.awaitReady();
       }
       append(++number);
       for (int i = 0; i < clients; i++) {
-        heard.get(i).addAll(streams.get(i).positions(1));
+        received.get(i).addAll(streams.get(i).positions(1));
       }
     } finally {
       streams.forEach(Http1Sse::close);
     }
-    // Each on the connection that it began with.
-    assertThat(heard).hasSize(clients).allSatisfy(one -> assertThat(one).isEqualTo(positions()));
+    // Every stream stayed on its original connection.
+    assertThat(received).hasSize(clients).allSatisfy(one -> assertThat(one).isEqualTo(positions()));
   }
 }

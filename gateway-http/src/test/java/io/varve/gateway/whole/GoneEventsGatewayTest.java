@@ -55,7 +55,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void anAdministratorErasesAndNobodyElse() {
+  void onlyAdministratorsCanErase() {
     String source = fresh("canvas/");
     long position = paint(source, "k", "secret");
     String body = "{\"source\":\"" + source + "\",\"reason\":\"asked\"}";
@@ -97,7 +97,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aPushOfWhatIsGoneDoesNotLandAgain() {
+  void retriedPushOfErasedOrExpiredEventAppendsNothing() {
     String source = fresh("canvas/");
     String run = run(fresh("buffer"), 1, source, "");
     assertThat(asAlice.post("/v1/push", run).status()).isEqualTo(200);
@@ -118,7 +118,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aPageWithExpiredEventsIsRefusedUnlessItMaySaySo() {
+  void readOfExpiredEventsReturns410UnlessMissingIsSet() {
     String source = fresh("canvas/");
     long first = paint(source, "k", "red");
     paint(source, "k", "blue");
@@ -140,7 +140,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aBufferLetsGoOnlineAndAfterBeingOffline() throws IOException {
+  void bufferDropsErasedEventsLiveAndAfterReconnect() throws IOException {
     String name = fresh("canvas/");
     long one = paint(name, "1", "first-secret");
     long two = paint(name, "2", "second-secret");
@@ -172,7 +172,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aBufferThatHasMissedEventsLoadsAgain() {
+  void bufferReloadsSourceWhenUnseenEventsExpired() {
     String name = fresh("canvas/");
     paint(name, "1", "old");
     try (LocalBuffer buffer = open()) {
@@ -191,7 +191,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aBufferDropsExpiredEventsAtItsNextConnection() throws IOException {
+  void bufferDropsExpiredEventsOnReconnect() throws IOException {
     String keyed = fresh("canvas/");
     String reduced = fresh("canvas/");
     for (String name : List.of(keyed, reduced)) {
@@ -246,7 +246,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aNewStreamGetsNoExpiredEventFromTheGatewaysMemory() {
+  void newStreamGetsNoExpiredEventsFromGatewayCache() {
     String source = fresh("canvas/");
     String query = "?source=" + source + "&after=" + head();
     try (Http1Sse live = stream(query)) {
@@ -267,7 +267,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aFilterSelectsTheNoticesOfItsSourcesOnlyIfAsked() {
+  void filterIncludesErasureNoticesOnlyOnRequest() {
     String source = fresh("canvas/");
     String plain =
         "?after="
@@ -299,7 +299,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aCopiedBufferResendsAnEventWhoseNumberWasErased(@TempDir Path copy) throws IOException {
+  void copiedBufferResendsEventWhoseSequenceWasErased(@TempDir Path copy) throws IOException {
     String source = fresh("canvas/");
     open().close();
     try (Stream<Path> files = Files.walk(directory)) {
@@ -315,7 +315,7 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
         .containsExactly("_varve/Erased", "_varve/ErasureNotice", "Copied");
   }
 
-  /** Returns the buffer's id after the event has landed. */
+  /** Pushes one event, waits for its commit, and returns the buffer's id. */
   private String push(Path folder, String source, String type) {
     try (LocalBuffer buffer = open(folder)) {
       buffer.append(NewEvent.builder(source, type).build());

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A consumer that speaks only HTTP, through a whole gateway. */
+/** Tests consumer groups over HTTP. */
 @Timeout(120)
 class GroupsGatewayTest extends WholeGatewayTest {
   @Override
@@ -44,7 +44,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aLongPollBringsADeliveryWhoseReactionLandsOnce() {
+  void longPollReturnsDeliveryAndReactionCommitsOnce() {
     String source = fresh("s");
     String group = group(source);
     assertThat(asOperator.post(group + "/fetch", "").json().path("deliveries")).isEmpty();
@@ -78,7 +78,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aRefusalWithinABatchParksAtThatEvent() {
+  void nackWithinBatchParksSourceAtFailedEvent() {
     String source = fresh("s");
     String group = group(source);
     IntStream.range(0, 4).forEach(i -> append(source));
@@ -160,7 +160,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void whatIsWrongIsNamed() {
+  void invalidOrUnauthorizedGroupRequestsAreRejected() {
     String group = group(fresh("s"));
     refused("404 GROUP_NOT_FOUND", "", () -> asOperator.post("/v1/groups/none/fetch", ""));
     refused("400 INVALID_ARGUMENT", "wait", () -> asOperator.post(group + "/fetch?wait=61", ""));

@@ -35,19 +35,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests made to mislead: names, bodies and headers. */
+/** Tests the handling of malicious names, bodies and headers. */
 @Tag("integration")
 class HostileInputSecurityTest extends WholeGatewayTest {
   private static final String EVENT = "{\"events\":[{\"type\":\"Painted\"}]}";
   private static final int MIB = 1 << 20;
 
-  /** For plain sockets: what is refused early leaves its connection to a short timeout. */
-  private Gateway brief;
+  /**
+   * For raw socket tests, where an early rejection leaves the connection open until it times out.
+   */
+  private Gateway shortTimeoutGateway;
 
   @BeforeAll
-  void startBrief() {
+  void startShortTimeoutGateway() {
     Limits limits = Limits.defaults().withIdleTimeout(Duration.ofSeconds(3));
-    brief = start(config -> config.withLimits(limits));
+    shortTimeoutGateway = start(config -> config.withLimits(limits));
   }
 
   private List<Event> events(String source) {
@@ -95,7 +97,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "*",
         "{client}/x"
       })
-  void aNameThatOnlyLooksLikeAGrantedOneIsNotGranted(String name) {
+  void lookalikeOfGrantedSourceIsDenied(String name) {
     String encoded = Http.encoded(name);
 
     refused(
@@ -116,7 +118,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void thePlaceOfAnotherClientIsNotGranted() {
+  void pushOutsideOwnClientPrefixIsDenied() {
     for (String name :
         List.of(
             "clients/" + bob.clientId() + "/x",
@@ -151,7 +153,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "canvas/\r\nX-Evil: 1",
         "canvas/\u2028"
       })
-  void aNameIsANameAndNeverAPath(String name) {
+  void sourceNameIsNeverResolvedAsPath(String name) {
     String buffer = fresh("buffer-");
     int before = events(name).size();
     long identity = log.source("_varve/identity").version();
@@ -172,7 +174,6 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     assertThat(read.response().headers().map()).doesNotContainKey("x-evil");
   }
 
-  /** What is no text, or text that a name cannot be, in a query. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -192,14 +193,14 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "canvas%2F%u002e",
         ""
       })
-  void whatIsNoTextIsNoName(String encoded) {
+  void emptyOrMalformedSourceInQueryIsRejected(String encoded) {
     for (String request :
         List.of("GET /v1/source", "GET /v1/stream", "GET /v1/latest", "POST /v1/events")) {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
               () ->
                   RawHttp.sendAndClose(
-                      brief.port(),
+                      shortTimeoutGateway.port(),
                       request
                           + "?source="
                           + encoded
@@ -211,14 +212,14 @@ class HostileInputSecurityTest extends WholeGatewayTest {
                           + (request.startsWith("POST") ? EVENT : "")));
       assertThat(answers).as(request).hasSize(1);
       assertThat(answers.get(0).problem()).as(request).isEqualTo("400 INVALID_ARGUMENT");
-      // NUL, and what is no escape, are refused before anybody looks at what the parameters are.
+      // NUL and invalid escapes are rejected before the parameters are parsed.
       boolean early = encoded.contains("%00") || encoded.matches(".*%([^0-9a-f].*|.?)");
       assertThat(answers.get(0).json().path("field").asText()).isEqualTo(early ? "" : "source");
     }
   }
 
   @Test
-  void namesThatAreTooLongOrNoTextAreRefusedInBodies() {
+  void oversizedOrMalformedSourceInBodyIsRejected() {
     Map<String, String> names = new LinkedHashMap<>();
     names.put("half a pair", "canvas/\\ud800");
     names.put("the other half", "canvas/\\udc00x");
@@ -279,12 +280,12 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "/canvas/index.html/..",
         "/%ff"
       })
-  void aPathLeadsNowhereElse(String path) {
+  void traversalAndNonCanonicalPathsAreRejected(String path) {
     List<RawHttp.Answer> answers =
         nothingIsAppended(
             () ->
                 RawHttp.sendAndClose(
-                    brief.port(),
+                    shortTimeoutGateway.port(),
                     "GET "
                         + path
                         + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nAuthorization: Bearer "
@@ -306,7 +307,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void anOversizeBodyIs413OverHttp1() {
+  void oversizedBodyReturns413OverHttp1() {
     byte[] body = large(6 * MIB).getBytes(StandardCharsets.UTF_8);
     refused("413 PAYLOAD_TOO_LARGE", "body", () -> asAlice.postAs("/v1/push", body, JSON));
     refused("413 PAYLOAD_TOO_LARGE", "body", () -> asAlice.postUndeclared("/v1/push", body, JSON));
@@ -335,8 +336,8 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aDeclaredLengthAloneIsEnoughToRefuseABody() {
-    // Not one byte of it is waited for.
+  void oversizedContentLengthIsRejectedBeforeBodyArrives() {
+    // The body is never sent.
     RawHttp.Answer answer =
         nothingIsAppended(
             () -> {
@@ -352,7 +353,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void anOversizeBodyIs413OverHttp2() {
+  void oversizedBodyReturns413OverHttp2() {
     byte[] body = large(6 * MIB).getBytes(StandardCharsets.UTF_8);
     try (ClientFactory factory =
         ClientFactory.builder().useHttp2Preface(true).idleTimeout(Duration.ofSeconds(60)).build()) {
@@ -383,7 +384,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         assertThat(answer.status().code()).isEqualTo(413);
         assertThat(answer.contentUtf8()).contains("\"code\":\"PAYLOAD_TOO_LARGE\"");
       }
-      // The connection, and what it says, are fine: the same in small is taken.
+      // Control: a small request on the same connection succeeds.
       AggregatedHttpResponse fine =
           h2.execute(headers, run(fresh("buffer-"), 1, "canvas/main", "")).aggregate().join();
       assertThat(fine.status().code()).as(fine.contentUtf8()).isEqualTo(200);
@@ -391,7 +392,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void anOversizeEventIsRefusedByItsNumber() {
+  void oversizedEventErrorNamesFieldAndSequence() {
     Map<String, String> tooLarge = new LinkedHashMap<>();
     tooLarge.put("events[0].data", ",\"data\":\"" + "x".repeat(MIB + 1) + "\"");
     tooLarge.put("events[0].metadata", ",\"metadata\":{\"x\":\"" + "x".repeat(64 << 10) + "\"}");
@@ -424,17 +425,17 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void anAddressOrHeadersThatAreTooLargeAreRefused() {
+  void oversizedUriOrHeadersAreRejected() {
     String bearer = "\r\nAuthorization: Bearer " + aliceToken + "\r\n\r\n";
     assertThat(
             RawHttp.send(
-                brief.port(),
+                shortTimeoutGateway.port(),
                 "GET /v1/source?source=" + "x".repeat(70 << 10) + " HTTP/1.1\r\nHost: x" + bearer))
         .singleElement()
         .satisfies(answer -> assertThat(answer.problem()).isEqualTo("414 INVALID_ARGUMENT"));
     assertThat(
             RawHttp.send(
-                brief.port(),
+                shortTimeoutGateway.port(),
                 "GET /v1/source?source=canvas%2Fmain HTTP/1.1\r\nHost: x\r\nX-Large: "
                     + "x".repeat(17 << 10)
                     + bearer))
@@ -445,7 +446,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   // ---- JSON ----
 
   @Test
-  void whatIsNotJsonIsRefused() {
+  void malformedJsonBodyIsRejected() {
     String good = run("buffer", 1, "canvas/main", "");
     Map<String, String> bad = new LinkedHashMap<>();
     bad.put("empty", "");
@@ -502,7 +503,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
             assertThat(identity.status()).as(what + ": " + identity).isIn(400, 413);
           }
         });
-    // What all of these were made of is fine.
+    // Control: the unmodified body is accepted.
     assertThat(asAlice.post("/v1/push", good).status()).isEqualTo(200);
   }
 
@@ -511,7 +512,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void filtersAreReadAsStrictly() {
+  void malformedFilterJsonIsRejected() {
     for (String filter :
         List.of(
             "{",
@@ -530,7 +531,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     }
   }
 
-  // ---- what is sent back ----
+  // ---- header injection ----
 
   @ParameterizedTest
   @CsvSource({
@@ -545,14 +546,14 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     "X-Forwarded-Proto",
     "Cookie"
   })
-  void aHeaderCannotEndALineOfTheAnswer(String name) {
-    // A line break ends a header for whoever reads it; these are what is left: half breaks, NUL.
+  void requestHeaderCannotInjectResponseHeader(String name) {
+    // A full line break would just end the request header, so use other control characters.
     for (String breach : List.of("\r", "\0", "\u000b", "\u000c", "\r\r")) {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
               () ->
                   RawHttp.send(
-                      brief.port(),
+                      shortTimeoutGateway.port(),
                       "POST /v1/push HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 0\r\n"
                           + name
                           + ": x"
@@ -579,7 +580,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "/v1/stream?source=canvas%2Fx&after=1%0d%0aX-Evil:%201",
         "/v1/identity?%0d%0aX-Evil:%201=1"
       })
-  void aQueryCannotEndALineOfTheAnswer(String path) {
+  void urlCannotInjectResponseHeader(String path) {
     Http.Answer answer = nothingIsAppended(() -> asAlice.get(path));
 
     assertThat(answer.response().headers().map()).doesNotContainKey("x-evil");
@@ -587,7 +588,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void whatAnEventSaysCannotEndALineOfTheAnswer() {
+  void storedContentTypeCannotInjectResponseHeader() {
     for (String type :
         List.of(
             "text/html\r\nX-Evil: 1",
@@ -610,7 +611,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void anIdempotencyKeyIsAUuidAndNothingElse() {
+  void idempotencyKeyMustBeSingleUuid() {
     UUID key = UUID.randomUUID();
     for (String bad :
         List.of(
@@ -648,7 +649,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"x", "-1", "1.5", "1e3", "+1", "0x1", "9223372036854775808", "1,2", "1 2"})
-  void aLastEventIdIsAPositionAndNothingElse(String id) {
+  void invalidLastEventIdIsRejected(String id) {
     refused(
         "400 INVALID_ARGUMENT",
         "Last-Event-ID",
@@ -656,7 +657,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aHeaderThatMayStandOnceStandsOnce() {
+  void duplicateSingletonHeaderIsRejected() {
     refused(
         "400 INVALID_ARGUMENT",
         "Last-Event-ID",
@@ -677,7 +678,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     assertThat(twice.status()).isEqualTo(400);
   }
 
-  /** A name as it stands within a string of JSON. */
+  /** Escapes a name for use in a JSON string. */
   private static String escaped(String name) {
     StringBuilder escaped = new StringBuilder();
     for (char c : json(name).toCharArray()) {

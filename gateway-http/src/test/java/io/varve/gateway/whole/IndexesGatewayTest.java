@@ -60,7 +60,7 @@ class IndexesGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void grantsApplyAsForTags() {
+  void fieldFiltersRequireReadGrants() {
     String denied = "403 PERMISSION_DENIED";
     String read = "/v1/events" + query(anyOf("coupon", "7"));
     assertThat(asOperator.get(read).json().findValuesAsText("source"))

@@ -64,7 +64,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void manualMatchesSnippets() throws IOException {
     SnippetPage.assertShows(
         Checkout.file("docs/intents.md"),
         Path.of("src/test/java/io/varve/gateway/whole/IntentsGatewayTest.java"));
@@ -134,7 +134,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void decisionSetsATimerThatIsNoneOfItsResults() {
+  void decisionSetsTimerThatVerdictPositionsOmit() {
     String hall = fresh("hall/");
     IntentHandlers handlers =
         IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
@@ -220,7 +220,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void oneOfTwoDevicesGetsTheSeatAndTheOtherIsToldWhyAfterARestartToo() {
+  void competingIntentIsRefusedAndVerdictSurvivesRestart() {
     String hall = fresh("hall/");
     LocalIntent late;
     try (LocalBuffer grace = open("grace")) {
@@ -270,7 +270,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void anIntentThatNobodyDecidesParksItsDeviceAloneAndSkippingRefusesIt() {
+  void unhandledIntentParksOnlyItsDeviceAndSkipRefusesIt() {
     String hall = fresh("hall/");
     try (LocalBuffer odd = open("odd");
         LocalBuffer other = open("other");
@@ -297,7 +297,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void anErasedIntentIsRefusedAndAVerdictThatExpiresUnseenIsUnknown() {
+  void erasedIntentIsRefusedAndExpiredVerdictIsUnknown() {
     String hall = fresh("hall/");
     LocalIntent expiring;
     LocalIntent erased;
@@ -331,7 +331,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aHandlerLearnsWhoAskedAndADeviceCannotForgeIt() {
+  void intentRecordsCallerGrantsAndCannotBeForged() {
     Device device = new Device();
     Http caller = http.as(token(http, device));
     String own = Intents.SOURCES + device.clientId();
@@ -398,7 +398,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void anIntentThatBreaksItsSchemaIsRefusedWithThePointer() {
+  void intentViolatingSchemaIsRefusedWithJsonPointer() {
     log.schemas().add("TipWanted", "{\"required\":[\"amount\"]}");
     try (LocalBuffer buffer = open("tipper")) {
       LocalIntent tip = buffer.intend(NewEvent.builder("tips", "TipWanted").data("{}").build());
@@ -410,7 +410,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void anIntentThatTheGatewayRefusesHoldsBackNothing() {
+  void deniedIntentDoesNotBlockLaterEvents() {
     Gateway strict = start(config -> GatewayConfig.of(List.of(varve.target()), super.identity()));
     try (LocalBuffer buffer =
         LocalBuffer.builder().gateway(strict.uri()).directory(directory).open()) {

@@ -36,7 +36,7 @@ class ListsGatewayTest extends WholeGatewayTest {
     return new Http1Sse(gateway.uri().getPort(), query, "Authorization: Bearer " + aliceToken);
   }
 
-  /** The keys of the next events of a stream; of a notice, its type. */
+  /** Returns the keys of the next events, or the type of an event that has no key. */
   private static List<String> keys(Http1Sse stream, int count) {
     return Stream.generate(() -> stream.until(Said::isEvent).orElseThrow().json())
         .limit(count)
@@ -79,7 +79,7 @@ class ListsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aPrefixNeedsItsGrantAndShowsNothingOutsideItself() {
+  void prefixReadRequiresGrantAndCursorCannotEscapePrefix() {
     String hidden = fresh("a-hidden/");
     append(hidden, "k");
 
@@ -107,14 +107,14 @@ class ListsGatewayTest extends WholeGatewayTest {
     "/v1/stream?source=canvas/1&partOf=canvas/2&keyPrefix=a, partOf",
     "/v1/stream?source=canvas/1&ownBuffer=b, ownClient"
   })
-  void badParametersAreRefusedByName(String path, String field) {
+  void invalidQueryErrorNamesParameter(String path, String field) {
     refused("400 INVALID_ARGUMENT", field, () -> asAlice.get(path));
   }
 
   /** Alone, a prefix has a subscription of its own; beside a source it shares the whole log's. */
   @ParameterizedTest
   @ValueSource(strings = {"", "&source=canvas/beside"})
-  void aStreamHasEachEventOfItsPrefixesOnceAndTellsOfErasures(String beside) {
+  void overlappingPrefixesStreamEventsAndErasureNoticesOnce(String beside) {
     String prefix = fresh("canvas/") + "/";
     Runnable write =
         () -> {
@@ -148,7 +148,7 @@ class ListsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void partsOfASourceLeaveOutItsOtherKeysButNoNotice() {
+  void keyPrefixFiltersEventsButKeepsErasureNotices() {
     String big = fresh("canvas/");
     String whole = fresh("canvas/");
     long erased = append(big, "c0");
@@ -170,7 +170,7 @@ class ListsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void onlyTheStreamThatAsksLacksTheLargePayloadsOfItsBuffer() {
+  void streamOmitsLargePayloadsOfOwnBufferOnlyOnRequest() {
     String source = fresh("canvas/");
     String large = "\"" + "AAAA".repeat(30) + "\"";
     List<String> payloads =

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java local buffer against whole gateways before a real node. */
+/** Tests the Java local buffer against real gateways and a real node. */
 @Tag("integration")
 class LocalBufferGatewayTest extends WholeGatewayTest {
   private static final RetryPolicy FAST =
@@ -81,8 +81,8 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     }
   }
 
-  /** The numbers of a buffer's events in the source, in the order of the log. */
-  private List<Long> numbers(LocalBuffer buffer) {
+  /** Returns the sequence numbers of a buffer's events in the source, in log order. */
+  private List<Long> committedSequences(LocalBuffer buffer) {
     return events().stream()
         .filter(event -> event.clientId().equals(buffer.clientId()))
         .map(Event::clientSequence)
@@ -93,7 +93,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     return LongStream.rangeClosed(1, last).boxed().toList();
   }
 
-  /** What the log says that the source looks like: the newest event of each key. */
+  /** Returns the newest payload of each key in the log. */
   private Map<String, String> merged() {
     Map<String, String> merged = new TreeMap<>();
     events().forEach(event -> merged.put(event.key(), event.data().toUtf8()));
@@ -106,7 +106,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     return colours;
   }
 
-  private void converged(LocalBuffer buffer, LocalSource<Map<String, LocalEvent>> source) {
+  private void awaitConverged(LocalBuffer buffer, LocalSource<Map<String, LocalEvent>> source) {
     LocalStatus online = Eventually.value(buffer::status, status -> status.state() == State.ONLINE);
     assertThat(online.pending()).isZero();
     Map<String, String> truth = merged();
@@ -118,7 +118,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
         truth::equals);
   }
 
-  private static void landed(LocalBuffer buffer) {
+  private static void awaitCommitted(LocalBuffer buffer) {
     buffer.landed().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
@@ -128,15 +128,15 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aNewDeviceRegistersItselfAndSyncs() {
+  void newDeviceSelfRegistersAndSyncs() {
     LocalBuffer buffer = open(gateway.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     source.append(paint(1, "red"));
     source.append(paint(2, "blue"));
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).containsExactly(1L, 2L);
-    converged(buffer, source);
+    assertThat(committedSequences(buffer)).containsExactly(1L, 2L);
+    awaitConverged(buffer, source);
     assertThat(buffer.logIdentity()).isEqualTo(log.logIdentity());
     assertThat(
             log.readLatestPageAsync(
@@ -149,7 +149,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aDeviceThatStartsOfflineSyncsOnceThereIsAGateway() {
+  void deviceStartedOfflineSyncsWhenGatewayStarts() {
     int port = Ports.reserve();
     URI uri = URI.create("http://127.0.0.1:" + port);
     try (LocalBuffer buffer =
@@ -159,7 +159,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
       assertThat(buffer.status().state()).isEqualTo(State.OFFLINE);
       assertThat(buffer.logIdentity()).isEmpty();
     }
-    // Started again, still without a gateway: what was painted is there.
+    // The edit survives a restart while still offline.
     LocalBuffer buffer = open(uri);
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     assertThat(colours(source)).isEqualTo(Map.of("1", "\"red\""));
@@ -167,20 +167,20 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     assertThat(events()).isEmpty();
 
     startAt(port);
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).containsExactly(1L, 2L);
-    converged(buffer, source);
+    assertThat(committedSequences(buffer)).containsExactly(1L, 2L);
+    awaitConverged(buffer, source);
   }
 
   @Test
-  void aRestartOfTheGatewayOnItsPortGoesUnnoticedButForTheWait() {
+  void syncResumesAfterGatewayRestart() {
     int port = Ports.reserve();
     Gateway first = startAt(port);
     LocalBuffer buffer = open(first.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     source.append(paint(1, "red"));
-    landed(buffer);
+    awaitCommitted(buffer);
     source.caughtUp().orTimeout(60, TimeUnit.SECONDS).join();
 
     first.close();
@@ -188,27 +188,27 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     log.append(paint(3, "green")).orThrow();
     Eventually.value(buffer::status, status -> status.state() == State.OFFLINE);
     assertThat(colours(source)).isEqualTo(Map.of("1", "\"red\"", "2", "\"blue\""));
-    assertThat(numbers(buffer)).containsExactly(1L);
+    assertThat(committedSequences(buffer)).containsExactly(1L);
 
     startAt(port);
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).containsExactly(1L, 2L);
-    converged(buffer, source);
+    assertThat(committedSequences(buffer)).containsExactly(1L, 2L);
+    awaitConverged(buffer, source);
     assertThat(colours(source)).containsEntry("3", "\"green\"");
   }
 
   @Test
-  void oneOfTwoGatewaysIsEnough() {
+  void bufferFailsOverToSecondGateway() {
     Gateway one = startAt(Ports.reserve());
     Gateway two = startAt(Ports.reserve());
     LocalBuffer buffer = open(one.uri(), two.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     source.append(paint(0, "red"));
-    landed(buffer);
+    awaitCommitted(buffer);
     source.caughtUp().orTimeout(60, TimeUnit.SECONDS).join();
 
-    // In the middle of what flows in both directions.
+    // Stop one gateway while events flow in both directions.
     for (int i = 1; i <= 40; i++) {
       source.append(paint(i, "mine"));
       log.append(paint(100 + i, "theirs")).orThrow();
@@ -216,15 +216,15 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
         one.close();
       }
     }
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).isEqualTo(upTo(41));
-    converged(buffer, source);
+    assertThat(committedSequences(buffer)).isEqualTo(upTo(41));
+    awaitConverged(buffer, source);
     assertThat(source.state()).hasSize(81);
   }
 
   @Test
-  void whatIsNotGrantedIsHeldUntilItIsGranted() {
+  void deniedEventBlocksBufferUntilGrantedAndRetried() {
     String closed = fresh("closed/");
     LocalBuffer buffer = open(gateway.uri());
     buffer.append(NewEvent.builder(closed, "Painted").data("1").build());
@@ -241,7 +241,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
         buffer,
         IdentityRecords.GRANTS_CHANGED,
         record -> record.withGrants(new Grants(List.of("canvas/"), List.of("canvas/", "closed/"))));
-    // The gateway hears of it in a moment; until then a retry is refused as before.
+    // Retries are denied until the new grant reaches the gateway.
     Eventually.value(
         () -> {
           if (!buffer.rejected().isEmpty()) {
@@ -252,12 +252,12 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
         pending -> pending == 0);
 
     assertThat(log.version(closed)).isEqualTo(1);
-    assertThat(numbers(buffer)).containsExactly(2L);
+    assertThat(committedSequences(buffer)).containsExactly(2L);
     assertThat(buffer.rejected()).isEmpty();
   }
 
   @Test
-  void whatIsDiscardedGoesOutAsAVoid() {
+  void discardedEventIsPushedAsVoid() {
     String closed = fresh("closed/");
     LocalBuffer buffer = open(gateway.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
@@ -265,25 +265,25 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     buffer.append(NewEvent.builder(closed, "Painted").data("1").build());
     source.append(paint(2, "blue"));
     Eventually.value(buffer::rejected, list -> !list.isEmpty());
-    assertThat(numbers(buffer)).containsExactly(1L);
+    assertThat(committedSequences(buffer)).containsExactly(1L);
 
     buffer.discard(2);
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).containsExactly(1L, 3L);
+    assertThat(committedSequences(buffer)).containsExactly(1L, 3L);
     assertThat(log.version(closed)).isZero();
     assertThat(log.originProgress(buffer.clientId(), buffer.bufferId()).lastSequence())
         .isEqualTo(3);
-    converged(buffer, source);
+    awaitConverged(buffer, source);
   }
 
   @Test
-  void tokensThatEndWhileItStreamsAreReplaced() throws Exception {
+  void expiringTokensAreRefreshedWhileStreaming() throws Exception {
     Gateway brief =
         start(config -> config.withIdentity(identity().withTokenLifetime(Duration.ofSeconds(10))));
     LocalBuffer buffer = open(brief.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
-    // For two lives of a token and what the clocks' tolerance adds: the statement is about time.
+    // Run for two token lifetimes plus the allowed clock skew.
     int sent = 0;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(32);
     while (System.nanoTime() < end) {
@@ -292,10 +292,10 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
       log.append(paint(1000 + sent, "theirs")).orThrow();
       TimeUnit.MILLISECONDS.sleep(200);
     }
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).isEqualTo(upTo(sent));
-    converged(buffer, source);
+    assertThat(committedSequences(buffer)).isEqualTo(upTo(sent));
+    awaitConverged(buffer, source);
     assertThat(source.state()).hasSize(2 * sent);
     try (EventStream tokens = log.read(ReadOptions.ofSource("_varve/tokens"))) {
       assertThat(tokens.stream().filter(event -> event.key().equals(buffer.clientId())).count())
@@ -305,11 +305,11 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aRevokedClientIsOutAndLosesNothing() {
+  void revokedClientKeepsEventsAndSyncsAfterReregistration() {
     LocalBuffer buffer = open(gateway.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     source.append(paint(1, "red"));
-    landed(buffer);
+    awaitCommitted(buffer);
     source.caughtUp().orTimeout(60, TimeUnit.SECONDS).join();
 
     change(buffer, IdentityRecords.CLIENT_REVOKED, ClientRecord::revoke);
@@ -323,16 +323,16 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     source.append(paint(2, "blue"));
     log.append(paint(3, "green")).orThrow();
     assertThat(colours(source)).isEqualTo(Map.of("1", "\"red\"", "2", "\"blue\""));
-    assertThat(numbers(buffer)).containsExactly(1L);
+    assertThat(committedSequences(buffer)).containsExactly(1L);
 
     change(
         buffer,
         IdentityRecords.CLIENT_REGISTERED,
         record -> record.register(record.key().orElseThrow()));
-    landed(buffer);
+    awaitCommitted(buffer);
 
-    assertThat(numbers(buffer)).containsExactly(1L, 2L);
-    converged(buffer, source);
+    assertThat(committedSequences(buffer)).containsExactly(1L, 2L);
+    awaitConverged(buffer, source);
   }
 
   private URI startSharing() {
@@ -385,7 +385,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     Eventually.holds(() -> count.state() == 2 && count.problem().isEmpty());
   }
 
-  /** Changes what the log says about a buffer's client. */
+  /** Updates the identity record of a buffer's client. */
   private void change(LocalBuffer buffer, String type, UnaryOperator<ClientRecord> change) {
     String key = IdentityRecords.clientKey(buffer.clientId());
     ClientRecord record =
@@ -397,7 +397,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aBufferOfAnotherLogKeepsItsEventsUntilItMayUseThatLog() throws Exception {
+  void tenantBufferKeepsEventsUntilLogIsGranted() throws Exception {
     String tenant = fresh("tenant");
     log.logs().create(tenant);
     URI serving = start(config -> config.withOtherLogs(List.of(tenant))).uri();

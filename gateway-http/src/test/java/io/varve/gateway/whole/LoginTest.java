@@ -101,7 +101,7 @@ class LoginTest extends WholeGatewayTest {
   }
 
   @Test
-  void claimsDecideWhatAUserMayDoAndEventsNameTheUser() {
+  void claimsDetermineGrantsAndEventsAreTaggedWithUser() {
     Http ann = trusting.as(login("ann", API));
     String forged = ",\"tags\":[\"_varve/user:boss\"]";
     assertThat(ann.post("/v1/push", run("b", 1, "users/ann/x", forged)).status()).isEqualTo(200);
@@ -134,7 +134,7 @@ class LoginTest extends WholeGatewayTest {
   }
 
   @Test
-  void otherTokensAreRefusedByName() {
+  void invalidTokensAreRejectedWithReason() {
     String[] good = login("eve", API).split("\\.", -1);
     String claims = new Base64URL(good[1]).decodeToString();
     String brief = login("brief", API);
@@ -171,7 +171,7 @@ class LoginTest extends WholeGatewayTest {
   }
 
   @Test
-  void theIssuerMayRotateItsKeys() {
+  void newTokenIsAcceptedAfterIssuerKeyRotation() {
     String before = login("ida", API);
     assertThat(trusting.as(before).get("/v1/head").status()).isEqualTo(200);
     provider.get("/rotate");
@@ -183,13 +183,13 @@ class LoginTest extends WholeGatewayTest {
   }
 
   @Test
-  void withoutTheIssuersKeysNobodyIsLetInOrSentAway() {
+  void unavailableJwksReturns503() {
     Http blind = new Http(gatewayTrusting(Optional.of(issuer + "/nothing"))).as(login("ida", API));
     refused("503 UNAVAILABLE", "", () -> blind.get("/v1/head"));
   }
 
   @Test
-  void aDeviceBelongsToItsFirstUser() {
+  void deviceIsBoundToItsFirstUser() {
     Device device = new Device();
     String token = token(trusting.as(login("kim", API)), device);
     assertThat(trusting.as(token).get("/v1/identity").json().get("user").asText()).isEqualTo("kim");
@@ -202,7 +202,7 @@ class LoginTest extends WholeGatewayTest {
   }
 
   @Test
-  void theManualsProgramWaitsForItsLoginAndLandsOnce() throws Exception {
+  void documentedExampleWaitsForLoginAndCommitsOnce() throws Exception {
     String shown =
         Files.readString(Path.of("../docs/logins.md"))
             .replaceFirst("(?s).*```js\n(.*?)```.*", "$1");

@@ -10,12 +10,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every name that the log takes can be read over HTTP. */
+/** Tests that every name that the log accepts can be read over HTTP. */
 @Tag("integration")
 class NamesTest extends WholeGatewayTest {
 
   @Test
-  void everyCharacterOfAsciiAndSomeOthers() {
+  void namesWithSpecialCharactersAreReadableOverHttp() {
     IntStream.concat(IntStream.range(1, 128), IntStream.of(0x85, 0x2028, 0xfffd, 0xffff, 0x1f600))
         .forEach(
             character -> {

@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Logins as Cognito, Clerk, Keycloak and Entra ID make them. The tokens are written after those
- * providers' documentation, and signed by an issuer of the test's own.
+ * Tests tokens in the formats that Cognito, Clerk, Keycloak and Entra ID document. A local test
+ * issuer signs them.
  */
 @Tag("integration")
 class ProvidersTest extends WholeGatewayTest {
@@ -139,7 +139,7 @@ class ProvidersTest extends WholeGatewayTest {
     return login("own", user, seconds, "'aud':'app','tenant':'" + tenant + "'");
   }
 
-  /** With the login itself, and with a device's token for it. */
+  /** Returns one client that sends the login token, and one that sends a device token for it. */
   private List<Http> bothWays(String login) {
     return List.of(trusting.as(login), trusting.as(token(trusting.as(login), new Device())));
   }
@@ -176,7 +176,7 @@ class ProvidersTest extends WholeGatewayTest {
       'org':''          |
       'other':'a'       |
       """)
-  void aClaimChoosesLogsBelowItsPrefixOnly(String claims, @Nullable String chosen) {
+  void claimGrantsOnlyExactlyMatchingLogs(String claims, @Nullable String chosen) {
     List<String> all = List.of("org-a", "org-a-1", "org-b");
     log.logs().create(all);
     for (Http user : bothWays(login("tenants", "ann", 600, "'aud':'app'," + claims))) {
@@ -189,13 +189,13 @@ class ProvidersTest extends WholeGatewayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{claim:org}", "_{claim:org}", "def{claim:org}", "t-{claim:org}-x", "*"})
-  void noClaimCanChooseTheDefaultLogOrOneOfVarves(String template) {
+  void unsafeLogTemplatesAreRejected(String template) {
     assertThatThrownBy(() -> new ClaimLogs(List.of(template)))
         .hasMessageContaining("tenant-{claim:org}");
   }
 
   @Test
-  void twoHundredGroups() {
+  void claimWith200GroupsGrantsLastGroupButNotParentPrefix() {
     List<String> groups = Stream.generate(() -> UUID.randomUUID().toString()).limit(200).toList();
     for (Http user :
         bothWays(
@@ -220,7 +220,7 @@ class ProvidersTest extends WholeGatewayTest {
       'groups':{'acme':{}}               | use one of its fields
       '_claim_names':{'groups':'src1'}   | too many values for the issuer
       """)
-  void aClaimThatGrantsNothingSaysWhy(String claims, String why) {
+  void denialExplainsUnusableClaim(String claims, String why) {
     for (Http user : bothWays(login("entra", "ann", 600, "'aud':'app'," + claims))) {
       assertThat(
               refused(
@@ -240,7 +240,7 @@ class ProvidersTest extends WholeGatewayTest {
         "'tenant':'a'",
         "'aud':[]"
       })
-  void aTokenForAnotherApplicationIsRefused(String claims) {
+  void tokenForAnotherAudienceIsRejected(String claims) {
     assertThat(
             refused(
                     "401 UNAUTHENTICATED",
@@ -273,7 +273,7 @@ class ProvidersTest extends WholeGatewayTest {
   }
 
   @Test
-  void aRenewalAppendsNothingAndKeepsTheStream() throws Exception {
+  void renewalAppendsNothingAndKeepsStreamOpen() throws Exception {
     String first = token(trusting.as(own("kim", 8, "a")), new Device());
     Instant end =
         Instant.parse(trusting.as(first).get("/v1/identity").json().get("expires").asText());
@@ -298,7 +298,7 @@ class ProvidersTest extends WholeGatewayTest {
   }
 
   @Test
-  void aRenewalTakesNewClaimsAndNoOtherUserOrEndedToken() {
+  void renewalAppliesNewClaimsAndRejectsOtherUserOrOldToken() {
     String first = token(trusting.as(own("max", 600, "a")), new Device());
     refused("403 CLIENT_UNKNOWN", "", () -> renew(first, own("lee", 600, "a")));
     refused("401 UNAUTHENTICATED", "Authorization", () -> renew(aliceToken, own("max", 600, "a")));
@@ -312,7 +312,7 @@ class ProvidersTest extends WholeGatewayTest {
   }
 
   @Test
-  void aUserIsRevokedOnAllDevicesAndLetInAgain() {
+  void userRevocationCoversAllDevicesUntilReadmission() {
     String login = own("eve", 600, "a");
     Device phone = new Device();
     Device lost = new Device();
@@ -333,7 +333,7 @@ class ProvidersTest extends WholeGatewayTest {
         "403 CLIENT_REVOKED",
         "",
         () -> exchange(trusting.as(login), fresh, challenge(trusting, fresh), AUDIENCE));
-    // What a released gateway looks at, and what it would append for a new device.
+    // An older gateway checks the client record, and would append a registration for a new device.
     assertThat(
             IdentityRecords.client(
                     log.readLatestPageAsync(

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** HTTP/1.1 over a plain socket: sends exactly the bytes it is told to, well-formed or not. */
+/** An HTTP/1.1 client that sends raw bytes, well-formed or not. */
 final class RawHttp implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int TIMEOUT_MILLIS = 60_000;
@@ -38,7 +38,7 @@ final class RawHttp implements AutoCloseable {
     }
   }
 
-  /** Sends one request on a connection of its own; all answers until the connection is closed. */
+  /** Sends a request on a new connection and reads responses until the connection closes. */
   static List<Answer> send(int port, String request) {
     try (RawHttp connection = new RawHttp(port)) {
       connection.write(request);
@@ -47,7 +47,8 @@ final class RawHttp implements AutoCloseable {
   }
 
   /**
-   * The same, but closes its side after the first answer; the gateway would wait a second for that.
+   * Like {@link #send}, but half-closes after the first response, which the gateway would otherwise
+   * await for a second.
    */
   static List<Answer> sendAndClose(int port, String request) {
     try (RawHttp connection = new RawHttp(port)) {
@@ -62,10 +63,9 @@ final class RawHttp implements AutoCloseable {
   }
 
   /**
-   * Writes characters, each as one byte. Whether the other side still takes them is not this
-   * method's to say.
+   * Writes each character as one byte. Success does not mean that the peer has read them.
    *
-   * @return whether the connection could be written to
+   * @return whether the connection was writable
    */
   boolean write(String text) {
     try {
@@ -78,7 +78,7 @@ final class RawHttp implements AutoCloseable {
     }
   }
 
-  /** The next answer, waiting up to a minute; empty = the connection was closed. */
+  /** Waits up to a minute for the next response. Returns empty if the connection was closed. */
   Optional<Answer> answer() {
     try {
       Optional<String> status = line();
@@ -104,7 +104,7 @@ final class RawHttp implements AutoCloseable {
     }
   }
 
-  /** All answers until the connection is closed. */
+  /** Reads responses until the connection closes. */
   List<Answer> rest() {
     List<Answer> answers = new ArrayList<>();
     for (Optional<Answer> answer = answer(); answer.isPresent(); answer = answer()) {
@@ -154,7 +154,7 @@ final class RawHttp implements AutoCloseable {
     }
   }
 
-  /** An answer, each header by its name in lower case. */
+  /** A response, with lower-case header names. */
   record Answer(int status, Map<String, List<String>> headers, String text) {
 
     JsonNode json() {

@@ -25,7 +25,7 @@ class RequestMetricsTest extends WholeGatewayTest {
     assertThat(http.post("/v1/identity/challenge", "{}").status()).isEqualTo(400);
     assertThat(http.send("DELETE", "/v1/identity/token", Optional.empty()).status()).isEqualTo(401);
 
-    // The clients of these tests got their tokens before.
+    // The successful challenge and token requests come from the fixture's setup.
     Eventually.holds(
         () ->
             counted("identity", 200)
@@ -36,7 +36,7 @@ class RequestMetricsTest extends WholeGatewayTest {
   }
 
   @Test
-  void aStreamIsCountedWhenItBegins() {
+  void streamIsCountedWhenItOpens() {
     try (Http1Sse stream =
         new Http1Sse(
             gateway.port(), "?source=canvas/main", "Authorization: Bearer " + aliceToken)) {
@@ -48,7 +48,7 @@ class RequestMetricsTest extends WholeGatewayTest {
   }
 
   @Test
-  void methodsThatAStreamLacksAreNamed() {
+  void unsupportedStreamMethodReturns405WithAllowHeader() {
     for (String method : new String[] {"POST", "HEAD"}) {
       Http.Answer answer = asAlice.send(method, "/v1/stream", Optional.empty());
       assertThat(answer.status()).isEqualTo(405);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Schemas over HTTP, and what devices make of a refusal, through a whole gateway. */
+/** Tests the schema endpoints, and how local buffers handle schema violations. */
 class SchemasGatewayTest extends WholeGatewayTest {
 
   private static final String PRICED = "{\"properties\":{\"price\":{\"minimum\":1}}}";
@@ -48,7 +48,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void anOperatorTriesAndAddsASchemaAndARefusalSaysWhere() {
+  void administratorAddsSchemaAndViolationsReportPointerAndRule() {
     String type = fresh("T");
     String add = "/v1/schemas?type=" + type;
     String append = "{\"events\":[{" + element(type, 1) + "},{" + element(type, 0) + "}]}";
@@ -135,7 +135,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void inTheJavaBufferAnInvalidEventHoldsBackNoOther() {
+  void invalidEventDoesNotBlockJavaBuffer() {
     String type = fresh("T");
     String source = fresh("canvas/");
     log.schemas().add(type, PRICED);
@@ -175,7 +175,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
 
   @Test
   @Tag("system")
-  void inVarveLocalJsAnInvalidEventHoldsBackNoOther() throws Exception {
+  void invalidEventDoesNotBlockJavaScriptBuffer() throws Exception {
     NodePackages.requireNode();
     String type = fresh("T");
     String source = fresh("canvas/");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may do what: tokens, challenges, origins, grants, and pages of other sites. */
+/** Tests authentication and authorization: tokens, challenges, event origins, grants and CORS. */
 @Tag("integration")
 class SecurityTest extends WholeGatewayTest {
 
@@ -37,18 +37,18 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aTokenCannotPushAsAnotherClient() {
+  void tokenCannotPushAsAnotherClient() {
     String buffer = fresh("buffer-");
     String body = run(buffer, 1, "canvas/main", "");
     String asAlicesClient = body.replaceFirst("\\{", "{\"clientId\":\"" + alice.clientId() + "\",");
 
     refused("403 PERMISSION_DENIED", "clientId", () -> asBob.post("/v1/push", asAlicesClient));
-    // The very same body is good with the token of the client that it names.
+    // Control: the same body is accepted with the named client's token.
     assertThat(asAlice.post("/v1/push", asAlicesClient).status()).isEqualTo(200);
   }
 
   @Test
-  void anotherClientsBufferIsOutOfReachUnderItsOwnName() {
+  void bufferIdsAreScopedPerClient() {
     String buffer = fresh("buffer-");
     String source = fresh("canvas/");
     assertThat(asAlice.post("/v1/push", run(buffer, 1, source, "")).status()).isEqualTo(200);
@@ -57,7 +57,7 @@ class SecurityTest extends WholeGatewayTest {
         "403 PERMISSION_DENIED",
         "clientId",
         () -> asBob.get("/v1/origin?bufferId=" + buffer + "&clientId=" + alice.clientId()));
-    // Numbers count for each client alone: 2 is a gap in bob's buffer of that name.
+    // Sequence numbers are per client, so 2 is a gap in bob's buffer with the same id.
     Http.Answer gap =
         refused("409 SEQUENCE_GAP", "", () -> asBob.post("/v1/push", run(buffer, 2, source, "")));
     assertThat(gap.json().path("expectedSeq").asLong()).isEqualTo(1);
@@ -72,7 +72,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void whatAnEventSaysAboutItsOriginIsNotBelieved() {
+  void clientIdClaimedInEventIsIgnored() {
     String source = fresh("canvas/");
     String claimed =
         ",\"clientId\":\"" + alice.clientId() + "\",\"bufferId\":\"alices\",\"position\":1";
@@ -89,7 +89,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aChallengeIsGoodOnceWhicheverGatewayIsAsked() {
+  void challengeIsSingleUseAcrossGateways() {
     Http second = new Http(start(config -> config).uri()).as("");
     Device device = new Device();
     String challenge = challenge(http, device);
@@ -110,7 +110,7 @@ class SecurityTest extends WholeGatewayTest {
         .isEqualTo(200);
   }
 
-  /** Tokens that are not (any more) good, by what is wrong with them. */
+  /** Returns invalid tokens, keyed by their defect. */
   private Map<String, String> badTokens() {
     Map<String, String> bad = new LinkedHashMap<>();
     String[] parts = aliceToken.split("\\.", -1);
@@ -148,8 +148,8 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aBadTokenIsRefusedEverywhere() {
-    // The forger's tools are sound: signed again without a change, a token is taken.
+  void invalidTokenReturns401OnProtectedRoutes() {
+    // Control: a token that is re-signed unchanged is accepted.
     Http again = http.as(signedAgain(aliceToken, claims -> claims));
     assertThat(again.get("/v1/source?source=canvas%2Fmain").status()).isEqualTo(200);
 
@@ -168,7 +168,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void nobodyGetsInWithoutAToken() {
+  void missingTokenReturns401OnProtectedRoutes() {
     for (Function<Http, Http.Answer> request : requests()) {
       Http.Answer answer =
           refused("401 UNAUTHENTICATED", "Authorization", () -> request.apply(http));
@@ -176,7 +176,7 @@ class SecurityTest extends WholeGatewayTest {
     }
   }
 
-  /** One request for each thing there is to do. */
+  /** Returns requests to routes that require authentication. */
   private static List<Function<Http, Http.Answer>> requests() {
     String event = "{\"events\":[{\"type\":\"Painted\"}]}";
     return List.of(
@@ -198,7 +198,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aTokenOfAnotherAudiencesGatewayIsRefusedThoughTheKeysAreTheSame() {
+  void tokenForAnotherAudienceIsRejectedDespiteSharedKeys() {
     Gateway other = start(config -> config.withIdentity(identity().withAudience("staging")));
     Http staging = new Http(other.uri()).as("");
     String token = token(staging, alice, "staging");
@@ -218,7 +218,7 @@ class SecurityTest extends WholeGatewayTest {
         "/v1/push?authorization=Bearer+",
         "/v1/push?varve_token="
       })
-  void aTokenInTheUrlIsNotAccepted(String path) {
+  void pushRejectsTokenInUrl(String path) {
     refused(
         "401 UNAUTHENTICATED",
         "Authorization",
@@ -226,7 +226,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aStreamTakesNoTokenInItsUrlEither() {
+  void streamRejectsTokenInUrl() {
     for (String name : List.of("token", "access_token", "authorization", "varve_token")) {
       Http.Answer answer =
           refused(
@@ -238,7 +238,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void theCookieReadsAndNeverWrites() {
+  void cookieAuthenticatesReadsButNotWrites() {
     String cookie = "varve_token=" + aliceToken;
 
     assertThat(http.get("/v1/source?source=canvas%2Fmain", "Cookie", cookie).status())
@@ -277,7 +277,7 @@ class SecurityTest extends WholeGatewayTest {
     "_varve/tokens, asOperator",
     "_varve/new, asOperator"
   })
-  void nobodyAppendsToTheGatewaysOwnSources(String source, String who) {
+  void appendToSystemSourceIsDenied(String source, String who) {
     Http as = who.equals("asAlice") ? asAlice : asOperator;
     Http.Answer pushed =
         refused(
@@ -292,7 +292,7 @@ class SecurityTest extends WholeGatewayTest {
             as.post(
                 "/v1/events?source=" + Http.encoded(source),
                 "{\"events\":[{\"type\":\"ClientRegistered\"}]}"));
-    // Nor hidden behind an event that is fine.
+    // Also when it follows a permitted event.
     refused(
         "403 PERMISSION_DENIED",
         "events[1].source",
@@ -323,8 +323,8 @@ class SecurityTest extends WholeGatewayTest {
         "/v1/cluster",
         "/v1/stats"
       })
-  void onlyWhoMayReadEverythingReadsTheGatewaysOwnSources(String path) {
-    // The first events of the log are the gateway's own: alice became known.
+  void systemSourcesRequireReadAllGrant(String path) {
+    // The log starts with the system events of alice's registration.
     Http.Answer answer = nothingIsAppended(() -> asAlice.get(path));
 
     assertThat(answer.status() + " " + answer.json().path("code").asText())
@@ -336,7 +336,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void aConditionTellsNothingOfWhatMayNotBeRead() {
+  void conditionOnUnreadableSourceIsDenied() {
     String body = "{\"events\":[{\"type\":\"Painted\"}],\"conditions\":[%s]}";
     for (String condition :
         List.of(
@@ -358,7 +358,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void pagesOfOtherOriginsGetNoLeave() {
+  void corsIsDeniedByDefault() {
     for (String origin :
         List.of(
             "https://evil.example",
@@ -388,7 +388,7 @@ class SecurityTest extends WholeGatewayTest {
       assertThat(preflight.response().headers().map().keySet())
           .noneMatch(name -> name.startsWith("access-control-"));
     }
-    // What a page may send without being asked about: a form. It is not JSON, and has no token.
+    // A form post needs no preflight, but it is not JSON and carries no token.
     refused(
         "401 UNAUTHENTICATED",
         "Authorization",
@@ -403,7 +403,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void onlyTheOriginsThatAreConfiguredGetLeave() {
+  void corsAllowsOnlyConfiguredOrigins() {
     Gateway open =
         start(
             config ->
@@ -436,7 +436,7 @@ class SecurityTest extends WholeGatewayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"text/html", "image/svg+xml", "application/xhtml+xml", "text/javascript"})
-  void aStoredPayloadCannotRunAsAPage(String type) {
+  void payloadIsServedAsSandboxedAttachment(String type) {
     String source = fresh("canvas/");
     byte[] page =
         "<svg xmlns='http://www.w3.org/2000/svg' onload='alert(1)'/>"
@@ -458,7 +458,7 @@ class SecurityTest extends WholeGatewayTest {
   }
 
   @Test
-  void everyAnswerForbidsGuessingItsType() {
+  void responsesHaveNosniffHeader() {
     List<Http.Answer> answers =
         Arrays.asList(
             http.get("/"),

@@ -24,10 +24,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * One HTTP/2 connection of a proxy: users who come and go cut nobody off, and a flood of resets
- * ends it.
- */
+/** Tests stream resets on an HTTP/2 connection that a proxy shares among users. */
 @Tag("integration")
 class SharedConnectionTest extends WholeGatewayTest {
   private static final int DATA = 0;
@@ -80,7 +77,7 @@ class SharedConnectionTest extends WholeGatewayTest {
       frame(RESET, 0, id, new byte[] {0, 0, 0, 8});
     }
 
-    /** Reads until a stream has said something. */
+    /** Reads until a DATA frame of this stream contains the text. */
     void await(int id, String text) throws IOException {
       out.flush();
       while (true) {
@@ -101,7 +98,7 @@ class SharedConnectionTest extends WholeGatewayTest {
   }
 
   @Test
-  void usersWhoLeaveDoNotCutOffOneWhoStays() throws Exception {
+  void ordinaryStreamResetsKeepSharedConnectionOpen() throws Exception {
     try (Connection proxy = new Connection()) {
       int stays = proxy.get("/v1/stream?source=canvas/stays");
       for (int i = 0; i < 1_000; i++) {
@@ -115,7 +112,7 @@ class SharedConnectionTest extends WholeGatewayTest {
   }
 
   @Test
-  void aFloodOfResetsEndsTheConnection() throws Exception {
+  void rapidResetFloodClosesConnection() throws Exception {
     try (Connection flood = new Connection()) {
       assertThatThrownBy(
               () -> {

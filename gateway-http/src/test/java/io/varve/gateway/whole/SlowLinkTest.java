@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A link that carries a megabyte in several times the timeouts of buffer and gateway carries it,
- * both ways.
+ * Tests sync over a link on which a megabyte takes several times the request timeouts of the buffer
+ * and the gateway.
  */
 @Tag("integration")
 class SlowLinkTest extends WholeGatewayTest {
-  private static final int BYTES_A_MILLI = 250;
+  private static final int BYTES_PER_MILLI = 250;
 
-  /** Passes on what arrives, slowly. Small buffers keep the sender from being done at once. */
-  private static void pass(Socket from, Socket to) {
+  /** Forwards at a limited rate. Small buffers keep the sender from finishing immediately. */
+  private static void forwardSlowly(Socket from, Socket to) {
     Thread thread =
         new Thread(
             () -> {
@@ -38,11 +38,11 @@ class SlowLinkTest extends WholeGatewayTest {
                   to) {
                 for (int count;
                     (count = from.getInputStream().read(part)) >= 0;
-                    Thread.sleep(count / BYTES_A_MILLI)) {
+                    Thread.sleep(count / BYTES_PER_MILLI)) {
                   to.getOutputStream().write(part, 0, count);
                 }
               } catch (IOException | InterruptedException cut) {
-                // Either side has given up.
+                // One side closed the connection.
               }
             });
     thread.setDaemon(true);
@@ -50,7 +50,7 @@ class SlowLinkTest extends WholeGatewayTest {
   }
 
   @Test
-  void aBacklogAndOneLargeEventGoUpAndComeDown(@TempDir Path directory) throws Exception {
+  void backlogWithLargeEventSyncsBothWaysOverSlowLink(@TempDir Path directory) throws Exception {
     int port =
         start(
                 config ->
@@ -66,8 +66,8 @@ class SlowLinkTest extends WholeGatewayTest {
                   while (true) {
                     Socket device = link.accept();
                     Socket onwards = new Socket(InetAddress.getLoopbackAddress(), port);
-                    pass(device, onwards);
-                    pass(onwards, device);
+                    forwardSlowly(device, onwards);
+                    forwardSlowly(onwards, device);
                   }
                 } catch (IOException closed) {
                   // The test is over.

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A gateway before the logs of tenants: a caller of one learns nothing of another. */
+/** Tests tenant isolation on a gateway that serves several logs. */
 @Timeout(120)
 @Tag("integration")
 class TenantsGatewayTest extends WholeGatewayTest {
@@ -86,7 +86,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
           case "/v1/intents/1" -> "&id=i";
           case "/v1/origin" -> "&bufferId=b";
           case "/v1/source", "/v1/latest" -> "&source=secret";
-          // It would not end otherwise: a position above the head ends it.
+          // A position above the head makes the stream end.
           case "/v1/stream" -> "&after=999999";
           default -> path.startsWith("/v1/appends") ? "&knownPosition=0" : "";
         };
@@ -105,7 +105,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
 
   @ParameterizedTest
   @MethodSource("operations")
-  void aLogThatIsNotTheCallersLooksLikeNoLog(String operation) {
+  void inaccessibleLogIsIndistinguishableFromMissingLog(String operation) {
     Http everywhere = holder(serving, prefix);
     String nowhere = prefix + "nowhere";
     Http.Answer missing =
@@ -120,7 +120,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     refused("403 PERMISSION_DENIED", "log", () -> ask(tenant, operation, ""));
     refused("404 LOG_NOT_FOUND", "log", () -> ask(serving.as(aliceToken), operation, mine));
     if (operation.matches(".*/(erasures.*|resume|skip|schemas/.*)|post /v1/(schemas|shares)")) {
-      // For administrators alone.
+      // These operations require an administrator.
       refused("403 PERMISSION_DENIED", "", () -> ask(tenant, operation, mine));
       return;
     }
@@ -157,7 +157,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aTenantSeesNeitherTheClusterNorOtherLogs() {
+  void tenantSeesNeitherClusterNorOtherLogs() {
     for (String path : List.of("/v1/cluster", "/v1/doctor", "/v1/stats", "/v1/stats/history")) {
       refused("403 PERMISSION_DENIED", "log", () -> tenant.get(path));
     }
@@ -173,7 +173,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void aGatewayOfOneTenantGrantsInItsOwnLog() {
+  void defaultGrantsApplyToGatewaysConfiguredLog() {
     Http at = new Http(start(config -> config.withLog(mine)).uri()).as("");
     String source = fresh("canvas/");
     Http device = at.as(token(at, new Device()));
@@ -182,13 +182,13 @@ class TenantsGatewayTest extends WholeGatewayTest {
 
     assertThat(log.log(mine).version(source)).isOne();
     assertThat(log.version(source)).isZero();
-    // Grants in a record say where they hold, whichever gateway reads them.
+    // Grants in a client record name their logs, regardless of which gateway reads them.
     Http ofDefault = at.as(token(at, operator));
     refused("403 PERMISSION_DENIED", "log", () -> ofDefault.get("/v1/head"));
   }
 
   @Test
-  void aStreamHasItsLogAloneAndEndsWithIt() throws Exception {
+  void streamIsScopedToItsLogAndReportsLogDrop() throws Exception {
     String leaving = prefix + "leaving";
     log.logs().create(leaving);
     Device device = new Device();

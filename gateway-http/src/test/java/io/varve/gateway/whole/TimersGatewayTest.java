@@ -31,7 +31,7 @@ class TimersGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void setsListsInPagesCancelsAndFires() {
+  void timersCanBeSetListedCancelledAndFired() {
     String source = fresh("canvas/");
     assertThat(
             send(asAlice, source, LATER.formatted("a"), LATER.formatted("b"), LATER.formatted("c"))

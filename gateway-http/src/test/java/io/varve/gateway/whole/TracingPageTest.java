@@ -107,7 +107,7 @@ class TracingPageTest extends WholeGatewayTest {
   void oneTraceRunsFromADeviceThroughBothLanguagesAndARedelivery() throws Exception {
     IntentHandlers handlers =
         IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
-            .on(SeatWanted.class, (wish, intent) -> new TakeSeat(wish.seat()))
+            .on(SeatWanted.class, (wanted, intent) -> new TakeSeat(wanted.seat()))
             .build();
     Projection<?> seats =
         Projection.builder("seats", new MemoryCheckpointStore())

@@ -37,9 +37,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A whole gateway, as it is started in a deployment with keys, before a real node; two clients of
- * it that may read and append to {@code canvas/…} and {@code clients/ITS-ID/…}, and an operator who
- * may do everything.
+ * Base class that provides a real node and a complete gateway with key authentication. Two clients
+ * may read and append to {@code canvas/…} and {@code clients/ITS-ID/…}, and an operator has all
+ * grants.
  */
 @VarveTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -82,7 +82,7 @@ abstract class WholeGatewayTest {
     gateways.forEach(Gateway::close);
   }
 
-  /** Starts a further gateway with the same keys, which is stopped at the end. */
+  /** Starts another gateway with the same keys, which is stopped after all tests. */
   Gateway start(UnaryOperator<GatewayConfig> further) {
     Gateway started = Gateway.start(further.apply(config().withDeadline(Duration.ofSeconds(20))));
     gateways.add(started);
@@ -101,7 +101,7 @@ abstract class WholeGatewayTest {
         .withDefaultGrants(new Grants(prefixes, prefixes));
   }
 
-  /** Gives a client grants of its own, whether it is known or not. */
+  /** Sets a client's grants, registering it if necessary. */
   void grant(Device device, Grants grants) {
     log.append(
             AppendRequest.of(
@@ -134,7 +134,7 @@ abstract class WholeGatewayTest {
     return answer.json().path("token").asText();
   }
 
-  /** A token with other claims, signed with the gateways' true key. */
+  /** Changes a token's claims and re-signs it with the gateways' signing key. */
   String signedAgain(String token, UnaryOperator<String> claims) {
     try {
       JWSObject real = JWSObject.parse(token);
@@ -151,7 +151,7 @@ abstract class WholeGatewayTest {
     return log.headAsync(ReadConsistency.linearizable()).join().position();
   }
 
-  /** What must leave the log as it was. */
+  /** Runs an action and asserts that the head does not move. */
   <T> T nothingIsAppended(Supplier<T> attempt) {
     long before = head();
     T result = attempt.get();
@@ -159,7 +159,7 @@ abstract class WholeGatewayTest {
     return result;
   }
 
-  /** An attempt that must be answered by a problem and leave the log as it was. */
+  /** Asserts that a request fails with this problem and appends nothing. */
   Http.Answer refused(String problem, String field, Supplier<Http.Answer> attempt) {
     Http.Answer answer = nothingIsAppended(attempt);
     JsonNode json = answer.json();
@@ -171,7 +171,7 @@ abstract class WholeGatewayTest {
     return answer;
   }
 
-  /** A run of one event. */
+  /** Returns the body of a push with one event. */
   static String run(String bufferId, long number, String source, String more) {
     return "{\"bufferId\":\""
         + bufferId

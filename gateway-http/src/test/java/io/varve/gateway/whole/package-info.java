@@ -1,6 +1,4 @@
-/**
- * Whole gateways before real nodes, with clients that are up to no good, and with those that are.
- */
+/** End-to-end tests of gateways and real nodes, with well-behaved and malicious clients. */
 @NullMarked
 package io.varve.gateway.whole;
 
