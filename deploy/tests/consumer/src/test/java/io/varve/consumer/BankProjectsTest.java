@@ -27,7 +27,7 @@ class BankProjectsTest extends WithInstalledArtifacts {
   }
 
   @Test
-  void kotlinCommandNamesItsSourceAndItsEventHasTheTag(EmbeddedVarve node) throws Exception {
+  void kotlinBankRunsAndTagsItsEvent(EmbeddedVarve node) throws Exception {
     copy(ROOT.resolve("docs/examples/bank-kotlin"), directory.resolve("project"));
     run(
         "mvn",

@@ -15,7 +15,7 @@ class BomTest {
 
   private static final Path ROOT = Path.of("..", "..", "..");
 
-  /** Published, and nothing an application depends on. */
+  /** Published artifacts that applications do not depend on. */
   private static final List<String> NOT_LISTED =
       List.of("varve-bom", "varve-backup", "varve-cli", "varve-gateway-http");
 
@@ -39,7 +39,7 @@ class BomTest {
   }
 
   @Test
-  void hasTheVersionOfTheProjectAndGivesItToAll() throws IOException {
+  void bomAndManagedArtifactsUseProjectVersion() throws IOException {
     Pom bom = bom();
     assertThat(bom.version()).isEqualTo(Pom.in(ROOT).version());
     assertThat(bom.below("parent")).as("would manage what is not ours").isEmpty();
@@ -52,7 +52,7 @@ class BomTest {
   }
 
   @Test
-  void namesTheFormatterInTheVersionOfTheProject() throws IOException {
+  void formatterVersionMatchesRootPom() throws IOException {
     Element theirs =
         Pom.in(ROOT).below("build", "plugins", "plugin").stream()
             .filter(

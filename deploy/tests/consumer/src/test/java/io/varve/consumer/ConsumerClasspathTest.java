@@ -30,9 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a project has on its class paths that depends on {@code varve-client}, as Maven tells: to
- * compile, no gRPC and no Protocol Buffers; to run, all that is needed. This module is such a
- * project; its build writes its class paths down.
+ * Checks the class paths of a project that depends on {@code varve-client}: gRPC and Protocol
+ * Buffers are present at run time, but not at compile time. This module is such a project, and its
+ * build writes its class paths to files.
  */
 @Tag("integration")
 class ConsumerClasspathTest {
@@ -81,7 +81,7 @@ class ConsumerClasspathTest {
         "io.varve.proto.v1.AppendRequest",
         "io.varve.shaded.h2.mvstore.MVStore",
       })
-  void whatOnlyTheInsidesNeedIsThereToRunButNotToCompile(String type) {
+  void internalDependenciesAreRuntimeOnly(String type) {
     String source = "class Peeping { " + type + " seen; }";
     String name = type.substring(0, type.lastIndexOf('.'));
 
@@ -92,9 +92,9 @@ class ConsumerClasspathTest {
     assertThat(compile(source, classpath("runtime"))).isEmpty();
   }
 
-  /** An application's Netty may be any other: what it manages must not reach the client's. */
+  /** An application's managed Netty version must not affect the client. */
   @Test
-  void bringsNoNettyThatAnApplicationManages() {
+  void runtimeClasspathHasOnlyShadedNetty() {
     assertThat(names(classpath("runtime")))
         .anyMatch(name -> name.startsWith("grpc-netty-shaded"))
         .noneMatch(name -> name.startsWith("netty-"));
@@ -112,7 +112,7 @@ class ConsumerClasspathTest {
   }
 
   @Test
-  void nothingOfTheServerIsThereAtAll() {
+  void runtimeClasspathHasNoServerDependencies() {
     assertThat(names(classpath("runtime")))
         .anyMatch(name -> name.startsWith("grpc-core"))
         .noneMatch(
@@ -149,7 +149,7 @@ class ConsumerClasspathTest {
     return classpath.stream().map(path -> Path.of(path).getFileName().toString()).toList();
   }
 
-  /** The errors javac has with a source, seeing only a class path. */
+  /** Compiles a source against the given class path only, and returns the errors. */
   private List<String> compile(String source, List<String> classpath) {
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();

@@ -14,9 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows {@code docs/java-service.md} in a folder outside of the checkout: its files, its
- * commands, and a Maven repository in which nothing of Varve is but what its first command puts
- * there. Both projects are built by one Maven, without a network.
+ * Follows {@code docs/java-service.md} outside the checkout, with only the Varve artifacts that the
+ * page's first command installs. One offline Maven run builds both projects.
  */
 @Tag("system")
 class JavaServicePageTest extends WithInstalledArtifacts {
@@ -27,7 +26,7 @@ class JavaServicePageTest extends WithInstalledArtifacts {
       Pattern.compile("(?s)<!-- file: (\\S+) -->\\n```\\w+\\n(.*?)```");
 
   @Test
-  void aProjectElsewhereWorksAsThePageSays() throws Exception {
+  void documentedProjectsBuildOutsideCheckout() throws Exception {
     String page = Files.readString(SERVICE_PAGE);
     Path projects = directory.resolve("projects");
     copy(EXAMPLE, projects.resolve("spring-boot"));

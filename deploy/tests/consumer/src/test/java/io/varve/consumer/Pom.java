@@ -13,7 +13,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.xml.sax.SAXException;
 
-/** One of this project's {@code pom.xml} files, as it is written. */
+/** One of this project's {@code pom.xml} files, without inheritance or interpolation. */
 record Pom(Path directory, Element root) {
 
   static Pom in(Path directory) throws IOException {
@@ -36,7 +36,7 @@ record Pom(Path directory, Element root) {
         .orElseThrow();
   }
 
-  /** Whether it is published as nothing but itself. */
+  /** Returns whether its packaging is {@code pom}. */
   boolean isPom() {
     return text(root, "packaging").equals(Optional.of("pom"));
   }
@@ -45,7 +45,7 @@ record Pom(Path directory, Element root) {
     return below("modules", "module").stream().map(Element::getTextContent).toList();
   }
 
-  /** The artifacts of a group that it depends on, whatever for. */
+  /** Returns the artifact ids of its dependencies in a group, in any scope. */
   List<String> dependencies(String group) {
     return below("dependencies", "dependency").stream()
         .filter(dependency -> text(dependency, "groupId").equals(Optional.of(group)))

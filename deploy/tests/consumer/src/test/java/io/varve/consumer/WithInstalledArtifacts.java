@@ -74,7 +74,7 @@ abstract class WithInstalledArtifacts {
     }
   }
 
-  /** JUnit would warn of every one. */
+  /** JUnit's cleanup would log a warning for each symbolic link. */
   @AfterEach
   void removeLinks() throws IOException {
     try (Stream<Path> files = Files.walk(directory.resolve("repository"), 2)) {
@@ -84,7 +84,7 @@ abstract class WithInstalledArtifacts {
     }
   }
 
-  /** The build's repository without anything of ours: links, for it is large. */
+  /** Mirrors the local repository without Varve's artifacts, using links because it is large. */
   private Path repository() throws IOException {
     Path theirs =
         Path.of(
@@ -106,7 +106,7 @@ abstract class WithInstalledArtifacts {
     }
   }
 
-  /** The modules that {@code mvn -pl … -am install} takes: the named ones and what they need. */
+  /** Returns the modules that {@code mvn -pl … -am install} builds, including dependencies. */
   private static List<Pom> installedBy(String command) throws Exception {
     Matcher named =
         Pattern.compile("^mvn -B -Dmaven.test.skip=true -pl (\\S+) -am install$").matcher(command);
@@ -122,7 +122,7 @@ abstract class WithInstalledArtifacts {
     for (String module : named.group(1).split(",", -1)) {
       installed.add(modules.get(Pom.in(ROOT.resolve(module)).artifact()));
     }
-    for (int i = 0; i < installed.size(); i++) { // grows meanwhile
+    for (int i = 0; i < installed.size(); i++) { // the list grows in the loop
       for (String artifact : installed.get(i).dependencies("io.varve")) {
         Pom needed = modules.get(artifact);
         if (!installed.contains(needed)) {

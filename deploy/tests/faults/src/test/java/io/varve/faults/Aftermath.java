@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What must hold when the faults are over, whatever they were. */
+/** The invariants to check at the end of any fault test. */
 final class Aftermath {
   private static final Duration LIMIT = Effort.TIMEOUT;
 
   private Aftermath() {}
 
   /**
-   * Waits until all nodes serve again, judges what each one's log holds against what clients saw,
-   * then stops the nodes, audits their disks and compares their chains.
+   * Waits until all nodes are ready, and checks each node's log against the client history. Then
+   * stops the nodes, audits their stores and compares their chain hashes.
    *
    * @return the head
    */

@@ -13,13 +13,13 @@ import io.varve.client.serialization.EventTypes;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Accounts, and money that goes from one to another: the example in which nothing may get lost. */
+/** The bank workload: transfers between accounts must preserve the total balance. */
 final class Bank {
 
   static final EventCodec CODEC =
       EventCodec.json(EventTypes.of(AccountOpened.class, MoneySent.class, MoneyReceived.class));
 
-  /** How often a transfer was decided: more often than executed, if writers contended. */
+  /** Counts transfer decisions, including those repeated after a conflict. */
   static final AtomicLong DECISIONS = new AtomicLong();
 
   private Bank() {}
@@ -30,7 +30,7 @@ final class Bank {
   /**
    * Money left an account.
    *
-   * @param transfer which transfer's it is
+   * @param transfer the transfer's id
    */
   @EventType("MoneySent")
   record MoneySent(String transfer, String to, long amount) {}
@@ -38,7 +38,7 @@ final class Bank {
   /**
    * Money arrived at an account.
    *
-   * @param transfer which transfer's it is
+   * @param transfer the transfer's id
    */
   @EventType("MoneyReceived")
   record MoneyReceived(String transfer, String from, long amount) {}
@@ -53,7 +53,7 @@ final class Bank {
     }
   }
 
-  /** Moves money, if there is enough; checked against the version of the account that it leaves. */
+  /** Moves money if the balance allows, conditional on the debited account's version. */
   @Command
   record Transfer(String id, @Key EventSourceId from, EventSourceId to, long amount) {
     Object handle(Decision decision) {
@@ -68,7 +68,7 @@ final class Bank {
     }
   }
 
-  /** What an event adds to its account. */
+  /** Returns an event's effect on its account's balance. */
   static long change(DecodedEvent event) {
     if (!(event instanceof DecodedEvent.Known known)) {
       throw new AssertionError("no event of a bank: " + event.event());

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Folds a log's bank, position by position, and says what is wrong at any of them. */
+/** Replays the bank's events, and checks its invariants at every position. */
 final class BankChecker {
 
-  private final List<String> wrong = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
   private final Map<String, Long> balances = new HashMap<>();
   private final Map<String, Integer> events = new HashMap<>();
   private final Set<String> transfers = new HashSet<>();
@@ -25,7 +25,7 @@ final class BankChecker {
   private long sentAt;
   private String sent = "";
 
-  /** The next event of the bank. */
+  /** Applies the next event. */
   void add(Event event) {
     long position = event.position();
     DecodedEvent decoded = Bank.CODEC.decode(event);
@@ -34,10 +34,10 @@ final class BankChecker {
     events.merge(event.source(), 1, Integer::sum);
     sum += change;
     if (balance < 0) {
-      wrong.add(event.source() + " has " + balance + " at " + position);
+      violations.add(event.source() + " has " + balance + " at " + position);
     }
     if (inTransit != 0 && position != sentAt + 1) {
-      wrong.add(inTransit + " of " + sent + " did not arrive right after " + sentAt);
+      violations.add(inTransit + " of " + sent + " did not arrive right after " + sentAt);
       inTransit = 0;
     }
     if (decoded.as(AccountOpened.class).isPresent()) {
@@ -51,7 +51,7 @@ final class BankChecker {
               sentAt = position;
               sent = money.transfer() + " to " + money.to();
               if (!transfers.add(money.transfer())) {
-                wrong.add("transfer " + money.transfer() + " landed twice, again at " + position);
+                violations.add("transfer " + money.transfer() + " landed twice, again at " + position);
               }
             });
     decoded
@@ -59,24 +59,24 @@ final class BankChecker {
         .ifPresent(
             money -> {
               if (!sent.equals(money.transfer() + " to " + event.source())) {
-                wrong.add(money + " at " + position + " was not sent");
+                violations.add(money + " at " + position + " was not sent");
               }
               if (money.amount() != inTransit) {
-                wrong.add(money.amount() + " of " + inTransit + " arrived at " + position);
+                violations.add(money.amount() + " of " + inTransit + " arrived at " + position);
               }
               inTransit = 0;
             });
     if (sum + inTransit != opened) {
-      wrong.add("at " + position + " there is " + (sum + inTransit) + " of " + opened);
+      violations.add("at " + position + " there is " + (sum + inTransit) + " of " + opened);
     }
   }
 
-  /** What was wrong, up to the end of the log. */
-  List<String> wrong() {
+  /** Returns the violations; call it after the last event. */
+  List<String> violations() {
     if (inTransit != 0) {
-      wrong.add(inTransit + " of " + sent + " never arrived");
+      violations.add(inTransit + " of " + sent + " never arrived");
     }
-    return wrong;
+    return violations;
   }
 
   Map<String, Long> balances() {
@@ -88,7 +88,7 @@ final class BankChecker {
     return events;
   }
 
-  /** The transfers that landed. */
+  /** Returns the ids of the committed transfers. */
   Set<String> transfers() {
     return transfers;
   }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The checker convicts each way in which a bank's log may be wrong. */
 class BankCheckerTest {
 
   private static Event event(long position, String account, Object value) {
@@ -39,20 +38,20 @@ class BankCheckerTest {
         0);
   }
 
-  private static List<String> wrong(Event... more) {
+  private static List<String> violations(Event... more) {
     BankChecker checker = new BankChecker();
     checker.add(event(1, "a", new AccountOpened(10)));
     checker.add(event(2, "b", new AccountOpened(10)));
     for (Event event : more) {
       checker.add(event);
     }
-    return checker.wrong();
+    return checker.violations();
   }
 
   @Test
-  void aTransferThatIsWholePasses() {
+  void acceptsCompleteTransfers() {
     assertThat(
-            wrong(
+            violations(
                 event(3, "a", new MoneySent("t", "b", 10)),
                 event(4, "b", new MoneyReceived("t", "a", 10)),
                 event(9, "b", new MoneySent("u", "a", 20)),
@@ -61,26 +60,26 @@ class BankCheckerTest {
   }
 
   @Test
-  void whatIsWrongIsFound() {
-    assertThat(wrong(event(3, "a", new MoneySent("t", "b", 11))))
+  void detectsOverdraftsAndTornUnbalancedOrDuplicateTransfers() {
+    assertThat(violations(event(3, "a", new MoneySent("t", "b", 11))))
         .anyMatch(w -> w.contains("a has -1"));
     assertThat(
-            wrong(
+            violations(
                 event(3, "a", new MoneySent("t", "b", 1)),
                 event(5, "b", new MoneyReceived("t", "a", 1))))
         .anyMatch(w -> w.contains("did not arrive right after 3"));
     assertThat(
-            wrong(
+            violations(
                 event(3, "a", new MoneySent("t", "b", 1)),
                 event(4, "b", new MoneyReceived("t", "a", 2))))
         .anyMatch(w -> w.contains("2 of 1 arrived at 4"))
         .anyMatch(w -> w.contains("at 4 there is 21 of 20"));
-    assertThat(wrong(event(3, "a", new MoneySent("t", "b", 1))))
+    assertThat(violations(event(3, "a", new MoneySent("t", "b", 1))))
         .containsExactly("1 of t to b never arrived");
-    assertThat(wrong(event(3, "b", new MoneyReceived("t", "a", 1))))
+    assertThat(violations(event(3, "b", new MoneyReceived("t", "a", 1))))
         .anyMatch(w -> w.contains("was not sent"));
     assertThat(
-            wrong(
+            violations(
                 event(3, "a", new MoneySent("t", "b", 1)),
                 event(4, "b", new MoneyReceived("t", "a", 1)),
                 event(5, "a", new MoneySent("t", "b", 1)),

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Transfers decided by commands, while the process that decides their order is killed. */
+/** Runs transfer commands while leaders are killed. */
 @Tag("faults")
 @Tag("sample")
 class BankUnderLeaderKillsTest {
@@ -65,7 +65,7 @@ class BankUnderLeaderKillsTest {
   private final AtomicLong violated = new AtomicLong();
 
   @Test
-  void noMoneyIsLostOrMadeAndTheProjectionEqualsTheLog() throws Exception {
+  void totalBalanceIsPreservedAndProjectionMatchesLog() throws Exception {
     long seed = Effort.seed("BankUnderLeaderKillsTest");
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     JdbcConnectionPool database =
@@ -127,11 +127,11 @@ class BankUnderLeaderKillsTest {
       assertThat(Bank.DECISIONS)
           .as("decisions; more than commands, since writers contended")
           .hasValueGreaterThan(acknowledged.size() + rejected.get() + violated.get());
-      assertThat(bank.wrong()).isEmpty();
+      assertThat(bank.violations()).isEmpty();
       assertThat(bank.balances()).hasSize(ACCOUNTS);
       assertThat(bank.balances().values().stream().mapToLong(Long::longValue).sum())
           .isEqualTo(ACCOUNTS * OPENING);
-      // Every answer was waited for, so that the two are equal, not only one within the other.
+      // No outcome is unknown, so the committed transfers must equal the acknowledged ones.
       assertThat(bank.transfers()).isEqualTo(acknowledged).hasSizeGreaterThan(100);
 
       long head = client.head().position();

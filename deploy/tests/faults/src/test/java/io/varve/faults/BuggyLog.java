@@ -38,27 +38,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A log in memory behind the real API, with one bug seeded on purpose: what the fault tests' own
- * machinery (callers, proxy, history, checker) is tried against. Without a bug it must be cleared,
- * with one it must be convicted.
+ * An in-memory log behind the real API, with one seeded bug. It validates the fault harness
+ * (callers, proxy, history and checker), which must report violations only if there is a bug.
  */
 final class BuggyLog extends LogServiceGrpc.LogServiceImplBase implements AutoCloseable {
 
-  /** What is wrong with it. */
+  /** The bug to seed. */
   enum Bug {
-    /** Nothing. */
     NONE,
-    /** Decides a repeated append id anew: what resting on a cache that expires comes to. */
+    /** Treats a repeated append id as new, as an expired deduplication cache would. */
     FORGETS_APPEND_IDS,
-    /** Acknowledges every 20th append and does not keep it. */
+    /** Acknowledges every 20th append without storing it. */
     LOSES_ACKNOWLEDGED,
-    /** Answers a repeated append id as if it had landed just now. */
+    /** Responds to a repeated append id with a new recorded time. */
     ANSWERS_ANEW,
-    /** Checks every 20th expected version loosely, as a stale cache would. */
+    /** Skips the version check of every 20th append, as a stale cache might. */
     CHECKS_LOOSELY,
-    /** Answers every 20th append with the answer of the one before: a call id that repeats. */
+    /** Gives every 20th append the previous append's response, as a reused call id would. */
     MIXES_UP_ANSWERS,
-    /** Reads versions that are old. */
+    /** Returns stale versions. */
     READS_STALE
   }
 
@@ -119,7 +117,7 @@ final class BuggyLog extends LogServiceGrpc.LogServiceImplBase implements AutoCl
 
       @Override
       public void onError(Throwable failure) {
-        // The caller is gone; so is its stream.
+        // The caller disconnected; there is nothing to clean up.
       }
 
       @Override
@@ -165,14 +163,14 @@ final class BuggyLog extends LogServiceGrpc.LogServiceImplBase implements AutoCl
     if (conflict.getFailedCount() > 0) {
       return AppendResponse.newBuilder().setConflict(conflict).build();
     }
-    Appended landed = land(append, bug == Bug.LOSES_ACKNOWLEDGED && misbehave);
-    answers.put(append.getAppendId().getId(), landed);
-    Appended told = bug == Bug.MIXES_UP_ANSWERS && misbehave ? previous : landed;
-    previous = landed;
-    return AppendResponse.newBuilder().setAppended(told).build();
+    Appended committed = commit(append, bug == Bug.LOSES_ACKNOWLEDGED && misbehave);
+    answers.put(append.getAppendId().getId(), committed);
+    Appended reported = bug == Bug.MIXES_UP_ANSWERS && misbehave ? previous : committed;
+    previous = committed;
+    return AppendResponse.newBuilder().setAppended(reported).build();
   }
 
-  private Appended land(Append append, boolean lose) {
+  private Appended commit(Append append, boolean lose) {
     Appended.Builder answer = Appended.newBuilder().setFirstPosition(log.size() + 1L);
     Timestamp recorded = now();
     Map<String, Long> versions = new LinkedHashMap<>();

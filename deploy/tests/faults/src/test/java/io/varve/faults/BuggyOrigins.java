@@ -24,40 +24,39 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A log in memory that lands the runs of origins, loses some of its answers, and has one bug seeded
- * on purpose: what the replaying origins and their checker are tried against. Thread-safe.
+ * An in-memory log that commits pushed batches, drops some responses, and has one seeded bug. It
+ * validates {@link OriginReplayer} and {@link OriginChecker}. Thread-safe.
  */
 final class BuggyOrigins implements AppendTarget {
 
-  /** What is wrong with it. */
+  /** The bug to seed. */
   enum Bug {
-    /** Nothing. */
     NONE,
-    /** Takes every 20th run for new from its first number on. */
+    /** Skips deduplication for every 20th batch. */
     LANDS_REPEATS("twice"),
-    /** Every 20th time, has forgotten the last number: what a leader would that had not applied. */
+    /** Forgets the last sequence number on every 20th batch, like a leader with apply lag. */
     FORGETS_LAST("twice"),
-    /** Lands runs that leave a gap. */
+    /** Commits batches that leave a sequence gap. */
     ACCEPTS_GAPS("gap"),
-    /** Tells a number too high when it refuses a gap. */
+    /** Reports too high an expected sequence number when it rejects a gap. */
     MISCOUNTS_GAPS("expected"),
-    /** Skips what has landed without comparing it. */
+    /** Skips committed sequence numbers without comparing their content. */
     ACCEPTS_DIVERGENCE("diverged"),
-    /** Refuses what is the same: every 20th repeat. */
+    /** Rejects an identical retry as diverged, on every 20th batch. */
     SEES_DIVERGENCE("denied"),
-    /** Answers a skipped number with the position before it. */
+    /** Reports a duplicate's position one too low. */
     MISTAKES_POSITIONS("answer"),
-    /** Answers as if what it skipped had landed just now. */
+    /** Reports duplicates as newly committed. */
     ANSWERS_ANEW("new"),
-    /** Does not remember voids at the end of a run. */
+    /** Forgets the voids at the end of a batch. */
     FORGETS_VOIDS("denied"),
-    /** Keeps only the first event of every 20th run, and answers for all of them. */
+    /** Stores only the first event of every 20th batch, but acknowledges all. */
     TEARS_RUNS("missing"),
-    /** Lands every 20th run backwards. */
+    /** Commits every 20th batch in reverse order. */
     REORDERS("order"),
-    /** Lands every 20th event with another payload. */
+    /** Corrupts the payload of every 20th event. */
     ALTERS("altered"),
-    /** Stores an event where a void is. */
+    /** Stores an event for a void. */
     FILLS_VOIDS("invented");
 
     private final String kind;
@@ -70,7 +69,7 @@ final class BuggyOrigins implements AppendTarget {
       this.kind = kind;
     }
 
-    /** How the findings begin that convict it. */
+    /** Returns the prefix of the findings that this bug must cause. */
     String kind() {
       return kind;
     }
@@ -85,7 +84,7 @@ final class BuggyOrigins implements AppendTarget {
   private final Map<String, List<Held>> origins = new HashMap<>();
   private long decided;
 
-  /** What a number holds: an event at a position, or a void. */
+  /** The content of a sequence number: an event at a position, or a void. */
   private record Held(long position, Optional<NewEvent> event) {}
 
   BuggyOrigins(Bug bug) {
@@ -151,10 +150,10 @@ final class BuggyOrigins implements AppendTarget {
       positions.add(
           there.position() - (bug == Bug.MISTAKES_POSITIONS && !positions.isEmpty() ? 1 : 0));
     }
-    return land(origin, held, run, first, skipped, positions, misbehave);
+    return commit(origin, held, run, first, skipped, positions, misbehave);
   }
 
-  private Attempt land(
+  private Attempt commit(
       Origin origin,
       List<Held> held,
       List<Optional<NewEvent>> run,
@@ -173,7 +172,7 @@ final class BuggyOrigins implements AppendTarget {
       Optional<NewEvent> event = run.get(i);
       voidsAtEnd = event.isEmpty() ? voidsAtEnd + 1 : 0;
       if (event.isEmpty() && bug == Bug.FILLS_VOIDS) {
-        keep(origin, number, NewEvent.newBuilder().setSource("s").build(), now);
+        store(origin, number, NewEvent.newBuilder().setSource("s").build(), now);
         next++;
       }
       long position = event.isEmpty() ? 0 : next++;
@@ -185,7 +184,7 @@ final class BuggyOrigins implements AppendTarget {
       }
       if (event.isPresent()) {
         if (bug != Bug.TEARS_RUNS || !misbehave || kept.isEmpty()) {
-          touched.put(event.get().getSource(), keep(origin, number, event.get(), now));
+          touched.put(event.get().getSource(), store(origin, number, event.get(), now));
           kept.add(number);
         }
         answer.setLastPosition(position);
@@ -229,7 +228,7 @@ final class BuggyOrigins implements AppendTarget {
     return run;
   }
 
-  private long keep(Origin origin, int number, NewEvent event, Timestamp now) {
+  private long store(Origin origin, int number, NewEvent event, Timestamp now) {
     boolean alter = bug == Bug.ALTERS && log.size() % EVERY == 0;
     long version = versions.merge(event.getSource(), 1L, Long::sum);
     log.add(
@@ -250,7 +249,7 @@ final class BuggyOrigins implements AppendTarget {
     return version;
   }
 
-  /** Swaps what the events of an answer hold, as if they had landed in the other order. */
+  /** Reverses the order of a response's events in the log. */
   private void reverse(Appended.Builder answer) {
     for (long low = answer.getFirstPosition(), high = answer.getLastPosition();
         low < high;

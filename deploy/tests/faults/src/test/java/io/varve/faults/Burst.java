@@ -17,7 +17,7 @@ final class Burst {
 
   private Burst() {}
 
-  /** Sends them without waiting for any answer. */
+  /** Sends new appends without waiting for responses. */
   static Burst send(
       History history,
       NodeConnection node,
@@ -34,7 +34,7 @@ final class Burst {
     return again(node, operations, limit);
   }
 
-  /** Sends appends, maybe not for the first time, without waiting for any answer. */
+  /** Sends or resends appends without waiting for responses. */
   static Burst again(NodeConnection node, List<Operation> operations, Duration limit) {
     Burst burst = new Burst();
     for (Operation operation : operations) {
@@ -45,7 +45,7 @@ final class Burst {
     return burst;
   }
 
-  /** Sends them, some at a time, and waits for every answer. */
+  /** Sends new appends with bounded concurrency, and waits for all responses. */
   static List<Attempt> exchange(
       History history,
       NodeConnection node,
@@ -71,12 +71,12 @@ final class Burst {
     return List.copyOf(operations);
   }
 
-  /** How many have no answer yet. */
+  /** Returns the number of appends still in flight. */
   long unanswered() {
     return sent.stream().filter(one -> !one.done()).count();
   }
 
-  /** Waits for what becomes of each sending, and notes it. */
+  /** Waits for each attempt's outcome, and records it in the history. */
   List<Attempt> outcomes() {
     List<Attempt> outcomes = new ArrayList<>();
     for (int i = 0; i < sent.size(); i++) {

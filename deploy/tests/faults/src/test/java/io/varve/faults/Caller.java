@@ -24,16 +24,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls a cluster through whichever node answers, the way a careful client must: an append is sent
- * again, with its append id and the same known position, until it is known what became of it. Every
- * sending is noted in the history. Thread-safe.
+ * A client that fails over between nodes. It retries an append with the same append id and known
+ * position until the outcome is known, and records every attempt in the history. Thread-safe.
  */
 final class Caller implements AutoCloseable {
-  /** Longer than an election, so that a node that waits for one may still answer. */
-  private static final Duration SENDING_LIMIT = Duration.ofSeconds(4);
+  /** Longer than an election, so that a node waiting for a leader can still respond. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(4);
 
-  /** Many callers that knock all the time take the processors from nodes that are starting. */
-  static final RetryPolicy BETWEEN_SENDINGS =
+  /** Without backoff, retries would starve starting nodes of CPU. */
+  static final RetryPolicy RETRY_BACKOFF =
       new RetryPolicy(Duration.ofMillis(20), Duration.ofMillis(500), 2.0, Integer.MAX_VALUE);
 
   private final List<NodeConnection> nodes;
@@ -46,16 +45,16 @@ final class Caller implements AutoCloseable {
   }
 
   /**
-   * Calls nothing yet.
+   * Creates a caller.
    *
-   * @param nodes one connection to each node, which are closed with this
+   * @param nodes one connection to each node; the caller closes them
    */
   Caller(List<NodeConnection> nodes, History history) {
     this.nodes = new CopyOnWriteArrayList<>(nodes);
     this.history = history;
   }
 
-  /** Calls one more node from now on. */
+  /** Adds a node to fail over to. */
   void add(NodeConnection node) {
     nodes.add(node);
   }
@@ -64,7 +63,6 @@ final class Caller implements AutoCloseable {
     return history;
   }
 
-  /** The connection to one node, by its place in the list. */
   NodeConnection node(int index) {
     return nodes.get(index);
   }
@@ -81,7 +79,7 @@ final class Caller implements AutoCloseable {
         .build();
   }
 
-  /** An append of one event on condition that its source has exactly that version. */
+  /** Builds an append of one event with an expected version. */
   static Append increment(String name, String source, long version, long knownPosition) {
     return Append.newBuilder()
         .addEvents(event(name, source, 0))
@@ -113,42 +111,40 @@ final class Caller implements AutoCloseable {
   }
 
   /**
-   * Sends an append until it is known what became of it.
+   * Retries an append until its outcome is known.
    *
-   * @return the answer: it landed, a conflict, or a refusal that repeating does not change
-   * @throws AssertionError if nothing is known within the limit
+   * @return a success, a conflict or a non-retryable error
+   * @throws AssertionError if the outcome is still unknown after {@code limit}
    */
   Attempt settle(Append append, Duration limit) {
     return settle(history.begin(append), limit);
   }
 
-  /**
-   * Goes on with an append that may have been sent already. See {@link #settle(Append, Duration)}.
-   */
+  /** Like {@link #settle(Append, Duration)}, for an append that may already have been sent. */
   Attempt settle(Operation operation, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     Attempt last = new Attempt.Unknown("never sent");
-    Backoff backoff = new Backoff(BETWEEN_SENDINGS);
+    Backoff backoff = new Backoff(RETRY_BACKOFF);
     while (System.nanoTime() < deadline) {
       NodeConnection node = nodes.get(Math.floorMod(next.get(), nodes.size()));
-      last = send(operation, node, SENDING_LIMIT);
-      if (settles(last)) {
+      last = send(operation, node, ATTEMPT_TIMEOUT);
+      if (isFinal(last)) {
         return last;
       }
-      next.incrementAndGet(); // Another node may know better; every caller goes there.
+      next.incrementAndGet(); // All threads fail over to the next node.
       LockSupport.parkNanos(backoff.nextSpaced().toNanos());
     }
     throw new AssertionError(
         "after " + limit + " nobody knows what became of " + operation + ": " + last);
   }
 
-  /** Sends an append once, to one node, and notes what it came to. */
+  /** Sends an append once to one node, and records the outcome. */
   Attempt send(Operation operation, NodeConnection node, Duration limit) {
     long sent = System.nanoTime();
     return operation.answered(sent, node.append(operation.append(), limit));
   }
 
-  private static boolean settles(Attempt attempt) {
+  private static boolean isFinal(Attempt attempt) {
     if (attempt instanceof Attempt.NotAppended refused) {
       return switch (refused.code()) {
         case ERROR_CODE_UNAVAILABLE,
@@ -162,7 +158,7 @@ final class Caller implements AutoCloseable {
     return !(attempt instanceof Attempt.Unknown);
   }
 
-  /** A source's version, linearizable, from whichever node answers first; noted in the history. */
+  /** Reads a source's version linearizably, with failover, and records it in the history. */
   GetSourceResponse readSource(String source, Duration limit) {
     return Eventually.value(
         "some node to tell the version of " + source,
@@ -171,7 +167,7 @@ final class Caller implements AutoCloseable {
           NodeConnection node = nodes.get(Math.floorMod(next.get(), nodes.size()));
           long sent = System.nanoTime();
           try {
-            GetSourceResponse response = node.source(source, SENDING_LIMIT);
+            GetSourceResponse response = node.source(source, ATTEMPT_TIMEOUT);
             history.read(source, response.getVersion(), sent);
             return Optional.of(response);
           } catch (StatusRuntimeException e) {

@@ -13,14 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * {@link SteadyCallers} as a process of their own: with a released Java client, or in a container.
- */
+/** Runs {@link SteadyCallers} in a separate process, with a released client or in a container. */
 public final class CallersProcess implements AutoCloseable {
   private final Process process;
   private final Path log;
 
-  /** Runs a command that ends in {@link #main}, and waits until it appends. */
+  /** Runs a command that invokes {@link #main}, and waits for its first append. */
   public CallersProcess(List<String> command, Path log) throws IOException {
     this.log = log;
     process =
@@ -29,7 +27,7 @@ public final class CallersProcess implements AutoCloseable {
     assertThat(log).content().contains("appending with");
   }
 
-  /** With the Java client of a release. */
+  /** Starts the process with a release's Java client. */
   static CallersProcess of(Release release, ProcessCluster cluster) throws IOException {
     List<String> command =
         ProcessCluster.varve(ProcessCluster.Options.plain().jvmArgs(), cluster.target());
@@ -48,8 +46,7 @@ public final class CallersProcess implements AutoCloseable {
   }
 
   /**
-   * Calls until standard input ends. Takes the target, and for a secured one a certificate's
-   * directory.
+   * Runs until standard input closes. Arguments: the target and, for TLS, a certificate directory.
    */
   public static void main(String[] arguments) throws Exception {
     VarveClient.Builder builder = VarveClient.builder().target(arguments[0]);
@@ -62,7 +59,7 @@ public final class CallersProcess implements AutoCloseable {
                   .withCertificate(tls.resolve("tls.crt"), tls.resolve("tls.key")));
     }
     try (VarveClient client = builder.build()) {
-      var unused = client.head(); // Loading the client's classes is not the cluster's doing.
+      var unused = client.head(); // Keep class loading out of the measured latency.
       try (SteadyCallers callers = new SteadyCallers(client)) {
         callers.awaitMore(1);
         System.out.println(
@@ -74,13 +71,13 @@ public final class CallersProcess implements AutoCloseable {
     }
   }
 
-  /** Stops them, and fails if a call has failed or has taken 5 s. */
+  /** Stops the callers, and asserts that no call failed or took 5 s. */
   public void assertUndisturbed() throws IOException {
     process.getOutputStream().close();
     Eventually.holds(() -> !process.isAlive());
-    String said = Files.readString(log);
-    System.out.print(said);
-    assertThat(process.exitValue()).as(said).isZero();
+    String output = Files.readString(log);
+    System.out.print(output);
+    assertThat(process.exitValue()).as(output).isZero();
   }
 
   @Override

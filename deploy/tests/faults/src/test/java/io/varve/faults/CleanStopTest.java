@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What an operator does every day: stop the nodes, start them again, find everything. */
+/** Stops nodes gracefully and restarts them. */
 @Tag("faults")
 class CleanStopTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
@@ -28,7 +28,7 @@ class CleanStopTest {
   private final History history = new History();
 
   @Test
-  void nodesStopWhenAskedAndFindTheirDataAgain() throws Exception {
+  void gracefulRestartPreservesDataAndIdentity() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     DescribeResponse before = cluster.describe(cluster.node(1)).orElseThrow();
     assertThat(
@@ -60,7 +60,7 @@ class CleanStopTest {
   }
 
   @Test
-  void aNodeThatIsStoppedUnderLoadLosesNothing() throws Exception {
+  void rollingRestartUnderLoadLosesNoAppends() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     try (Caller caller = Caller.of(cluster, history);
         Load load =

@@ -32,22 +32,22 @@ class ClientStreamsTest {
 
   private static final Duration LIMIT = Effort.TIMEOUT;
 
-  /** Together 20 MB: far more than lies between a node and a reader that does not take it. */
+  /** 20 MB in total, far more than the buffers between a node and a stalled reader hold. */
   private static final int EVENTS = 20_000;
 
   private static final int PAYLOAD_BYTES = 1_000;
   private static final int EVENTS_PER_APPEND = 500;
-  private static final int PORTION = 100;
+  private static final int REQUEST_SIZE = 100;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   @Test
-  void aReadAndASubscriberWithDemandGoOnThoughWhicheverNodeServesThemIsKilled() {
+  void readAndSubscriptionResumeAfterServingNodeIsKilled() {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     NodeProcess one = cluster.node(1);
     NodeProcess two = cluster.node(2);
-    // It knows two of the three nodes. Killing one and then, when the first is back, the other
-    // kills the one that serves at least once.
+    // The client knows two of the three nodes, so killing both in turn kills the serving node at
+    // least once.
     try (VarveClient client =
         VarveClient.builder()
             .target("127.0.0.1:" + one.clientPort())
@@ -105,31 +105,31 @@ class ClientStreamsTest {
     }
   }
 
-  /** Asks for a few items at a time, and only when the test wants more. */
+  /** A subscriber that requests small batches, and only when the test needs more. */
   private static final class Demanding implements Flow.Subscriber<SubscriptionItem> {
     private final List<Long> positions = new ArrayList<>();
-    private final AtomicLong asked = new AtomicLong();
+    private final AtomicLong requested = new AtomicLong();
     private long items;
     private long surplus;
     private Throwable failure;
     private Flow.Subscription subscription;
 
-    /** Asks until there are so many events. */
+    /** Requests items until this many events have arrived. */
     void take(int events) {
       while (count() < events) {
-        long reached = asked.addAndGet(PORTION);
-        subscription().request(PORTION);
+        long reached = requested.addAndGet(REQUEST_SIZE);
+        subscription().request(REQUEST_SIZE);
         Eventually.holds(
-            "the items that were asked for", LIMIT, () -> came(reached) || isAll(events));
+            "the items that were asked for", LIMIT, () -> hasReceivedItems(reached) || hasReceivedEvents(events));
       }
     }
 
-    private synchronized boolean came(long upTo) {
+    private synchronized boolean hasReceivedItems(long upTo) {
       assertThat(failure).isNull();
       return items >= upTo;
     }
 
-    private synchronized boolean isAll(int events) {
+    private synchronized boolean hasReceivedEvents(int events) {
       return positions.size() >= events;
     }
 
@@ -157,7 +157,7 @@ class ClientStreamsTest {
     @Override
     public synchronized void onNext(SubscriptionItem item) {
       items++;
-      surplus += items > asked.get() ? 1 : 0;
+      surplus += items > requested.get() ? 1 : 0;
       if (item instanceof Event event) {
         positions.add(event.position());
       }

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Runs commands of {@code varve} as processes.
+ * Runs {@code varve} commands as processes.
  *
- * @param heapMib the heap that each gets
+ * @param heapMib the maximum heap of each process
  */
 record Commands(int heapMib) {
 
-  /** Runs one that must succeed, and returns what it printed. */
+  /** Runs a command that must succeed, and returns its output. */
   String run(Object... arguments) {
     List<String> command =
         QuickJava.command(
@@ -26,7 +26,7 @@ record Commands(int heapMib) {
     return Programs.run(command);
   }
 
-  /** The same with {@code --json}; returns the last line of that. */
+  /** Runs a command with {@code --json}, and returns its final result. */
   JsonNode json(Object... arguments) throws IOException {
     String printed = run(Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray());
     return new ObjectMapper().readTree(printed.substring(printed.lastIndexOf("{\"outcome\"")));

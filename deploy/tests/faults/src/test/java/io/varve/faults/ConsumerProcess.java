@@ -35,7 +35,7 @@ final class ConsumerProcess implements AutoCloseable {
     this.process = launch();
   }
 
-  /** With the Java client. The arguments are the target, the group and the log of reactions. */
+  /** Starts a Java consumer. Arguments: the target, the group and the log for reactions. */
   static ConsumerProcess inJava(Release release, Path facts, List<String> arguments)
       throws IOException {
     List<String> program = QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx128m"));
@@ -48,7 +48,7 @@ final class ConsumerProcess implements AutoCloseable {
     return new ConsumerProcess(program, facts, arguments);
   }
 
-  /** The same with the built package of the TypeScript client. */
+  /** Starts a TypeScript consumer from the built package, with the same arguments. */
   static ConsumerProcess inTypeScript(Path built, Path facts, List<String> arguments)
       throws IOException {
     String script = built.resolve("target/test/fault-consumer.js").toString();
@@ -62,19 +62,18 @@ final class ConsumerProcess implements AutoCloseable {
         .start();
   }
 
-  /** Kills it, and starts another. */
   void killAndStart() throws IOException {
     close();
     process = launch();
   }
 
-  /** How many answers were confirmed to it and those before it. */
+  /** Returns the number of confirmed acknowledgements, across restarts. */
   long confirmed() throws IOException {
     return Files.readAllLines(facts).stream().filter(line -> line.startsWith("confirmed ")).count();
   }
 
-  /** Tells what it and those before it have printed. */
-  void tell(GroupChecker checker) throws IOException {
+  /** Passes everything that the consumer printed, across restarts, to the checker. */
+  void reportTo(GroupChecker checker) throws IOException {
     for (String line : Files.readAllLines(facts)) {
       String[] words = line.split(" ", -1);
       switch (words[0]) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Optimistic writers against one counter, while the process that decides their order is killed. */
+/** Increments one counter with optimistic concurrency while leaders are killed. */
 @Tag("faults")
 @Tag("sample")
 class CounterUnderLeaderKillsTest {
@@ -27,21 +27,21 @@ class CounterUnderLeaderKillsTest {
   private static final int WRITERS = 64;
 
   /** Each increment costs about 50 conflicts. */
-  private static final int EACH_AT_LEAST = Effort.of(2, 200);
+  private static final int MIN_PER_WRITER = Effort.of(2, 200);
 
   private static final int KILLS = Effort.of(2, 10);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   @Test
-  void theFinalVersionIsTheNumberOfAcknowledgedIncrements() throws Exception {
+  void finalVersionEqualsAcknowledgedIncrements() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     History history = new History();
     try (Caller caller = Caller.of(cluster, history);
-        Counting counting = new Counting(caller, "counter", WRITERS, EACH_AT_LEAST)) {
+        Counting counting = new Counting(caller, "counter", WRITERS, MIN_PER_WRITER)) {
       counting.start();
       for (int kill = 1; kill <= KILLS; kill++) {
-        long due = (long) WRITERS * EACH_AT_LEAST * kill / (KILLS + 1);
+        long due = (long) WRITERS * MIN_PER_WRITER * kill / (KILLS + 1);
         Eventually.holds(due + " increments", LIMIT, () -> counting.successes() >= due);
         Leader old = cluster.awaitLeader(LIMIT);
         assertThat(counting.running()).as("writers are at work when the leader is killed").isTrue();
@@ -77,7 +77,7 @@ class CounterUnderLeaderKillsTest {
           history.operations().stream().filter(History.Operation::everUnknown).count());
       assertThat(version)
           .isEqualTo(counting.successes())
-          .isGreaterThanOrEqualTo((long) WRITERS * EACH_AT_LEAST);
+          .isGreaterThanOrEqualTo((long) WRITERS * MIN_PER_WRITER);
       assertThat(counting.conflicts()).as("writers did contend").isPositive();
 
       for (NodeProcess node : cluster.nodes()) {
@@ -94,7 +94,7 @@ class CounterUnderLeaderKillsTest {
               .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
       assertThat(perWriter)
           .hasSize(WRITERS)
-          .allSatisfy((w, n) -> assertThat(n).isGreaterThanOrEqualTo(EACH_AT_LEAST));
+          .allSatisfy((w, n) -> assertThat(n).isGreaterThanOrEqualTo(MIN_PER_WRITER));
     }
   }
 }

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writers that count together in one source: read the version, decide, append on condition that it
- * still holds. After a conflict a writer decides anew from the version the conflict told it. They
- * count until it is enough, so that they are at work whatever happens meanwhile.
+ * Writers that increment a shared counter with an expected version. After a conflict, a writer
+ * retries with the version that the conflict reported. They run until {@link #finish}, so that
+ * every fault happens under load.
  */
 final class Counting implements AutoCloseable {
   private static final Duration SETTLE_LIMIT = Effort.TIMEOUT;
@@ -23,18 +23,18 @@ final class Counting implements AutoCloseable {
   private final Caller caller;
   private final String source;
   private final int writers;
-  private final int eachAtLeast;
+  private final int minPerWriter;
   private final ExecutorService threads;
   private final List<Future<?>> running = new ArrayList<>();
   private final AtomicLong successes = new AtomicLong();
   private final AtomicLong conflicts = new AtomicLong();
-  private volatile boolean enough;
+  private volatile boolean stopping;
 
-  Counting(Caller caller, String source, int writers, int eachAtLeast) {
+  Counting(Caller caller, String source, int writers, int minPerWriter) {
     this.caller = caller;
     this.source = source;
     this.writers = writers;
-    this.eachAtLeast = eachAtLeast;
+    this.minPerWriter = minPerWriter;
     this.threads = Executors.newFixedThreadPool(writers);
   }
 
@@ -55,14 +55,14 @@ final class Counting implements AutoCloseable {
     return conflicts.get();
   }
 
-  /** Whether some writer has not ended. */
+  /** Returns whether any writer is still running. */
   boolean running() {
     return running.stream().anyMatch(future -> !future.isDone());
   }
 
   /** Waits until all writers have made their increments; fails if one of them failed. */
   void finish(Duration limit) throws Exception {
-    enough = true;
+    stopping = true;
     long deadline = System.nanoTime() + limit.toNanos();
     for (Future<?> future : running) {
       future.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
@@ -71,7 +71,7 @@ final class Counting implements AutoCloseable {
 
   @Override
   public void close() {
-    enough = true;
+    stopping = true;
     threads.shutdownNow();
   }
 
@@ -80,15 +80,15 @@ final class Counting implements AutoCloseable {
     long version = read.getVersion();
     long knownPosition = read.getHead();
     int tries = 0;
-    for (int done = 0; done < eachAtLeast || !enough; ) {
+    for (int done = 0; done < minPerWriter || !stopping; ) {
       String name = "w" + writer + "-" + tries++;
       Append append = Caller.increment(name, source, version, knownPosition);
       Attempt attempt = caller.settle(append, SETTLE_LIMIT);
-      if (attempt instanceof Attempt.Landed landed) {
+      if (attempt instanceof Attempt.Landed committed) {
         done++;
         successes.incrementAndGet();
-        version = landed.appended().getVersions(0).getVersion();
-        knownPosition = landed.appended().getLastPosition();
+        version = committed.appended().getVersions(0).getVersion();
+        knownPosition = committed.appended().getLastPosition();
       } else if (attempt instanceof Attempt.Conflicted conflicted) {
         conflicts.incrementAndGet();
         version = conflicted.conflict().getFailed(0).getFoundVersion();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Commands race for coupons through an index that is younger than some of their uses. */
+/** Commands race for coupons through an index that was created after some were used. */
 @Tag("faults")
 class CouponsUnderLeaderKillsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;

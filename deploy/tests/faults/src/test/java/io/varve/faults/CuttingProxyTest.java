@@ -39,7 +39,7 @@ class CuttingProxyTest {
   }
 
   @Test
-  void losesTheReplyToARequestThatArrived() {
+  void dropsReplyAfterDeliveringRequest() {
     assertThat(through.head(LIMIT)).isZero();
     proxy.swallowReplies();
     Sent sent = through.send(Caller.append("a", "s", 0, 0), LIMIT);
@@ -57,7 +57,7 @@ class CuttingProxyTest {
   }
 
   @Test
-  void cutsARequestInItsMiddle() {
+  void resetsConnectionMidRequest() {
     assertThat(through.head(LIMIT)).isZero();
     proxy.cutAfterRequestBytes(50);
     assertThat(through.append(Caller.append("a", "s", 0, 10_000), LIMIT))
@@ -67,7 +67,7 @@ class CuttingProxyTest {
   }
 
   @Test
-  void stallsAndGoesOn() {
+  void deliversStalledRequestAfterResume() {
     assertThat(through.head(LIMIT)).isZero();
     proxy.stall();
     Sent sent = through.send(Caller.append("a", "s", 0, 0), LIMIT);

@@ -13,10 +13,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * As much as a cluster takes: every device always has one append under way, and expects its exact
- * version. Which labels an event carries follows from its device alone, so that what a selection
- * must hold can be told from the log. Keeps nothing per event. Phases follow each other; one object
- * must not run two at once.
+ * A saturating load: each device always has one append in flight, with an expected version. An
+ * event's labels depend only on its device, so a filter's expected result can be derived from the
+ * log. Keeps no state per event. An instance must run only one phase at a time.
  */
 final class DeviceLoad {
   static final int DEVICES = 256;
@@ -25,22 +24,22 @@ final class DeviceLoad {
   private static final Duration DEADLINE = Effort.TIMEOUT;
 
   private final VarveClient client;
-  private final long[] versions = new long[DEVICES]; // [i] only by whoever has i's append under way
+  private final long[] versions = new long[DEVICES]; // [i] is confined to device i's current append
   private final Random random = new Random(42); // thread-safe; payloads only
   private final AtomicLong acknowledgedEvents = new AtomicLong();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
   /**
-   * A load that is not running yet.
+   * Creates a stopped load.
    *
-   * @param client takes as many appends at once as there are devices
+   * @param client must allow one concurrent append per device
    */
   DeviceLoad(VarveClient client) {
     this.client = client;
   }
 
-  /** A client of all nodes that has room for a load. */
+  /** Creates a client whose append window and queue fit this load. */
   static VarveClient client(ProcessCluster cluster) {
     VarveClient.Builder builder =
         VarveClient.builder().deadline(DEADLINE).appendWindow(DEVICES).appendQueue(DEVICES);
@@ -52,7 +51,7 @@ final class DeviceLoad {
     return "device-%03d".formatted(device);
   }
 
-  /** The device that a source is. */
+  /** Returns a source's device number. */
   static int device(String source) {
     return Integer.parseInt(source.substring("device-".length()));
   }
@@ -75,20 +74,20 @@ final class DeviceLoad {
         .build();
   }
 
-  /** Appends so many events, at least, in appends of that many; waits until they have landed. */
+  /** Appends at least {@code events} events, and waits until they are committed. */
   void fill(long events, int eventsPerAppend) {
     AtomicLong left = new AtomicLong(events);
     run(() -> left.getAndAdd(-eventsPerAppend) > 0 ? eventsPerAppend : 0).join();
-    assertUnfailed();
+    assertNoFailures();
   }
 
-  /** Starts to append single events until it is told to stop. */
+  /** Starts appending single events until {@link #stop}. */
   CompletableFuture<Void> start() {
     stopped = false;
     return run(() -> stopped ? 0 : 1);
   }
 
-  /** Lets what is under way finish. */
+  /** Stops issuing appends; those in flight still complete. */
   void stop() {
     stopped = true;
   }
@@ -98,15 +97,15 @@ final class DeviceLoad {
     return acknowledgedEvents.get();
   }
 
-  /** Fails if an append has: a conflict counts, for nobody else writes to these sources. */
-  void assertUnfailed() {
+  /** Asserts that no append failed. Conflicts count, because each source has one writer. */
+  void assertNoFailures() {
     Throwable failure = failures.peek();
     if (failure != null) {
       throw new AssertionError(failures.size() + " appends failed, one with", failure);
     }
   }
 
-  /** How many events the next append is to have; 0 = there is no next one. */
+  /** Supplies the next append's number of events, or 0 to stop. */
   private interface Plan {
     int next();
   }

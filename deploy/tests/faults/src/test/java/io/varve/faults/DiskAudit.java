@@ -17,15 +17,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Looks at the disks of dead nodes: recomputes each one's chain from its own event records, and
- * checks its indexes against them.
+ * Audits the stores of stopped nodes: recomputes each chain hash from the event records, and checks
+ * the indexes against them.
  */
 final class DiskAudit {
   private DiskAudit() {}
 
   /**
-   * Audits what a kill left on a node's disk: however old that is, events and indexes must agree.
-   * Nothing is left when the node had never flushed; its Raft log holds everything then.
+   * Asserts that a killed node's events and indexes agree, however far its store lags. If the node
+   * never flushed, the store is empty and all data is in the Raft log.
    */
   static void assertSoundAfterKill(NodeProcess node) throws IOException {
     try (Stream<Path> files = Files.list(store(node))) {
@@ -36,7 +36,7 @@ final class DiskAudit {
     try {
       assertSound(node, Long.MAX_VALUE);
     } catch (EmptyStoreException e) {
-      // Killed in the midst of its first flush: a file is there, but not yet part of the store.
+      // Killed during the first flush: an SST file exists, but is not yet part of the store.
     }
   }
 
@@ -56,8 +56,8 @@ final class DiskAudit {
   }
 
   /**
-   * Fails unless every node's disk is sound and holds the same chain up to that head. The nodes
-   * must have been stopped in an orderly way, so that everything is in their stores.
+   * Asserts that all stores are consistent and have the same chain hash at {@code head}. The nodes
+   * must have stopped gracefully, so that their stores are flushed.
    */
   static void assertEqualChains(ProcessCluster cluster, long head) {
     Map<NodeProcess, Report> reports = new LinkedHashMap<>();

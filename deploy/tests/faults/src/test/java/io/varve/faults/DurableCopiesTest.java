@@ -23,22 +23,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * An acknowledgement counts copies that are on disks. Only the leader and one follower are there,
- * and the follower's disk is at fault; then both lose their power, and the follower and the third
- * node, which never had the events, are a majority. With a bug seeded into the nodes, what they
- * acknowledged is gone.
+ * Checks that only durable replicas count towards a quorum. With the third node down, the leader
+ * replicates to a follower whose disk is faulty. Both then lose power, and the follower forms a
+ * majority with the third node, which never had the events. Nodes with a seeded bug lose
+ * acknowledged appends.
  */
 @Tag("faults")
 class DurableCopiesTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
 
-  /** Long enough for the leader to connect anew and to send again what was not answered. */
-  private static final Duration SENT_AGAIN = Duration.ofSeconds(8);
+  /** Long enough for the leader to reconnect and resend unacknowledged entries. */
+  private static final Duration RESEND_TIMEOUT = Duration.ofSeconds(8);
 
   private static final int APPENDS = 20;
 
-  /** Some pages each: one that is written to again would be saved by the next sync. */
+  /** Spans several pages, because the next sync would persist a page that is written again. */
   private static final int PAYLOAD_BYTES = 20_000;
 
   private static final Options OPTIONS =
@@ -52,23 +52,23 @@ class DurableCopiesTest {
   private final History history = new History();
   private int troubles;
 
-  /** What is wrong with the follower's disk. */
+  /** The fault of the follower's disk. */
   private enum Trouble {
-    /** Its log's sync takes longer than the test. */
+    /** Syncing the Raft log takes longer than the test. */
     SLOW_SYNC {
       @Override
       Fault on(FaultyDisk disk) {
         return disk.delay(60_000, "log_inprogress", Operation.SYNC);
       }
     },
-    /** It has no room at all. */
+    /** The disk has no free space. */
     FULL {
       @Override
       Fault on(FaultyDisk disk) {
         return disk.fail(FaultyDisk.ENOSPC, "", -1, Operation.WRITE, Operation.CREATE);
       }
     },
-    /** Its log's sync fails once. */
+    /** Syncing the Raft log fails once. */
     FAILED_SYNC {
       @Override
       Fault on(FaultyDisk disk) {
@@ -80,7 +80,7 @@ class DurableCopiesTest {
   }
 
   @Test
-  void whatIsAcknowledgedIsOnTwoDisks() throws Exception {
+  void appendIsAcknowledgedOnlyWhenDurableOnQuorum() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS).start();
     assertThat(acknowledgedDespite(Trouble.SLOW_SYNC, cluster, APPENDS)).isZero();
     assertThat(lost(cluster)).isEmpty();
@@ -93,7 +93,7 @@ class DurableCopiesTest {
   }
 
   @Test
-  void aFollowerThatConfirmsWhatIsSentAgainIsConvicted() throws Exception {
+  void detectsFollowerThatAcksResentEntriesBeforeSync() throws Exception {
     ProcessCluster cluster =
         clusters.create(OPTIONS.with(NodeBug.CONFIRMS_WHAT_IS_SENT_AGAIN)).start();
     // The bug shows only if the follower already has all resent entries. Of several, the cut could
@@ -103,17 +103,17 @@ class DurableCopiesTest {
   }
 
   @Test
-  void aNodeThatTrustsASecondSyncIsConvicted() throws Exception {
+  void detectsNodeThatTrustsRetriedFsync() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS.with(NodeBug.TRUSTS_A_SECOND_SYNC)).start();
     acknowledgedDespite(Trouble.FAILED_SYNC, cluster, APPENDS);
     assertThat(lost(cluster)).isNotEmpty();
   }
 
   /**
-   * Appends while a follower's disk is at fault and the third node away, and cuts the power of
-   * both.
+   * Appends while one follower's disk is faulty and the other follower is down. Then cuts the power
+   * of the two running nodes, and restarts only the followers.
    *
-   * @return how many appends were acknowledged; only the follower and the third node run
+   * @return the number of acknowledged appends
    */
   private long acknowledgedDespite(Trouble trouble, ProcessCluster cluster, int count)
       throws Exception {
@@ -136,10 +136,10 @@ class DurableCopiesTest {
             .mapToObj(i -> Caller.append(prefix + "-" + i, prefix, 0, PAYLOAD_BYTES))
             .map(history::begin)
             .toList();
-    Duration timeout = trouble == Trouble.FAILED_SYNC ? LIMIT : SENT_AGAIN;
+    Duration timeout = trouble == Trouble.FAILED_SYNC ? LIMIT : RESEND_TIMEOUT;
     Burst burst = Burst.again(cluster.connection(leader), appends, timeout);
     Eventually.holds(trouble + " to strike", LIMIT, () -> fault.count() > 0);
-    cluster.peerProxy(follower).cut(); // The leader sends again what was not answered.
+    cluster.peerProxy(follower).cut(); // The leader resends unacknowledged entries.
     burst.outcomes();
 
     NodeProcess.killTogether(List.of(leader, follower));
@@ -155,7 +155,7 @@ class DurableCopiesTest {
     return acknowledged;
   }
 
-  /** What is wrong with the log as the two nodes have it that are left. */
+  /** Returns the violations in the log of the two remaining nodes. */
   private List<String> lost(ProcessCluster cluster) {
     NodeProcess next =
         Eventually.value(

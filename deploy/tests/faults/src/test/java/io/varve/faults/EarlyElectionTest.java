@@ -19,7 +19,7 @@ class EarlyElectionTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   @Test
-  void aPausedLeaderIsWaitedForAndAKilledOneIsNot() {
+  void killedLeaderTriggersEarlyElectionButPausedLeaderDoesNot() {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
     Leader paused = cluster.awaitLeader(Effort.TIMEOUT);
     paused.node().pause();

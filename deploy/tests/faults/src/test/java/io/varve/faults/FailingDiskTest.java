@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Disks that refuse to write or to sync, one after the other: the node steps aside, the others go
- * on, and when its disk works again it comes back within the same process.
+ * Injects write and sync errors into one disk at a time. The affected node goes out of service
+ * while the others continue, and recovers without a restart when the fault ends.
  */
 @Tag("faults")
 class FailingDiskTest {
@@ -37,7 +37,7 @@ class FailingDiskTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
-  /** What fails. */
+  /** The operations that fail. */
   private enum Failing {
     LOG_WRITES,
     LOG_SYNCS,
@@ -61,7 +61,7 @@ class FailingDiskTest {
   }
 
   @Test
-  void aNodeStepsAsideWhileItsDiskFailsAndComesBackByItself() throws Exception {
+  void nodeIsUnreadyDuringDiskErrorsAndRecoversWithoutRestart() throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("failing disks"));
     ProcessCluster cluster =
         clusters
@@ -81,7 +81,7 @@ class FailingDiskTest {
           leaders += leads ? 1 : 0;
           NodeProcess victim = leads ? leader : cluster.others(leader).get(random.nextInt(2));
           Fault fault = failing.on(cluster.disk(victim));
-          awaitAside(victim, failing);
+          awaitOutOfService(victim, failing);
           load.awaitMore(20, LIMIT);
           fixedRate.assertRecovers(failing + " on " + victim, Bound.AFTER_OUTAGE);
           fault.end();
@@ -101,7 +101,7 @@ class FailingDiskTest {
         .as("each in its first process")
         .allMatch(node -> node.starts() == 1);
     assertThat(leaders).isPositive();
-    // What only memory had would be gone now.
+    // Discard everything that was not synced.
     NodeProcess.killTogether(cluster.nodes());
     for (NodeProcess node : cluster.nodes()) {
       cluster.disk(node).cutPowerAtItsWorst();
@@ -113,9 +113,9 @@ class FailingDiskTest {
         errors, leaders, history.acknowledged(), head);
   }
 
-  /** No error tells of it, and no append succeeds while that node leads. */
+  /** A hung disk returns no error, and no append succeeds while its node leads. */
   @Test
-  void aLeaderWhoseDiskHangsHandsOver() throws Exception {
+  void leaderWithHungDiskIsReplaced() throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("hanging disk"));
     ProcessCluster cluster =
         clusters.create(Options.plain().onFaultyDisks(Metadata.IN_ORDER)).start();
@@ -142,7 +142,7 @@ class FailingDiskTest {
     Aftermath.assertNothingLost(cluster, history);
   }
 
-  private static void awaitAside(NodeProcess victim, Failing failing) {
+  private static void awaitOutOfService(NodeProcess victim, Failing failing) {
     Eventually.holds(
         victim + " to say that it stands aside for " + failing,
         LIMIT,

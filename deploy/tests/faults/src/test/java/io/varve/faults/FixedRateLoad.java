@@ -103,8 +103,8 @@ final class FixedRateLoad implements AutoCloseable {
         .map(
             append -> {
               for (Answer answer : append.getValue().answers()) {
-                if (answer.attempt() instanceof Attempt.Landed landed) {
-                  long position = landed.appended().getLastPosition();
+                if (answer.attempt() instanceof Attempt.Landed committed) {
+                  long position = committed.appended().getLastPosition();
                   return new Call(append.getKey(), succeeded.apply(position, answer.endedNanos()));
                 }
               }

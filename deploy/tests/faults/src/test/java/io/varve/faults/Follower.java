@@ -12,19 +12,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription to {@link DeviceLoad}'s events, without a retry: whatever ends it is a failure.
- * It judges what it is told while it is told, and keeps of it only a {@link Tally}; one message is
- * asked for at a time. It can be told to read no further for a while.
+ * A subscription to {@link DeviceLoad}'s events that never retries, so any termination is a
+ * failure. It requests one message at a time, validates it on arrival, and keeps only a {@link
+ * Tally}. It can be paused.
  */
 final class Follower implements ClientResponseObserver<SubscribeRequest, SubscribeResponse> {
 
   /**
-   * What was seen, or must have been: how many events, and a digest of their positions and versions
-   * in order.
+   * A summary of received or expected events.
    *
-   * @param count how many events
-   * @param last the position of the last one; 0 = none
-   * @param digest of what and in which order
+   * @param count the number of events
+   * @param last the last event's position; 0 if there is none
+   * @param digest an order-sensitive hash of the positions and versions
    */
   record Tally(long count, long last, long digest) {
     static final Tally NOTHING = new Tally(0, 0, 0);
@@ -37,10 +36,10 @@ final class Follower implements ClientResponseObserver<SubscribeRequest, Subscri
   private final Selected selected;
   private final long[] versions = new long[DeviceLoad.DEVICES];
   private Tally tally = Tally.NOTHING; // this and all below are guarded by this
-  private long passed; // up to here everything was told
+  private long passed; // everything up to here was delivered
   private int caughtUp;
   private boolean paused;
-  private boolean owing;
+  private boolean requestDeferred;
   private boolean cancelled;
   private @Nullable Throwable failure;
   private @Nullable ClientCallStreamObserver<SubscribeRequest> call;
@@ -63,33 +62,31 @@ final class Follower implements ClientResponseObserver<SubscribeRequest, Subscri
     return tally;
   }
 
-  /** Whether it was told that it has caught up. */
+  /** Returns whether a caught-up message has arrived. */
   synchronized boolean hasCaughtUp() {
     return caughtUp > 0;
   }
 
-  /** What went wrong, if anything did. */
   synchronized Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** Reads no further: what was asked for is still taken. */
+  /** Stops requesting messages. An outstanding request is still served. */
   synchronized void pause() {
     paused = true;
   }
 
-  /** Reads on. */
   synchronized void resume() {
     paused = false;
-    if (owing && call != null) {
-      owing = false;
+    if (requestDeferred && call != null) {
+      requestDeferred = false;
       call.request(1);
     }
   }
 
-  /** Whether it is paused and has taken all it had asked for. */
+  /** Returns whether it is paused with no outstanding request. */
   synchronized boolean stalled() {
-    return paused && owing;
+    return paused && requestDeferred;
   }
 
   synchronized void cancel() {
@@ -117,7 +114,7 @@ final class Follower implements ClientResponseObserver<SubscribeRequest, Subscri
       return;
     }
     if (paused) {
-      owing = true;
+      requestDeferred = true;
     } else if (call != null) {
       call.request(1);
     }
@@ -138,26 +135,26 @@ final class Follower implements ClientResponseObserver<SubscribeRequest, Subscri
   private void take(RecordedEvent event) {
     long position = event.getPosition();
     if (position <= passed) {
-      throw wrong(event, "comes after " + passed + " was passed");
+      throw violation(event, "comes after " + passed + " was passed");
     }
     boolean anyStart = passed == 0 && selected.fromHead();
     if (selected.kind() == Selected.Kind.LOG && position != passed + 1 && !anyStart) {
-      throw wrong(event, "leaves a gap after " + passed);
+      throw violation(event, "leaves a gap after " + passed);
     }
     int device = DeviceLoad.device(event.getSource());
     if (!selected.selects(device)) {
-      throw wrong(event, "was not asked for");
+      throw violation(event, "was not asked for");
     }
     long before = versions[device];
     if (before >= 0 && event.getVersion() != before + 1) {
-      throw wrong(event, "follows version " + before);
+      throw violation(event, "follows version " + before);
     }
     versions[device] = event.getVersion();
     tally = tally.and(position, event.getVersion());
     passed = position;
   }
 
-  private AssertionError wrong(RecordedEvent event, String how) {
+  private AssertionError violation(RecordedEvent event, String how) {
     return new AssertionError(
         "%s: version %d of %s at position %d %s"
             .formatted(selected, event.getVersion(), event.getSource(), event.getPosition(), how));

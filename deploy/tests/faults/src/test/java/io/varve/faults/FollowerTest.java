@@ -12,7 +12,7 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SubscribeResponse;
 import org.junit.jupiter.api.Test;
 
-/** Each of these subscriptions has one thing wrong that a node could do wrong. All are noticed. */
+/** Checks that {@link Follower} detects each way in which a subscription can be wrong. */
 class FollowerTest {
   private final Follower log = new Follower(new Selected(Kind.LOG, 0, false));
   private final Follower tag = new Follower(new Selected(Kind.TAG, 3, false));
@@ -43,7 +43,7 @@ class FollowerTest {
   }
 
   @Test
-  void clearsWhatIsRightAndTalliesIt() {
+  void acceptsAndTalliesValidEvents() {
     log.onNext(event(1, 7, 1));
     log.onNext(event(2, 8, 1));
     log.onNext(caughtUp(2));
@@ -61,54 +61,54 @@ class FollowerTest {
   }
 
   @Test
-  void noticesAMissedPosition() {
+  void detectsSkippedPosition() {
     log.onNext(event(1, 7, 1));
     log.onNext(event(3, 8, 1));
     assertThat(log.failure()).isPresent();
   }
 
   @Test
-  void noticesAMissedFirstPosition() {
+  void detectsSkippedFirstPosition() {
     log.onNext(event(2, 7, 1));
     assertThat(log.failure()).isPresent();
   }
 
   @Test
-  void noticesAMissedVersion() {
+  void detectsSkippedVersion() {
     tag.onNext(event(5, 13, 1));
     tag.onNext(event(9, 13, 3));
     assertThat(tag.failure()).isPresent();
   }
 
   @Test
-  void noticesAMissedFirstVersion() {
+  void detectsSkippedFirstVersion() {
     tag.onNext(event(5, 13, 2));
     assertThat(tag.failure()).isPresent();
   }
 
   @Test
-  void noticesAMissedVersionFromTheHead() {
+  void detectsSkippedVersionWhenSubscribedFromHead() {
     fromHead.onNext(event(50, 3, 17));
     fromHead.onNext(event(70, 3, 19));
     assertThat(fromHead.failure()).isPresent();
   }
 
   @Test
-  void noticesADuplicate() {
+  void detectsDuplicateEvent() {
     log.onNext(event(1, 7, 1));
     log.onNext(event(1, 7, 1));
     assertThat(log.failure()).isPresent();
   }
 
   @Test
-  void noticesAnEventBehindACheckpoint() {
+  void detectsEventAlreadyCoveredByCheckpoint() {
     tag.onNext(checkpoint(9));
     tag.onNext(event(9, 13, 1));
     assertThat(tag.failure()).isPresent();
   }
 
   @Test
-  void noticesACaughtUpThatGoesBack() {
+  void detectsRegressingCaughtUpPosition() {
     log.onNext(event(1, 7, 1));
     log.onNext(event(2, 8, 1));
     log.onNext(caughtUp(1));
@@ -116,13 +116,13 @@ class FollowerTest {
   }
 
   @Test
-  void noticesAnEventNobodyAskedFor() {
+  void detectsEventOutsideFilter() {
     tag.onNext(event(5, 14, 1));
     assertThat(tag.failure()).isPresent();
   }
 
   @Test
-  void noticesAFailureAndAnEnd() {
+  void treatsStreamErrorAndCompletionAsFailures() {
     log.onError(Status.RESOURCE_EXHAUSTED.asRuntimeException());
     tag.onCompleted();
     assertThat(log.failure()).isPresent();
@@ -130,7 +130,7 @@ class FollowerTest {
   }
 
   @Test
-  void aMissedEventThatNobodyCouldNoticeShowsInTheTally() {
+  void tallyDiffersWhenEventIsMissing() {
     tag.onNext(event(5, 13, 1));
     assertThat(tag.tally())
         .as("the first event of another device was left out")

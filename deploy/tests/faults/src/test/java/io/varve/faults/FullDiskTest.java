@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Disks that are full: a follower's, the leader's, everybody's. While a majority has room, appends
- * go on; else they are refused by name, and go on by themselves when there is room again.
+ * Fills the disks of a follower, the leader and all nodes. Appends continue while a majority has
+ * free space. Otherwise they fail with {@code STORAGE_FULL} until space is freed.
  */
 @Tag("faults")
 class FullDiskTest {
@@ -38,24 +38,24 @@ class FullDiskTest {
   private static final int WRITERS = 8;
   private static final int MAX_PAYLOAD_BYTES = 4_000;
 
-  /** Below what a node wants to keep free, and enough to write for a while. */
-  private static final int TOO_LITTLE_MIB = 40;
+  /** Below a node's disk reserve, but enough to keep writing for a while. */
+  private static final int BELOW_RESERVE_MIB = 40;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final History history = new History();
 
   @Test
-  void appendsGoOnWhileAMajorityHasRoomAndAsSoonAsOneHasItAgain() throws Exception {
+  void appendsNeedDiskSpaceOnQuorumAndResumeWhenSpaceIsFreed() throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("full disks"));
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onSmallDisks()).start();
     try (Caller caller = Caller.of(cluster, history);
         Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
         FixedRateLoad fixedRate = new FixedRateLoad(cluster, history)) {
-      aFollower(cluster, load);
-      theLeader(cluster, load);
-      everybody(cluster, load);
+      fillFollowerDisk(cluster, load);
+      fillLeaderDisk(cluster, load);
+      fillAllDisks(cluster, load);
       load.stop();
       fixedRate.assertRecoversOnceHealthy(cluster);
       fixedRate.stop();
@@ -88,7 +88,7 @@ class FullDiskTest {
               .orThrow()
               .recorded()
               .plus(delay);
-      cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(TOO_LITTLE_MIB));
+      cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(BELOW_RESERVE_MIB));
       Eventually.holds(() -> Instant.now().isAfter(due.plusSeconds(3)));
       assertThat(client.source("order").version()).isZero();
 
@@ -114,7 +114,7 @@ class FullDiskTest {
   }
 
   @Test
-  void memberWithoutSpaceForASnapshotWaitsAndSaysWhatItNeeds() {
+  void memberWithoutSpaceForSnapshotWaitsAndReportsShortfall() {
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onSmallDisks()).start();
     NodeProcess follower = cluster.others(cluster.awaitLeader(LIMIT).node()).get(0);
@@ -167,8 +167,8 @@ class FullDiskTest {
     return cluster;
   }
 
-  /** It steps aside, says why, and comes back. */
-  private static void aFollower(ProcessCluster cluster, Load load) {
+  /** The follower reports that it is out of service, and recovers once it has space. */
+  private static void fillFollowerDisk(ProcessCluster cluster, Load load) {
     NodeProcess follower = cluster.others(cluster.awaitLeader(LIMIT).node()).get(0);
     cluster.smallDisk(follower).leave(0);
     Eventually.holds(
@@ -178,24 +178,24 @@ class FullDiskTest {
         () -> AdminPort.notReady(follower, PROBE) + follower.logTail(40));
     load.awaitMore(100, LIMIT);
     assertThat(cluster.smallDisk(follower).freeMebibytes()).as("room on its disk").isLessThan(2);
-    roomAgain(cluster, List.of(follower));
+    freeSpaceAndAwaitReady(cluster, List.of(follower));
   }
 
-  /** Another one leads. */
-  private static void theLeader(ProcessCluster cluster, Load load) {
+  /** Leadership moves to another node. */
+  private static void fillLeaderDisk(ProcessCluster cluster, Load load) {
     Leader leader = cluster.awaitLeader(LIMIT);
-    cluster.smallDisk(leader.node()).leave(TOO_LITTLE_MIB);
+    cluster.smallDisk(leader.node()).leave(BELOW_RESERVE_MIB);
     Leader next = cluster.awaitLeaderAfter(leader, LIMIT);
     assertThat(next.node()).isNotEqualTo(leader.node());
     load.awaitMore(100, LIMIT);
-    roomAgain(cluster, List.of(leader.node()));
+    freeSpaceAndAwaitReady(cluster, List.of(leader.node()));
   }
 
-  /** Appends are refused by name; reads and subscriptions go on. */
-  private void everybody(ProcessCluster cluster, Load load) {
+  /** Appends fail with {@code STORAGE_FULL}; reads and subscriptions continue. */
+  private void fillAllDisks(ProcessCluster cluster, Load load) {
     NodeProcess asked = cluster.node(1);
     Iterator<SubscribeResponse> followed = cluster.connection(asked).subscribe();
-    cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(TOO_LITTLE_MIB));
+    cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(BELOW_RESERVE_MIB));
     Eventually.holds(
         "appends to be refused for want of room",
         LIMIT,
@@ -219,7 +219,7 @@ class FullDiskTest {
     }
   }
 
-  /** What a new append is told; unspecified when it was not refused. */
+  /** Returns a new append's error code, or {@code UNSPECIFIED} if it was not rejected. */
   private ErrorCode refusal(ProcessCluster cluster, NodeProcess asked) {
     String name = "probe-" + history.operations().size();
     long sent = System.nanoTime();
@@ -231,7 +231,7 @@ class FullDiskTest {
         : ErrorCode.ERROR_CODE_UNSPECIFIED;
   }
 
-  private static void roomAgain(ProcessCluster cluster, List<NodeProcess> nodes) {
+  private static void freeSpaceAndAwaitReady(ProcessCluster cluster, List<NodeProcess> nodes) {
     for (NodeProcess node : nodes) {
       cluster.smallDisk(node).enlarge();
       Eventually.holds(

@@ -80,7 +80,7 @@ class GroupsUnderFaultsTest {
 
   @Tag("sample")
   @Test
-  void eachSourceStaysInOrderAndEachReactionLandsOnce() throws Exception {
+  void sourcesStayInOrderAndReactionsCommitOnce() throws Exception {
     startConsumers(Release.THIS);
     for (int round = 0; round < ROUNDS; round++) {
       for (ConsumerProcess victim : consumers) {
@@ -103,7 +103,7 @@ class GroupsUnderFaultsTest {
 
   /** Also shows that the check finds overlaps. */
   @Test
-  void aReleasedConsumerWorksButKeepsNoDeliveries() throws Exception {
+  void olderConsumerKeepsOrderButOverlapsHandlersOnLeaderChange() throws Exception {
     startConsumers(Release.of("ffc1fc0"));
     assertThat(overlapsThroughLeaderChanges(10, 0)).isNotEmpty();
   }
@@ -157,7 +157,7 @@ class GroupsUnderFaultsTest {
     Eventually.holds(
         "the group is idle", LIMIT, () -> client.groups().describe(GROUP).waiting() == 0);
     for (ConsumerProcess consumer : consumers) {
-      consumer.tell(checker);
+      consumer.reportTo(checker);
     }
     List<Item> events = all(client).map(one -> new Item(one.source(), one.version())).toList();
     List<Item> reactions =
@@ -169,7 +169,7 @@ class GroupsUnderFaultsTest {
             ofOne -> assertThat(ofOne).isSortedAccordingTo(Comparator.comparing(Item::version)));
   }
 
-  /** Keeps a backlog until answers of all consumers have been confirmed, and leaves one. */
+  /** Maintains a backlog until each consumer has new confirmed acks, and leaves a backlog. */
   private void awaitBusy() throws IOException {
     for (ConsumerProcess consumer : consumers) {
       long enough = consumer.confirmed() + 1 + random.nextInt(50);

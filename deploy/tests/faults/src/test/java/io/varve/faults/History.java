@@ -8,14 +8,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * What the clients of a test did and saw: every append with each of its sendings, every version
- * that was read. Thread-safe. {@link HistoryChecker} judges it against the log.
+ * Records every append attempt and version read of a test's clients, for {@link HistoryChecker} to
+ * check against the log. Thread-safe.
  */
 final class History {
   private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
   private final Queue<VersionRead> reads = new ConcurrentLinkedQueue<>();
 
-  /** One append and everything it was answered. Its events carry ids no other append's carry. */
+  /** One append and all its attempts. Its event ids are unique within the history. */
   static final class Operation {
     private final Append append;
     private final long invokedNanos;
@@ -35,14 +35,14 @@ final class History {
       return invokedNanos;
     }
 
-    /** Every sending so far, in the order they ended. */
+    /** Returns the attempts so far, in order of completion. */
     List<Answer> answers() {
       synchronized (answers) {
         return List.copyOf(answers);
       }
     }
 
-    /** Notes what a sending came to; call when it has ended. */
+    /** Records the outcome of an attempt that has just completed. */
     Attempt answered(long sentNanos, Attempt attempt) {
       synchronized (answers) {
         answers.add(new Answer(attempt, sentNanos, System.nanoTime()));
@@ -50,12 +50,12 @@ final class History {
       return attempt;
     }
 
-    /** Whether some sending was answered with a success. */
+    /** Returns whether any attempt succeeded. */
     boolean acknowledged() {
       return answers().stream().anyMatch(answer -> answer.attempt() instanceof Attempt.Landed);
     }
 
-    /** Whether some sending's outcome is unknown. */
+    /** Returns whether any attempt had an unknown outcome. */
     boolean everUnknown() {
       return answers().stream().anyMatch(answer -> answer.attempt() instanceof Attempt.Unknown);
     }
@@ -72,11 +72,11 @@ final class History {
   }
 
   /**
-   * What one sending came to.
+   * A completed attempt.
    *
-   * @param attempt the answer, or that there was none
-   * @param sentNanos when it was sent
-   * @param endedNanos when its answer, or its failure, was seen
+   * @param attempt the outcome, which may be unknown
+   * @param sentNanos when the request was sent
+   * @param endedNanos when the response or failure arrived
    */
   record Answer(Attempt attempt, long sentNanos, long endedNanos) {}
 
@@ -84,20 +84,20 @@ final class History {
    * A linearizable read of a source's version.
    *
    * @param source the source
-   * @param version the version it was told
-   * @param sentNanos when it was asked
-   * @param endedNanos when it was answered
+   * @param version the returned version
+   * @param sentNanos when the request was sent
+   * @param endedNanos when the response arrived
    */
   record VersionRead(String source, long version, long sentNanos, long endedNanos) {}
 
-  /** Notes an append that is about to be sent for the first time. */
+  /** Records an append just before its first attempt. */
   Operation begin(Append append) {
     Operation operation = new Operation(append, System.nanoTime());
     operations.add(operation);
     return operation;
   }
 
-  /** Notes a linearizable read that has just been answered. */
+  /** Records a linearizable read that has just completed. */
   void read(String source, long version, long sentNanos) {
     reads.add(new VersionRead(source, version, sentNanos, System.nanoTime()));
   }

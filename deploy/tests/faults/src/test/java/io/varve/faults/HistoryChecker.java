@@ -24,21 +24,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Judges what clients saw against the log that was read back when all was over:
+ * Checks a client history against the final log.
  *
  * <ul>
- *   <li>positions and versions have no gap, recorded time never runs backwards;
- *   <li>every event in the log is one that was sent, in full, and none is there twice;
- *   <li>an append is there whole, adjacent and in order, or not at all;
- *   <li>every acknowledged append is there, exactly where and as it was answered, and every answer
- *       to it is the same, with at most one of them not marked as replayed;
- *   <li>an append that landed was never told that it met a conflict with itself;
- *   <li>an append of which every sending was refused, or met a conflict, is not there;
- *   <li>an expected version held just before the append that expected it, and a conflict told
- *       something that was true;
- *   <li>an append acknowledged before another was sent precedes it;
- *   <li>a linearizable read of a version saw everything acknowledged before it, and nothing sent
- *       after it.
+ *   <li>Positions and versions have no gaps, and recorded time never decreases.
+ *   <li>Every event in the log was sent, is unaltered, and appears once.
+ *   <li>Appends are atomic, with their events adjacent and in order.
+ *   <li>Every acknowledged append is in the log as acknowledged. All its acknowledgements agree,
+ *       and at most one is not marked as replayed.
+ *   <li>A committed append never conflicts with itself.
+ *   <li>An append whose attempts were all rejected or conflicted is not in the log.
+ *   <li>Each expected version held just before its append, and conflicts report true versions.
+ *   <li>An append acknowledged before another was sent precedes it.
+ *   <li>A linearizable read sees everything acknowledged before it, and nothing sent after it.
  * </ul>
  */
 final class HistoryChecker {
@@ -49,7 +47,7 @@ final class HistoryChecker {
   private final List<RecordedEvent> log;
   private final Map<String, List<Integer>> indexesBySource = new HashMap<>();
   private final Map<String, Integer> indexByEventId = new HashMap<>();
-  private final Map<Operation, Integer> landedAt = new LinkedHashMap<>();
+  private final Map<Operation, Integer> committedAt = new LinkedHashMap<>();
 
   private HistoryChecker(History history, List<RecordedEvent> log) {
     this.history = history;
@@ -57,9 +55,9 @@ final class HistoryChecker {
   }
 
   /**
-   * Everything that is wrong, at most 50 findings; empty = the history is as it must be.
+   * Returns up to 50 violations; empty if the history is valid.
    *
-   * @param history what the clients did and saw; nothing may be under way any more
+   * @param history the client history, with no call still in flight
    * @param log the whole log, from position 1
    */
   static List<String> check(History history, List<RecordedEvent> log) {
@@ -83,7 +81,7 @@ final class HistoryChecker {
     for (int i = 0; i < log.size(); i++) {
       RecordedEvent event = log.get(i);
       indexesBySource.computeIfAbsent(event.getSource(), source -> new ArrayList<>()).add(i);
-      if (isOfOthers(event)) {
+      if (isFromOtherWorkload(event)) {
         continue;
       }
       Integer earlier = indexByEventId.putIfAbsent(event.getId(), i);
@@ -95,8 +93,8 @@ final class HistoryChecker {
     }
   }
 
-  /** A history's events all have ids; what has none is of others, who are judged elsewhere. */
-  private static boolean isOfOthers(RecordedEvent event) {
+  /** Events without an id belong to other workloads, which have their own checks. */
+  private static boolean isFromOtherWorkload(RecordedEvent event) {
     return event.getId().isEmpty();
   }
 
@@ -112,7 +110,7 @@ final class HistoryChecker {
       checkAnswers(operation);
     }
     for (RecordedEvent event : log) {
-      if (!isOfOthers(event) && !sent.contains(event.getId())) {
+      if (!isFromOtherWorkload(event) && !sent.contains(event.getId())) {
         found("invented: nobody sent %s at position %d", event.getId(), event.getPosition());
       }
     }
@@ -135,11 +133,11 @@ final class HistoryChecker {
         return;
       }
     }
-    landedAt.put(operation, first);
+    committedAt.put(operation, first);
     checkExpectedVersions(operation, first);
   }
 
-  /** Whether an event in the log is all that was sent of it. */
+  /** Returns whether a recorded event matches the sent one in every field. */
   static boolean isRecordOf(NewEvent sent, RecordedEvent recorded) {
     return recorded.getId().equals(sent.getId())
         && recorded.getSource().equals(sent.getSource())
@@ -180,21 +178,21 @@ final class HistoryChecker {
   }
 
   private void checkAnswers(Operation operation) {
-    Integer first = landedAt.get(operation);
-    int undoubted = 0;
+    Integer first = committedAt.get(operation);
+    int originalAcks = 0;
     boolean allCertain = !operation.answers().isEmpty();
     long acknowledgedNanos = Long.MAX_VALUE;
     for (Answer answer : operation.answers()) {
-      if (answer.attempt() instanceof Attempt.Landed landed) {
+      if (answer.attempt() instanceof Attempt.Landed committed) {
         allCertain = false;
         acknowledgedNanos = Math.min(acknowledgedNanos, answer.endedNanos());
-        undoubted += landed.appended().getReplayed() ? 0 : 1;
+        originalAcks += committed.appended().getReplayed() ? 0 : 1;
         if (first == null) {
           found(
               "lost: %s was acknowledged at position %d and is not there",
-              operation, landed.appended().getFirstPosition());
+              operation, committed.appended().getFirstPosition());
         } else {
-          checkAppended(operation, first, landed.appended());
+          checkAppended(operation, first, committed.appended());
         }
       } else if (answer.attempt() instanceof Attempt.Conflicted conflicted) {
         checkConflict(operation, conflicted.conflict());
@@ -202,8 +200,8 @@ final class HistoryChecker {
         allCertain = false;
       }
     }
-    if (undoubted > 1) {
-      found("decided twice: %s was answered %d times as new", operation, undoubted);
+    if (originalAcks > 1) {
+      found("decided twice: %s was answered %d times as new", operation, originalAcks);
     }
     if (allCertain && first != null) {
       found("refused, yet landed: %s at position %d", operation, log.get(first).getPosition());
@@ -241,12 +239,12 @@ final class HistoryChecker {
     for (int i = 0; i < events.size(); i++) {
       versions.put(log.get(first + i).getSource(), log.get(first + i).getVersion());
     }
-    Map<String, Long> told = new LinkedHashMap<>();
+    Map<String, Long> reported = new LinkedHashMap<>();
     for (SourceVersion version : answer.getVersionsList()) {
-      told.put(version.getSource(), version.getVersion());
+      reported.put(version.getSource(), version.getVersion());
     }
-    if (!List.copyOf(versions.entrySet()).equals(List.copyOf(told.entrySet()))) {
-      found("answer: %s was told versions %s, and has %s", operation, told, versions);
+    if (!List.copyOf(versions.entrySet()).equals(List.copyOf(reported.entrySet()))) {
+      found("answer: %s was told versions %s, and has %s", operation, reported, versions);
     }
   }
 
@@ -268,8 +266,8 @@ final class HistoryChecker {
       }
       long version = failed.getFoundVersion();
       List<Integer> indexes = indexesBySource.getOrDefault(expected.getSource(), List.of());
-      if (version > expected.getExactly() && landedAt.containsKey(operation)) {
-        // The version had passed when this was decided: it cannot have landed later, only before.
+      if (version > expected.getExactly() && committedAt.containsKey(operation)) {
+        // The source was already past the expected version, so the append committed earlier.
         found("denied: %s had landed, and was told that it met a conflict", operation);
       }
       if (version == expected.getExactly()) {
@@ -288,9 +286,9 @@ final class HistoryChecker {
     }
   }
 
-  /** No append may stand in the log behind one that was sent only after it was acknowledged. */
+  /** An append must precede every append that was sent after its acknowledgement. */
   private void checkRealTimeOrder() {
-    List<Map.Entry<Operation, Integer>> byPosition = new ArrayList<>(landedAt.entrySet());
+    List<Map.Entry<Operation, Integer>> byPosition = new ArrayList<>(committedAt.entrySet());
     byPosition.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
     long earliestAcknowledged = Long.MAX_VALUE;
     Operation earliest = null;
@@ -317,7 +315,7 @@ final class HistoryChecker {
 
   private void checkReads() {
     Map<Integer, Operation> byIndex = new HashMap<>();
-    landedAt.forEach(
+    committedAt.forEach(
         (operation, first) -> {
           for (int i = 0; i < operation.append().getEventsCount(); i++) {
             byIndex.put(first + i, operation);

@@ -19,18 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each of these histories has one thing wrong that a cluster could do wrong. All are convicted. */
+/** Checks that {@link HistoryChecker} detects each anomaly, seeded one at a time. */
 class HistoryCheckerTest {
   private final History history = new History();
   private final List<RecordedEvent> log = new ArrayList<>();
 
-  /**
-   * A history with everything a right one has: successes, a replay, a conflict, an unknown, reads.
-   */
-  private Operation rightHistory() {
+  /** Builds a valid history with successes, a replay, a conflict, unknown outcomes and reads. */
+  private Operation validHistory() {
     for (int i = 0; i < 10; i++) {
       Operation operation = history.begin(Caller.increment("right-" + i, "s", i, i));
-      operation.answered(System.nanoTime(), new Attempt.Landed(land(operation.append())));
+      operation.answered(System.nanoTime(), new Attempt.Landed(commit(operation.append())));
       history.read("s", i + 1, System.nanoTime());
     }
     Operation repeated = history.operations().get(3);
@@ -41,13 +39,13 @@ class HistoryCheckerTest {
     loser.answered(System.nanoTime(), new Attempt.Conflicted(conflict(loser.append(), 10)));
     Operation unknown = history.begin(Caller.increment("unknown", "s", 10, 10));
     unknown.answered(System.nanoTime(), new Attempt.Unknown("cut"));
-    land(unknown.append());
-    Operation neverLanded = history.begin(Caller.increment("never", "s", 11, 10));
-    neverLanded.answered(System.nanoTime(), new Attempt.Unknown("cut"));
+    commit(unknown.append());
+    Operation neverCommitted = history.begin(Caller.increment("never", "s", 11, 10));
+    neverCommitted.answered(System.nanoTime(), new Attempt.Unknown("cut"));
     return repeated;
   }
 
-  private Appended land(Append append) {
+  private Appended commit(Append append) {
     long first = log.size() + 1L;
     Appended.Builder answer = Appended.newBuilder().setFirstPosition(first);
     append
@@ -103,7 +101,7 @@ class HistoryCheckerTest {
         .orElseThrow();
   }
 
-  private void convicts(String kind) {
+  private void assertDetects(String kind) {
     assertThat(HistoryChecker.check(history, log))
         .as("findings of kind '%s'", kind)
         .anyMatch(finding -> finding.startsWith(kind));
@@ -114,35 +112,35 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void clearsARightHistory() {
-    rightHistory();
+  void acceptsValidHistory() {
+    validHistory();
     assertThat(HistoryChecker.check(history, log)).isEmpty();
   }
 
   @Test
-  void convictsAnAcknowledgedEventThatIsGone() {
-    rightHistory();
+  void detectsLostAcknowledgedEvent() {
+    validHistory();
     log.remove(log.size() - 2);
-    convicts("lost");
+    assertDetects("lost");
   }
 
   @Test
-  void convictsAnAcknowledgedTailThatIsGone() {
-    rightHistory();
+  void detectsLostAcknowledgedTail() {
+    validHistory();
     log.subList(7, log.size()).clear();
-    convicts("lost");
+    assertDetects("lost");
   }
 
   @Test
-  void convictsAnEventThatLandedTwice() {
-    rightHistory();
-    land(history.operations().get(3).append());
-    convicts("twice");
+  void detectsDuplicateEvent() {
+    validHistory();
+    commit(history.operations().get(3).append());
+    assertDetects("twice");
   }
 
   @Test
-  void convictsASecondAnswerThatDiffers() {
-    Operation repeated = rightHistory();
+  void detectsRetryWithDifferentResponse() {
+    Operation repeated = validHistory();
     repeated.answered(
         System.nanoTime(),
         new Attempt.Landed(
@@ -150,135 +148,135 @@ class HistoryCheckerTest {
                 .setReplayed(true)
                 .setRecorded(Timestamp.newBuilder().setSeconds(99))
                 .build()));
-    convicts("answer");
+    assertDetects("answer");
   }
 
   @Test
-  void convictsAnAnswerThatIsAnothersAnswer() {
-    rightHistory();
+  void detectsResponseOfAnotherAppend() {
+    validHistory();
     Operation mixedUp = history.begin(Caller.append("mixed-up", "t", 0, 0));
-    land(mixedUp.append());
+    commit(mixedUp.append());
     mixedUp.answered(System.nanoTime(), new Attempt.Landed(answer(history.operations().get(5))));
-    convicts("answer");
+    assertDetects("answer");
   }
 
   @Test
-  void convictsARepetitionThatIsNotMarkedAsOne() {
-    Operation repeated = rightHistory();
+  void detectsRetryNotMarkedAsReplayed() {
+    Operation repeated = validHistory();
     repeated.answered(System.nanoTime(), new Attempt.Landed(answer(repeated)));
-    convicts("decided twice");
+    assertDetects("decided twice");
   }
 
   @Test
-  void convictsAGap() {
-    rightHistory();
+  void detectsPositionGap() {
+    validHistory();
     for (int position = 5; position <= log.size(); position++) {
       edit(position, event -> event.setPosition(event.getPosition() + 1));
     }
-    convicts("position");
+    assertDetects("position");
   }
 
   @Test
-  void convictsAVersionThatSkips() {
-    rightHistory();
+  void detectsVersionGap() {
+    validHistory();
     edit(5, event -> event.setVersion(6));
-    convicts("version");
+    assertDetects("version");
   }
 
   @Test
-  void convictsRecordedTimeThatRunsBackwards() {
-    rightHistory();
+  void detectsDecreasingRecordedTime() {
+    validHistory();
     edit(5, event -> event.setRecorded(Timestamp.newBuilder().setSeconds(1)));
-    convicts("recorded");
+    assertDetects("recorded");
   }
 
   @Test
-  void convictsAnEventNobodySent() {
-    rightHistory();
-    land(Caller.append("nobody", "t", 0, 0));
-    convicts("invented");
+  void detectsEventThatWasNeverSent() {
+    validHistory();
+    commit(Caller.append("nobody", "t", 0, 0));
+    assertDetects("invented");
   }
 
   @Test
-  void convictsAnAlteredPayload() {
-    rightHistory();
+  void detectsAlteredPayload() {
+    validHistory();
     edit(5, event -> event.setData(com.google.protobuf.ByteString.copyFromUtf8("other")));
-    convicts("altered");
+    assertDetects("altered");
   }
 
   @Test
-  void convictsHalfAnAppend() {
+  void detectsTornAppend() {
     Append two =
         Caller.append("two-a", "t", 0, 0).toBuilder()
             .addEvents(Caller.event("two-b", "t", 0))
             .build();
     Operation operation = history.begin(two);
     operation.answered(System.nanoTime(), new Attempt.Unknown("cut"));
-    land(Append.newBuilder().addEvents(two.getEvents(0)).build());
-    convicts("torn");
+    commit(Append.newBuilder().addEvents(two.getEvents(0)).build());
+    assertDetects("torn");
   }
 
   @Test
-  void convictsALostUpdate() {
-    rightHistory();
+  void detectsLostUpdate() {
+    validHistory();
     Operation loose = history.begin(Caller.increment("loose", "s", 5, 5));
-    loose.answered(System.nanoTime(), new Attempt.Landed(land(loose.append())));
-    convicts("condition");
+    loose.answered(System.nanoTime(), new Attempt.Landed(commit(loose.append())));
+    assertDetects("condition");
   }
 
   @Test
-  void convictsARefusalThatLanded() {
-    rightHistory();
+  void detectsCommitOfRejectedAppend() {
+    validHistory();
     Operation refused = history.begin(Caller.append("refused", "t", 0, 0));
     refused.answered(
         System.nanoTime(),
         new Attempt.NotAppended(ErrorCode.ERROR_CODE_UNAVAILABLE, "certainly not"));
-    land(refused.append());
-    convicts("refused, yet landed");
+    commit(refused.append());
+    assertDetects("refused, yet landed");
   }
 
   @Test
-  void convictsAConflictThatLanded() {
-    rightHistory();
+  void detectsCommitOfConflictingAppend() {
+    validHistory();
     Operation loser = history.operations().get(10);
-    land(loser.append());
-    convicts("refused, yet landed");
+    commit(loser.append());
+    assertDetects("refused, yet landed");
   }
 
   @Test
-  void convictsASuccessThatIsTakenBack() {
-    Operation repeated = rightHistory();
+  void detectsConflictAfterAcknowledgement() {
+    Operation repeated = validHistory();
     repeated.answered(System.nanoTime(), new Attempt.Conflicted(conflict(repeated.append(), 10)));
-    convicts("taken back");
+    assertDetects("taken back");
   }
 
   @Test
-  void convictsARetryThatMeetsItsOwnSuccess() {
-    rightHistory();
+  void detectsRetryConflictingWithItsOwnCommit() {
+    validHistory();
     Operation unknown = history.operations().get(11);
     unknown.answered(System.nanoTime(), new Attempt.Conflicted(conflict(unknown.append(), 11)));
-    convicts("denied");
+    assertDetects("denied");
   }
 
   @Test
-  void convictsAConflictThatIsNone() {
-    rightHistory();
+  void detectsConflictDespiteMatchingVersion() {
+    validHistory();
     Operation loser = history.begin(Caller.increment("loser-2", "s", 11, 4));
     loser.answered(System.nanoTime(), new Attempt.Conflicted(conflict(loser.append(), 11)));
-    convicts("conflict");
+    assertDetects("conflict");
   }
 
   @Test
-  void convictsAConflictWithWhatNeverWas() {
-    rightHistory();
+  void detectsConflictWithNonexistentVersion() {
+    validHistory();
     Operation loser = history.begin(Caller.increment("loser-2", "s", 4, 4));
     loser.answered(System.nanoTime(), new Attempt.Conflicted(conflict(loser.append(), 12)));
-    convicts("conflict");
+    assertDetects("conflict");
   }
 
   @Test
-  void convictsAConflictOverAnotherCondition() {
-    rightHistory();
+  void detectsConflictOnConditionNotInRequest() {
+    validHistory();
     Operation loser = history.begin(Caller.increment("loser-2", "s", 4, 4));
     Append other =
         Append.newBuilder()
@@ -286,39 +284,39 @@ class HistoryCheckerTest {
                 Condition.newBuilder().setConcurrencyScope(ConcurrencyScope.newBuilder()))
             .build();
     loser.answered(System.nanoTime(), new Attempt.Conflicted(conflict(other, 10)));
-    convicts("conflict");
+    assertDetects("conflict");
   }
 
   @Test
-  void convictsAnOrderThatTimeContradicts() {
+  void detectsRealTimeOrderViolation() {
     Operation first = history.begin(Caller.append("first", "s", 0, 0));
     Append second = Caller.append("second", "t", 0, 0);
-    land(second);
-    // Acknowledged before the second is sent, and yet behind it.
-    first.answered(System.nanoTime(), new Attempt.Landed(land(first.append())));
+    commit(second);
+    // Acknowledged before the second is sent, but later in the log.
+    first.answered(System.nanoTime(), new Attempt.Landed(commit(first.append())));
     history.begin(second).answered(System.nanoTime(), new Attempt.Unknown("cut"));
-    convicts("order");
+    assertDetects("order");
   }
 
   @Test
-  void convictsAStaleRead() {
-    rightHistory();
+  void detectsStaleRead() {
+    validHistory();
     history.read("s", 9, System.nanoTime());
-    convicts("stale read");
+    assertDetects("stale read");
   }
 
   @Test
-  void convictsAReadOfWhatWasTakenBack() {
-    rightHistory();
+  void detectsReadOfUncommittedVersion() {
+    validHistory();
     history.read("s", 12, System.nanoTime());
-    convicts("read");
+    assertDetects("read");
   }
 
   @Test
-  void convictsAReadFromTheFuture() {
+  void detectsReadOfVersionNotYetSent() {
     history.read("s", 1, System.nanoTime());
     Operation later = history.begin(Caller.append("later", "s", 0, 0));
-    later.answered(System.nanoTime(), new Attempt.Landed(land(later.append())));
-    convicts("read");
+    later.answered(System.nanoTime(), new Attempt.Landed(commit(later.append())));
+    assertDetects("read");
   }
 }

@@ -27,42 +27,41 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
 /**
- * A loopback HTTP/1.1 proxy that does to requests what bad networks do, and counts what it did. A
- * request is forwarded on a connection of its own, and what becomes of it is decided by chance: see
- * {@link Fate}. It can also refuse every connection for a while: the clients behind it are offline
- * then. Thread-safe.
+ * A loopback HTTP/1.1 proxy that injects and counts network faults. Each request gets its own
+ * connection and a random {@link Fate}. The proxy can also refuse all connections, which takes its
+ * clients offline. Thread-safe.
  */
 final class HostileProxy implements AutoCloseable {
 
-  /** What became of a request. Those of a POST only are what may change something in the log. */
+  /** The fault applied to a request. Some apply only to POSTs, which can change the log. */
   enum Fate {
-    /** It arrived once, and so did its answer. */
+    /** The request and its response are delivered once. */
     FORWARDED,
-    /** The connection broke before it arrived. */
+    /** The connection is reset before the request is delivered. */
     LOST_REQUEST,
-    /** It arrived, and the connection broke before its answer came back. */
+    /** The request is delivered, and the connection is reset before the response. */
     LOST_ANSWER,
-    /** It arrived, and the connection broke in the midst of its answer. */
+    /** The request is delivered, and the connection is reset during the response. */
     CUT_ANSWER,
-    /** Neither answered nor broken: the client waits until it gives up. */
+    /** The connection stays open without a response, so the client times out. */
     SILENT,
-    /** Held back for a while, so that what was sent later arrives before it. */
+    /** The request is delayed, so that later ones overtake it. */
     HELD_BACK,
-    /** POST: the connection broke at once, and it arrived much later, after newer ones. */
+    /** The connection is reset at once, and the POST is delivered after newer requests. */
     ARRIVED_LATE,
-    /** POST: it arrived on two connections at the same time. */
+    /** The POST is delivered on two connections concurrently. */
     TWICE_AT_ONCE,
-    /** POST: it arrived, was answered, and arrived again much later, after newer ones. */
+    /** The POST completes, and is delivered again after newer requests. */
     AGAIN_LATER,
-    /** A stream that broke somewhere. */
+    /** The stream is reset at a random point. */
     STREAM_CUT,
-    /** A stream that ceased somewhere: the connection stayed, and nothing came any more. */
+    /** The stream stalls at a random point, and its connection stays open. */
     STREAM_SILENT,
-    /** The connection was refused: the clients were offline. */
+    /** The connection is refused, because the proxy is offline. */
     REFUSED
   }
 
-  /** Decides about requests. Used by several threads at a time. */
+  /** Chooses each request's fault. Must be thread-safe. */
   @FunctionalInterface
   interface Chance {
     Fate of(String method, String path);
@@ -74,14 +73,14 @@ final class HostileProxy implements AutoCloseable {
   private static final int LATER_MILLIS = 1_500;
   private static final int HOLD_MILLIS = 400;
 
-  /** After how long a silent connection is broken after all: bounds what is left open. */
+  /** The timeout after which a stalled connection is reset, to bound open connections. */
   private static final int SILENT_MILLIS = 30_000;
 
-  /** How far a stream comes that does not end well. */
+  /** Bounds the random offset at which a stream is reset or stalls. */
   private static final int STREAM_BYTES = 40_000;
 
-  /** In percent; the rest is forwarded. */
-  private static final Map<Fate, Integer> OF_POSTS =
+  /** Fault probabilities in percent. All other requests are forwarded. */
+  private static final Map<Fate, Integer> POST_FAULT_PERCENT =
       percent(
           Map.of(
               Fate.LOST_REQUEST, 8,
@@ -93,7 +92,7 @@ final class HostileProxy implements AutoCloseable {
               Fate.TWICE_AT_ONCE, 10,
               Fate.AGAIN_LATER, 10));
 
-  private static final Map<Fate, Integer> OF_OTHERS =
+  private static final Map<Fate, Integer> OTHER_FAULT_PERCENT =
       percent(
           Map.of(
               Fate.LOST_REQUEST, 8,
@@ -102,7 +101,7 @@ final class HostileProxy implements AutoCloseable {
               Fate.SILENT, 1,
               Fate.HELD_BACK, 10));
 
-  /** A request as it came, to be sent any number of times. */
+  /** A buffered request, which can be sent repeatedly. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Request(String method, String path, byte[] bytes) {}
 
@@ -117,15 +116,15 @@ final class HostileProxy implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Listens at once, at any free port.
+   * Starts listening on a free port.
    *
-   * @param target the loopback port to forward the next request to
+   * @param target supplies the loopback port to forward each request to
    */
   HostileProxy(IntSupplier target, SplittableRandom random) {
     this(target, random, Optional.empty());
   }
 
-  /** As the other, but the fates of requests are the caller's to decide. */
+  /** Starts listening on a free port, with faults chosen by the caller. */
   HostileProxy(IntSupplier target, SplittableRandom random, Chance chance) {
     this(target, random, Optional.of(chance));
   }
@@ -133,7 +132,7 @@ final class HostileProxy implements AutoCloseable {
   private HostileProxy(IntSupplier target, SplittableRandom random, Optional<Chance> chance) {
     this.target = target;
     this.random = random;
-    this.chance = chance.orElse(this::byChance);
+    this.chance = chance.orElse(this::randomFault);
     for (Fate fate : Fate.values()) {
       fates.put(fate, new AtomicLong());
     }
@@ -150,12 +149,12 @@ final class HostileProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** How often a fate befell a request. */
+  /** Returns how often a fault was injected. */
   long count(Fate fate) {
     return fates.get(fate).get();
   }
 
-  /** From now on every connection is refused, and those there are are cut. */
+  /** Resets all open connections, and refuses new ones. */
   void goOffline() {
     refusing = true;
     open.forEach(HostileProxy::reset);
@@ -166,8 +165,8 @@ final class HostileProxy implements AutoCloseable {
     refusing = false;
   }
 
-  /** From now on requests arrive once and in order, and nothing is cut. */
-  void behave() {
+  /** Stops injecting faults. */
+  void disableFaults() {
     hostile = false;
     refusing = false;
   }
@@ -190,23 +189,23 @@ final class HostileProxy implements AutoCloseable {
         }
         open.add(client);
         if (refusing || closed) {
-          reset(client); // It came just before, and was not among those that were cut.
+          reset(client); // Accepted just before the open connections were reset.
         }
         daemon("hostile-" + client.getPort(), () -> serve(client));
       } catch (IOException e) {
-        // Closed, or one connection failed: the loop's condition tells which.
+        // Either one connection failed, or the proxy was closed and the loop ends.
       }
     }
   }
 
-  /** One request a connection: the answer says that the connection ends. */
+  /** Serves one request; the response closes the connection. */
   private void serve(Socket client) {
     try {
       client.setTcpNoDelay(true);
       Request request = read(new BufferedInputStream(client.getInputStream()));
       handle(request, client);
     } catch (IOException e) {
-      // The client went away, or the gateway did: both sides see a broken connection.
+      // The client or the gateway disconnected; the other side sees a broken connection.
       reset(client);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -234,11 +233,11 @@ final class HostileProxy implements AutoCloseable {
         reset(client);
       }
       case SILENT -> {
-        // Half of them arrive: the client cannot know.
+        // Half of these requests are delivered, so the outcome is unknown to the client.
         if (below(2) == 0) {
           exchange(request, OutputStream.nullOutputStream(), Long.MAX_VALUE);
         }
-        beSilent(client);
+        stall(client);
       }
       case HELD_BACK -> {
         TimeUnit.MILLISECONDS.sleep(1 + below(HOLD_MILLIS));
@@ -247,17 +246,17 @@ final class HostileProxy implements AutoCloseable {
       case ARRIVED_LATE -> {
         reset(client);
         TimeUnit.MILLISECONDS.sleep(1 + below(LATER_MILLIS));
-        quietly(request);
+        sendIgnoringResponse(request);
       }
       case TWICE_AT_ONCE -> {
-        daemon("hostile-twin", () -> quietly(request));
+        daemon("hostile-twin", () -> sendIgnoringResponse(request));
         exchange(request, out, Long.MAX_VALUE);
       }
       case AGAIN_LATER -> {
         exchange(request, out, Long.MAX_VALUE);
         client.shutdownOutput();
         TimeUnit.MILLISECONDS.sleep(LATER_MILLIS / 2 + below(LATER_MILLIS));
-        quietly(request);
+        sendIgnoringResponse(request);
       }
       case STREAM_CUT -> {
         exchange(request, out, 200L + below(STREAM_BYTES));
@@ -265,29 +264,29 @@ final class HostileProxy implements AutoCloseable {
       }
       case STREAM_SILENT -> {
         exchange(request, out, 200L + below(STREAM_BYTES));
-        beSilent(client);
+        stall(client);
       }
       case FORWARDED -> exchange(request, out, Long.MAX_VALUE);
     }
   }
 
-  /** Says nothing until the client has had enough. */
-  private static void beSilent(Socket client) throws IOException {
+  /** Sends nothing until the client disconnects. */
+  private static void stall(Socket client) throws IOException {
     client.setSoTimeout(SILENT_MILLIS);
     InputStream in = client.getInputStream();
     while (in.read() >= 0) {
-      // Whatever it still says is lost.
+      // Discard further input.
     }
   }
 
-  private Fate byChance(String method, String path) {
+  private Fate randomFault(String method, String path) {
     int chance = below(100);
     if (path.startsWith("/v1/stream")) {
       return chance < 35
           ? Fate.STREAM_CUT
           : chance < 42 ? Fate.STREAM_SILENT : chance < 50 ? Fate.LOST_REQUEST : Fate.FORWARDED;
     }
-    Map<Fate, Integer> percent = method.equals("POST") ? OF_POSTS : OF_OTHERS;
+    Map<Fate, Integer> percent = method.equals("POST") ? POST_FAULT_PERCENT : OTHER_FAULT_PERCENT;
     for (Map.Entry<Fate, Integer> entry : percent.entrySet()) {
       chance -= entry.getValue();
       if (chance < 0) {
@@ -301,7 +300,7 @@ final class HostileProxy implements AutoCloseable {
     fates.get(fate).incrementAndGet();
   }
 
-  /** In the order of the enum, so that a seed repeats what is chosen. */
+  /** Orders the map by enum constant, so that a seed reproduces the choices. */
   private static Map<Fate, Integer> percent(Map<Fate, Integer> chances) {
     return Collections.unmodifiableMap(new EnumMap<>(chances));
   }
@@ -312,15 +311,15 @@ final class HostileProxy implements AutoCloseable {
     }
   }
 
-  private void quietly(Request request) {
+  private void sendIgnoringResponse(Request request) {
     try {
       exchange(request, OutputStream.nullOutputStream(), Long.MAX_VALUE);
     } catch (IOException e) {
-      // Nobody waits for this answer.
+      // No client is waiting for this response.
     }
   }
 
-  /** Sends a request and copies the answer, at most so many bytes of it. */
+  /** Sends a request, and copies at most {@code bytes} of the response. */
   private void exchange(Request request, OutputStream to, long bytes) throws IOException {
     try (Socket server = new Socket()) {
       open.add(server);
@@ -346,7 +345,7 @@ final class HostileProxy implements AutoCloseable {
     }
   }
 
-  /** Reads one request; what goes on asks for a connection that ends with the answer. */
+  /** Reads one request, and rewrites it with {@code Connection: close}. */
   private static Request read(InputStream in) throws IOException {
     List<String> lines = new ArrayList<>();
     int total = 0;
@@ -372,7 +371,7 @@ final class HostileProxy implements AutoCloseable {
       switch (name) {
         case "content-length" -> length = Integer.parseInt(value);
         case "transfer-encoding" -> chunked = true;
-        // An upgrade to HTTP/2 would end what is understood here.
+        // Prevent an upgrade to HTTP/2, which this proxy cannot parse.
         case "connection", "upgrade", "http2-settings", "expect" -> {}
         default -> text(bytes, header);
       }
@@ -428,7 +427,7 @@ final class HostileProxy implements AutoCloseable {
 
   private static void reset(Socket socket) {
     try {
-      socket.setSoLinger(true, 0); // A reset, not an orderly end.
+      socket.setSoLinger(true, 0); // Send RST instead of FIN.
     } catch (IOException e) {
       // It is closed already.
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each fate is what it says, as the client sees it and as what arrives shows it. */
+/** Checks each fault from both the client's and the server's side. */
 class HostileProxyTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long SEED = 7;
@@ -70,14 +70,14 @@ class HostileProxyTest {
   }
 
   @Test
-  void forwardsARequestAndItsAnswerOnce() throws IOException {
+  void forwardsRequestAndResponseOnce() throws IOException {
     assertThat(post()).startsWith("HTTP/1.1 200").endsWith(ANSWER);
     assertThat(arrived).containsExactly("POST /v1/push hello");
     assertThat(proxy.count(Fate.FORWARDED)).isEqualTo(1);
   }
 
   @Test
-  void understandsABodyInChunks() throws IOException {
+  void forwardsChunkedBody() throws IOException {
     String request =
         """
         POST /v1/push HTTP/1.1
@@ -92,26 +92,26 @@ class HostileProxyTest {
 
         """
             .replace("\n", "\r\n");
-    assertThat(ask(request, LIMIT)).endsWith(ANSWER);
+    assertThat(roundTrip(request, LIMIT)).endsWith(ANSWER);
     assertThat(arrived).containsExactly("POST /v1/push hello");
   }
 
   @Test
-  void losesARequest() {
+  void dropsRequest() {
     fate = Fate.LOST_REQUEST;
     assertThatThrownBy(this::post).isInstanceOf(IOException.class);
     assertThat(arrived).isEmpty();
   }
 
   @Test
-  void losesAnAnswer() {
+  void dropsResponse() {
     fate = Fate.LOST_ANSWER;
     assertThatThrownBy(this::post).isInstanceOf(IOException.class);
     assertThat(arrived).hasSize(1);
   }
 
   @Test
-  void cutsAnAnswer() throws IOException {
+  void truncatesResponse() throws IOException {
     fate = Fate.CUT_ANSWER;
     try (Socket socket = send("GET /v1/head HTTP/1.1\r\nHost: x\r\n\r\n", LIMIT)) {
       StringBuilder read = new StringBuilder();
@@ -122,15 +122,15 @@ class HostileProxyTest {
   }
 
   @Test
-  void isSilent() {
+  void withholdsResponseUntilClientTimesOut() {
     fate = Fate.SILENT;
-    assertThatThrownBy(() -> ask(pushing(), Duration.ofMillis(300)))
+    assertThatThrownBy(() -> roundTrip(pushRequest(), Duration.ofMillis(300)))
         .isInstanceOf(SocketTimeoutException.class);
     assertThat(arrived).hasSizeLessThanOrEqualTo(1);
   }
 
   @Test
-  void holdsBackARequest() throws IOException {
+  void delaysRequest() throws IOException {
     fate = Fate.HELD_BACK;
     int held = 1 + new SplittableRandom(SEED).nextInt(400);
     long began = System.nanoTime();
@@ -155,18 +155,18 @@ class HostileProxyTest {
   }
 
   @Test
-  void deliversARequestAgainAfterANewerOne() throws IOException {
+  void redeliversCompletedRequest() throws IOException {
     fate = Fate.AGAIN_LATER;
     assertThat(post()).endsWith(ANSWER);
     fate = Fate.FORWARDED;
-    assertThat(ask("GET /newer HTTP/1.1\r\nHost: x\r\n\r\n", LIMIT)).endsWith(ANSWER);
+    assertThat(roundTrip("GET /newer HTTP/1.1\r\nHost: x\r\n\r\n", LIMIT)).endsWith(ANSWER);
     Eventually.holds("it to arrive again", LIMIT, () -> arrived.size() == 3);
     assertThat(arrived.get(0)).isEqualTo("POST /v1/push hello");
     assertThat(arrived).filteredOn(arrived.get(0)::equals).hasSize(2);
   }
 
   @Test
-  void cutsAStream() throws IOException {
+  void resetsStream() throws IOException {
     fate = Fate.STREAM_CUT;
     try (Socket socket = send("GET /v1/stream HTTP/1.1\r\nHost: x\r\n\r\n", LIMIT)) {
       assertThatThrownBy(() -> readInto(new StringBuilder(), socket))
@@ -177,7 +177,7 @@ class HostileProxyTest {
 
   @Tag("integration")
   @Test
-  void letsAStreamFallSilent() throws IOException {
+  void stallsStreamWithoutClosingIt() throws IOException {
     fate = Fate.STREAM_SILENT;
     try (Socket socket = send("GET /v1/stream HTTP/1.1\r\nHost: x\r\n\r\n", LIMIT)) {
       StringBuilder read = new StringBuilder();
@@ -189,9 +189,9 @@ class HostileProxyTest {
   }
 
   @Test
-  void isOfflineAndOnlineAgain() throws IOException {
+  void resetsAndRefusesConnectionsWhileOffline() throws IOException {
     fate = Fate.SILENT;
-    try (Socket before = send(pushing(), LIMIT)) {
+    try (Socket before = send(pushRequest(), LIMIT)) {
       Eventually.holds("the request to be read", LIMIT, () -> proxy.count(Fate.SILENT) == 1);
       proxy.goOffline();
       assertThatThrownBy(() -> readInto(new StringBuilder(), before))
@@ -206,23 +206,23 @@ class HostileProxyTest {
   }
 
   @Test
-  void behavesWhenItIsTold() throws IOException {
+  void forwardsNormallyAfterFaultsAreDisabled() throws IOException {
     fate = Fate.LOST_REQUEST;
     proxy.goOffline();
-    proxy.behave();
+    proxy.disableFaults();
     assertThat(post()).endsWith(ANSWER);
     assertThat(arrived).hasSize(1);
   }
 
   private String post() throws IOException {
-    return ask(pushing(), LIMIT);
+    return roundTrip(pushRequest(), LIMIT);
   }
 
-  private static String pushing() {
+  private static String pushRequest() {
     return "POST /v1/push HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello";
   }
 
-  private String ask(String request, Duration silence) throws IOException {
+  private String roundTrip(String request, Duration silence) throws IOException {
     StringBuilder answer = new StringBuilder();
     try (Socket socket = send(request, silence)) {
       readInto(answer, socket);
@@ -231,9 +231,9 @@ class HostileProxyTest {
   }
 
   /**
-   * Sends a request on a connection of its own.
+   * Sends a request on a new connection.
    *
-   * @param silence after how long without a byte a read fails
+   * @param silence the read timeout
    */
   private Socket send(String request, Duration silence) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
@@ -242,7 +242,7 @@ class HostileProxyTest {
     return socket;
   }
 
-  /** Reads to the orderly end of the connection; a reset is no such end. */
+  /** Reads until EOF. A connection reset throws. */
   private static void readInto(StringBuilder read, Socket socket) throws IOException {
     InputStream in = socket.getInputStream();
     int c;

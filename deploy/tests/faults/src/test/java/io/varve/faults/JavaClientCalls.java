@@ -13,11 +13,11 @@ import io.varve.proto.v1.SourceVersion;
 import io.varve.testing.processes.Attempt;
 import java.time.Instant;
 
-/** What the Java client is asked and answers, in the words of the history. */
+/** Converts between the Java client's types and those of {@link History}. */
 final class JavaClientCalls {
   private JavaClientCalls() {}
 
-  /** The same append, as the Java client takes it; its append id is the client's own. */
+  /** Converts an append to a client request. The client generates its own append id. */
   static AppendRequest.Builder request(Append append) {
     AppendRequest.Builder request = AppendRequest.builder();
     for (var event : append.getEventsList()) {
@@ -36,7 +36,6 @@ final class JavaClientCalls {
     return request;
   }
 
-  /** What the client answered. */
   static Attempt attempt(Append append, AppendResult result) {
     if (result instanceof AppendResult.Appended appended) {
       Appended.Builder answer =

@@ -40,14 +40,14 @@ class JavaClientTest {
   private static final int EACH = Effort.of(10, 200);
   private static final int KILLS = Effort.of(2, 10);
   private static final int LOST = 1_000;
-  private static final int IN_ONE_GO = 100;
+  private static final int BATCH_SIZE = 100;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final History history = new History();
 
   @Test
-  void writersCountExactlyAndASubscriberFollowsThoughTheLeaderIsKilledTwice() throws Exception {
+  void incrementsCommitAndAreDeliveredOnceAcrossLeaderKills() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     Queue<Event> followed = new ConcurrentLinkedQueue<>();
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -90,7 +90,7 @@ class JavaClientTest {
   }
 
   @Test
-  void appendsWhoseRepliesAreLostAreRepeatedAndLandOnce() throws Exception {
+  void appendsWithLostRepliesAreRetriedAndCommitOnce() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     NodeProcess node = cluster.awaitLeader(LIMIT).node();
     NodeProcess elsewhere = cluster.others(node).get(0);
@@ -99,11 +99,11 @@ class JavaClientTest {
     try (VarveClient client =
         VarveClient.builder()
             .target("127.0.0.1:" + proxy.port())
-            .learnAddresses(false) // Or it would go around the proxy.
+            .learnAddresses(false) // Otherwise it would bypass the proxy.
             .deadline(LIMIT)
             .build()) {
-      for (int sent = 0; sent < LOST; sent += IN_ONE_GO) {
-        // Answered, so that the connection and the stream on it stand before replies are lost.
+      for (int sent = 0; sent < LOST; sent += BATCH_SIZE) {
+        // Establish the connection and the append stream before dropping replies.
         Operation answered = history.begin(Caller.append("answered-" + sent, "answered", 0, 0));
         long answeredNanos = System.nanoTime();
         AppendResult answer = client.append(JavaClientCalls.request(answered.append()).build());
@@ -113,7 +113,7 @@ class JavaClientTest {
         List<Operation> operations = new ArrayList<>();
         List<CompletableFuture<AppendResult>> results = new ArrayList<>();
         long sentNanos = System.nanoTime();
-        for (int i = 0; i < IN_ONE_GO; i++) {
+        for (int i = 0; i < BATCH_SIZE; i++) {
           Operation operation =
               history.begin(Caller.append("lost-" + (sent + i), "lost-" + i, 0, 10));
           operations.add(operation);
@@ -122,7 +122,7 @@ class JavaClientTest {
         Eventually.holds(
             "the appends to land whose replies are swallowed",
             LIMIT,
-            () -> cluster.connection(elsewhere).head(LIMIT) == before + IN_ONE_GO,
+            () -> cluster.connection(elsewhere).head(LIMIT) == before + BATCH_SIZE,
             () ->
                 "head %d after %d, %d connections, %d bytes swallowed"
                     .formatted(
@@ -133,7 +133,7 @@ class JavaClientTest {
         assertThat(results).as("nobody was answered").noneMatch(CompletableFuture::isDone);
         proxy.cut();
         proxy.forward();
-        for (int i = 0; i < IN_ONE_GO; i++) {
+        for (int i = 0; i < BATCH_SIZE; i++) {
           AppendResult result = results.get(i).join();
           replayed += result.orThrow().replayed() ? 1 : 0;
           operations
@@ -145,10 +145,10 @@ class JavaClientTest {
     System.out.printf(
         "%d replies lost, %d bytes swallowed, %d connections cut, %d answers were originals%n",
         LOST, proxy.swallowedBytes(), proxy.cutConnections(), replayed);
-    assertThat(proxy.cutConnections()).isGreaterThanOrEqualTo(LOST / IN_ONE_GO);
+    assertThat(proxy.cutConnections()).isGreaterThanOrEqualTo(LOST / BATCH_SIZE);
     assertThat(replayed).as("every answer is the original one, repeated").isEqualTo(LOST);
     List<RecordedEvent> log = cluster.connection(elsewhere).log(LIMIT);
-    assertThat(log).hasSize(LOST + LOST / IN_ONE_GO);
+    assertThat(log).hasSize(LOST + LOST / BATCH_SIZE);
     assertThat(HistoryChecker.check(history, log)).isEmpty();
   }
 

@@ -26,19 +26,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One local buffer of Java's that follows one source and appends to it: with random keys and
- * tombstones, offline now and then, and now and then closed and opened again. Not thread-safe; one
- * thread appends, and when that is over another looks.
+ * A Java local buffer that syncs one source and appends random keys and tombstones. It goes offline
+ * and reopens at random. Not thread-safe: one thread appends, and another may inspect it
+ * afterwards.
  */
 final class JavaLocalClient implements AutoCloseable {
 
   /**
-   * What all clients of a test have in common.
+   * The settings shared by a test's clients.
    *
-   * @param keys how many keys they share: k0, k1, …
-   * @param pauseMillis how long one waits between two events, on average
-   * @param requestTimeout how long they wait for an answer
-   * @param silence after how long a silent stream is given up
+   * @param keys the number of shared keys: k0, k1, …
+   * @param pauseMillis the mean pause between events
+   * @param requestTimeout the timeout of each request
+   * @param silence the idle timeout of streams
    */
   record Settings(
       String source,
@@ -83,7 +83,7 @@ final class JavaLocalClient implements AutoCloseable {
         .open();
   }
 
-  /** Appends until it is over; answers how often the buffer was opened. */
+  /** Appends until {@code over} is set, and returns how often the buffer was opened. */
   int append(AtomicBoolean over) {
     boolean offline = false;
     while (!over.get()) {
@@ -116,19 +116,19 @@ final class JavaLocalClient implements AutoCloseable {
     watch = new Watch(source);
   }
 
-  /** Online from now on; completes when everything has landed. */
+  /** Goes online. The future completes when all events are committed. */
   CompletableFuture<Void> finish() {
     buffer.simulateOffline(false);
     return buffer.landed();
   }
 
-  /** Whether it is online and shows the log up to a position. */
+  /** Returns whether it is online and has synced up to a position. */
   boolean isSettled(long position) {
     return buffer.status().state() == LocalStatus.State.ONLINE
         && source.view().position() >= position;
   }
 
-  /** What it appended, and what it shows. */
+  /** Returns its appended events and its current state. */
   Client report() {
     assertThat(buffer.status().rejected()).as(name).isZero();
     assertThat(order.changes()).as(name).isPositive();
@@ -147,17 +147,17 @@ final class JavaLocalClient implements AutoCloseable {
     return name + " " + buffer.status() + " at " + source.view().position();
   }
 
-  /** Looks at everything that an opened source shows. */
+  /** Passes every view of an open source to {@link ShownOrder}. */
   private final class Watch {
     private final Registration registration;
     private boolean over;
 
     Watch(LocalSource<Map<String, LocalEvent>> source) {
-      look(source.view());
-      registration = source.onChange(this::look);
+      checkView(source.view());
+      registration = source.onChange(this::checkView);
     }
 
-    private synchronized void look(LocalView<Map<String, LocalEvent>> view) {
+    private synchronized void checkView(LocalView<Map<String, LocalEvent>> view) {
       for (int i = 0; i < settings.keys() && !over; i++) {
         String key = "k" + i;
         LocalEvent event = view.state().get(key);
@@ -169,7 +169,7 @@ final class JavaLocalClient implements AutoCloseable {
       }
     }
 
-    /** What an old listener is still told is older than what a new one is. */
+    /** Ignores late notifications, which would be older than the next listener's. */
     synchronized void end() {
       over = true;
       registration.close();

@@ -21,9 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * A Java buffer that wishes for seats and returns them, offline now and then, and now and then
- * closed and opened again. {@code visitors.mjs} does the same. One thread wishes, and when that is
- * over another looks.
+ * A Java local buffer that requests and returns seats, like {@code visitors.mjs}. It goes offline
+ * and reopens at random. One thread writes intents, and another may inspect it afterwards.
  */
 final class JavaVisitor implements AutoCloseable {
   private final Supplier<LocalBuffer> opening;
@@ -43,12 +42,12 @@ final class JavaVisitor implements AutoCloseable {
   private Device open() {
     LocalBuffer buffer = opening.get();
     Device opened = new Device(buffer, buffer.source(Playhouse.SOURCE));
-    buffer.onIntents(intents -> look(intents, opened));
-    look(buffer.intents(), opened);
+    buffer.onIntents(intents -> checkView(intents, opened));
+    checkView(buffer.intents(), opened);
     return opened;
   }
 
-  private void look(List<LocalIntent> intents, Device at) {
+  private void checkView(List<LocalIntent> intents, Device at) {
     List<String> shown =
         at.seats().state().values().stream().map(event -> event.event().id()).toList();
     intents.stream()
@@ -57,34 +56,34 @@ final class JavaVisitor implements AutoCloseable {
         .forEach(intent -> shownAfterRefusal.add(intent.id()));
   }
 
-  void wishUntil(AtomicBoolean over) {
+  void requestSeatsUntil(AtomicBoolean over) {
     while (!over.get()) {
       String seat = "s" + random.nextInt(Playhouse.SEATS);
-      LocalIntent wanted = wish("SeatWanted", seat, Optional.empty());
+      LocalIntent wanted = request("SeatWanted", seat, Optional.empty());
       if (!over.get()) {
-        wish("ReturnWanted", seat, Optional.of(wanted));
+        request("ReturnWanted", seat, Optional.of(wanted));
       }
     }
     device.buffer().simulateOffline(false);
   }
 
-  private LocalIntent wish(String type, String seat, Optional<LocalIntent> base) {
+  private LocalIntent request(String type, String seat, Optional<LocalIntent> base) {
     if (random.nextInt(20) == 0) {
       device.buffer().close();
       device = open();
     }
     LocalBuffer buffer = device.buffer();
     buffer.simulateOffline(random.nextInt(4) == 0);
-    NewEvent wish =
+    NewEvent request =
         NewEvent.builder(Playhouse.SOURCE, type)
             .key(seat)
             .data("{\"seat\":\"" + seat + "\"}")
             .build();
-    LocalIntent intent = base.isPresent() ? buffer.intend(wish, base.get()) : buffer.intend(wish);
+    LocalIntent intent = base.isPresent() ? buffer.intend(request, base.get()) : buffer.intend(request);
     written.add(new Wish(intent.id(), base.map(LocalIntent::id).orElse(""), "lost"));
     LockSupport.parkNanos(
         TimeUnit.MILLISECONDS.toNanos(random.nextInt(2 * Playhouse.PAUSE_MILLIS)));
-    look(buffer.intents(), device);
+    checkView(buffer.intents(), device);
     return intent;
   }
 

@@ -60,7 +60,7 @@ class LargeAppendsTest {
   }
 
   @Test
-  void aFollowerDoesNotBufferWithoutLimitForAPausedLeader() throws Exception {
+  void followerDoesNotRunOutOfMemoryWhileLeaderIsPaused() throws Exception {
     ProcessCluster cluster = startSmallNodes();
     Leader leader = cluster.awaitLeader(Effort.TIMEOUT);
     NodeProcess follower = cluster.others(leader.node()).get(0);

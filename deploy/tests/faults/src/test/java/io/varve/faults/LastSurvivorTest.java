@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * All nodes die at once, and two disks do not come back. What the third has is all in its backup.
- */
+/** All nodes die and two disks are lost. A backup of the third must contain all its data. */
 @Tag("faults")
 class LastSurvivorTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
@@ -30,7 +28,7 @@ class LastSurvivorTest {
   private final Commands varve = new Commands(256);
 
   @Test
-  void itsBackupHasItsRaftLogAndSaysWhatMayNotHaveBeenAcknowledged() throws Exception {
+  void survivorBackupIncludesRaftLogAndReportsUnconfirmedEvents() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
     NodeProcess survivor = cluster.awaitLeader(Effort.TIMEOUT).node();
     long acknowledged;

@@ -17,18 +17,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writers that go on until they are told to stop. Each owns its sources and appends one to three
- * events of up to some kilobytes, always on condition of the version it knows. Nobody else writes
- * there, so that a conflict could only come from an append that landed twice or was lost.
+ * Writers that run until stopped. Each appends one to three events at a time to its own sources,
+ * with an expected version. A conflict therefore means that an append was duplicated or lost.
  *
- * <p>They slow down while a test waits for something else than them for long: it reads the whole
- * log into memory at the end.
+ * <p>The writers throttle while the test is not waiting for them, because the final check reads the
+ * whole log into memory.
  */
 final class Load implements AutoCloseable {
   private static final Duration SETTLE_LIMIT = Effort.TIMEOUT;
   private static final int SOURCES_EACH = 5;
 
-  /** So many appends after a test last waited for some, writers begin to pause. */
+  /** Writers throttle this many appends after the last {@link #awaitMore}. */
   private static final long AT_FULL_SPEED = 1_000;
 
   private static final Duration PAUSE = Duration.ofMillis(250);
@@ -79,7 +78,7 @@ final class Load implements AutoCloseable {
     awaited = target;
   }
 
-  /** Lets every writer settle what it has under way, and waits for them. */
+  /** Stops the writers, and waits for the outcomes of their appends in flight. */
   void stop() throws Exception {
     stopped = true;
     for (Future<?> future : running) {
@@ -120,11 +119,11 @@ final class Load implements AutoCloseable {
             Caller.event(name + "#" + number + "/" + i, source, random.nextInt(maxPayloadBytes)));
       }
       Attempt attempt = caller.settle(append.build(), SETTLE_LIMIT);
-      if (!(attempt instanceof Attempt.Landed landed)) {
+      if (!(attempt instanceof Attempt.Landed committed)) {
         throw new AssertionError(name + "#" + number + " on its own source: " + attempt);
       }
-      versions[of] = landed.appended().getVersions(0).getVersion();
-      knownPosition = landed.appended().getLastPosition();
+      versions[of] = committed.appended().getVersions(0).getVersion();
+      knownPosition = committed.appended().getLastPosition();
       if (acknowledged.incrementAndGet() > awaited + AT_FULL_SPEED) {
         LockSupport.parkNanos(PAUSE.toNanos());
       }

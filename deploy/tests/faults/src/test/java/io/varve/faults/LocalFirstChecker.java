@@ -10,38 +10,34 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Judges what local-first clients appended, and what they show in the end, against the log that was
- * read back when all was over:
+ * Checks the writes and final states of local-first clients against the final log.
  *
  * <ul>
- *   <li>each client's numbers are there 1 to n, each once, in order, and none that it did not give
- *       out;
- *   <li>each event is the one that was appended under its number;
- *   <li>every client's merged state is the newest event of each key, newest by position, without
- *       the keys whose newest is a tombstone;
- *   <li>nothing that a client showed came back after it had been replaced ({@link ShownOrder}).
+ *   <li>The log has exactly the sequence numbers that each client assigned, once and in order.
+ *   <li>Each event equals the one appended under its sequence number.
+ *   <li>Each client's state has the last event of each key by position, unless that is a tombstone.
+ *   <li>No replaced event reappeared in a client's view ({@link ShownOrder}).
  * </ul>
  */
 final class LocalFirstChecker {
   private static final int MAX_FINDINGS_OF_A_KIND = 5;
 
   /**
-   * One event as its client appended it.
+   * An event as its client appended it.
    *
-   * @param number its number in the buffer, from 1
+   * @param number its sequence number in the buffer, from 1
    * @param key its key
-   * @param data its payload, JSON without blanks; empty for a tombstone
+   * @param data its payload as compact JSON; empty for a tombstone
    */
   record Written(long number, String key, String data) {}
 
   /**
-   * One client when all was over.
+   * A client's final state.
    *
-   * @param name for people
-   * @param written what it appended to the source, in order; numbers that went to others are left
-   *     out
-   * @param state the payloads that it shows, by key
-   * @param cameBack what {@link ShownOrder} found
+   * @param name the name used in findings
+   * @param written its events for this source only, in order
+   * @param state the payloads in its view, by key
+   * @param cameBack the findings of {@link ShownOrder}
    */
   record Client(
       String name,
@@ -51,7 +47,7 @@ final class LocalFirstChecker {
       Map<String, String> state,
       List<String> cameBack) {}
 
-  /** One event of the log, as far as it matters here; {@code data} is empty for a tombstone. */
+  /** The relevant fields of a committed event; {@code data} is empty for a tombstone. */
   record Landed(
       long position, String clientId, String bufferId, long number, String key, String data) {}
 
@@ -61,10 +57,10 @@ final class LocalFirstChecker {
   private LocalFirstChecker() {}
 
   /**
-   * Everything that is wrong, at most five findings of a kind; empty = all is as it must be.
+   * Returns up to five violations of each kind; empty if the history is valid.
    *
-   * @param clients all clients that appended to the source; nothing may be pending any more
-   * @param log the source's events, in the order of the log
+   * @param clients all clients that appended to the source, with no events pending
+   * @param log the source's events, in log order
    */
   static List<String> check(List<Client> clients, List<Landed> log) {
     LocalFirstChecker checker = new LocalFirstChecker();
@@ -81,12 +77,12 @@ final class LocalFirstChecker {
           .add(event);
     }
     for (Client client : clients) {
-      List<Landed> landed =
+      List<Landed> committed =
           Optional.ofNullable(byBuffer.remove(client.clientId() + "/" + client.bufferId()))
               .orElse(List.of());
       int next = 0;
       long last = 0;
-      for (Landed event : landed) {
+      for (Landed event : committed) {
         if (event.number() <= last) {
           found(
               "twice: number %d of %s is at position %d",

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A checker that never convicted anybody proves nothing: it sees each thing that may be wrong. */
 class LocalFirstCheckerTest {
   private final List<Landed> log =
       new ArrayList<>(
@@ -19,36 +18,36 @@ class LocalFirstCheckerTest {
               new Landed(2, "b", "y", 1, "k1", "2"),
               new Landed(3, "a", "x", 2, "k2", "3"),
               new Landed(4, "b", "y", 2, "k2", "4")));
-  private final Map<String, String> right = Map.of("k1", "2", "k2", "4");
+  private final Map<String, String> validState = Map.of("k1", "2", "k2", "4");
 
   @Test
-  void acquitsWhatIsRight() {
-    assertThat(check(right)).isEmpty();
+  void acceptsValidHistory() {
+    assertThat(check(validState)).isEmpty();
   }
 
   @Test
-  void convictsAnEventThatLandedTwice() {
+  void detectsDuplicateEvent() {
     log.add(new Landed(5, "a", "x", 2, "k2", "3"));
     assertThat(check(Map.of("k1", "2", "k2", "3"))).singleElement().asString().startsWith("twice:");
   }
 
   @Test
-  void convictsAnOrderThatIsNotTheBuffers() {
+  void detectsReorderedEvents() {
     log.set(0, new Landed(1, "a", "x", 2, "k2", "3"));
     log.set(2, new Landed(3, "a", "x", 1, "k1", "1"));
-    assertThat(check(right)).anyMatch(finding -> finding.startsWith("twice:"));
+    assertThat(check(validState)).anyMatch(finding -> finding.startsWith("twice:"));
   }
 
   @Test
-  void convictsAnEventThatIsNotThere() {
+  void detectsMissingEvent() {
     log.remove(2);
-    assertThat(check(right)).singleElement().asString().startsWith("missing:");
+    assertThat(check(validState)).singleElement().asString().startsWith("missing:");
     log.remove(0);
-    assertThat(check(right)).anyMatch(finding -> finding.startsWith("missing:"));
+    assertThat(check(validState)).anyMatch(finding -> finding.startsWith("missing:"));
   }
 
   @Test
-  void convictsWhatNobodyAppended() {
+  void detectsEventFromUnknownClient() {
     log.add(new Landed(5, "c", "z", 1, "k3", "5"));
     assertThat(check(Map.of("k1", "2", "k2", "4", "k3", "5")))
         .singleElement()
@@ -57,7 +56,7 @@ class LocalFirstCheckerTest {
   }
 
   @Test
-  void convictsAnEventThatBecameAnother() {
+  void detectsAlteredPayload() {
     log.set(3, new Landed(4, "b", "y", 2, "k2", "9"));
     assertThat(check(Map.of("k1", "2", "k2", "9")))
         .singleElement()
@@ -66,7 +65,7 @@ class LocalFirstCheckerTest {
   }
 
   @Test
-  void convictsAStateThatIsNotTheMergedOne() {
+  void detectsClientStateThatDiffersFromLog() {
     assertThat(check(Map.of("k1", "1", "k2", "4")))
         .hasSize(2)
         .allMatch(f -> f.startsWith("state:"));
@@ -74,7 +73,7 @@ class LocalFirstCheckerTest {
   }
 
   @Test
-  void knowsThatATombstoneRemovesItsKey() {
+  void expectsTombstoneToRemoveKey() {
     log.add(new Landed(5, "a", "x", 3, "k2", ""));
     List<Written> written = List.of(new Written(1, "k1", "1"), new Written(2, "k2", "3"));
     List<Written> more = new ArrayList<>(written);
@@ -89,7 +88,7 @@ class LocalFirstCheckerTest {
             List.of());
     Client one = new Client("one", "a", "x", more, Map.of("k1", "2"), List.of());
     assertThat(LocalFirstChecker.check(List.of(one, two), log)).isEmpty();
-    one = new Client("one", "a", "x", more, right, List.of());
+    one = new Client("one", "a", "x", more, validState, List.of());
     assertThat(LocalFirstChecker.check(List.of(one, two), log))
         .singleElement()
         .asString()
@@ -97,14 +96,14 @@ class LocalFirstCheckerTest {
   }
 
   @Test
-  void convictsWhatCameBackAfterItHadBeenReplaced() {
+  void reportsReappearanceOfReplacedEvent() {
     Client one =
         new Client(
             "one",
             "a",
             "x",
             List.of(new Written(1, "k1", "1"), new Written(2, "k2", "3")),
-            right,
+            validState,
             List.of("k1 went back"));
     log.removeIf(event -> event.clientId().equals("b"));
     assertThat(LocalFirstChecker.check(List.of(one), log)).anyMatch(f -> f.startsWith("came back"));

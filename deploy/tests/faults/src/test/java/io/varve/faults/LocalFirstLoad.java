@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-/** Clients that append over HTTP through a gateway of their own until they are told to stop. */
+/** Local-first clients that append through a dedicated gateway until stopped. */
 final class LocalFirstLoad implements AutoCloseable {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final String SOURCE = "canvas/shared";
@@ -97,7 +97,10 @@ final class LocalFirstLoad implements AutoCloseable {
     }
   }
 
-  /** Lets everything land, and fails unless it did once, in order, and is shown by all. */
+  /**
+   * Drains the buffers, and asserts that events committed once, in order, and all clients
+   * converged.
+   */
   void finish() throws Exception {
     over.set(true);
     for (CompletableFuture<Integer> one : appending) {
@@ -121,11 +124,11 @@ final class LocalFirstLoad implements AutoCloseable {
     try (VarveClient client =
             VarveClient.builder().target(cluster.target()).deadline(LIMIT).build();
         EventStream events = client.read(ReadOptions.ofSource(SOURCE))) {
-      return events.stream().map(LocalFirstLoad::landed).collect(Collectors.toList());
+      return events.stream().map(LocalFirstLoad::toCommitted).collect(Collectors.toList());
     }
   }
 
-  private static Landed landed(Event event) {
+  private static Landed toCommitted(Event event) {
     return new Landed(
         event.position(),
         event.clientId(),

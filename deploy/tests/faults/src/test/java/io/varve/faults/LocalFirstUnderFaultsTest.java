@@ -52,21 +52,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Local-first clients, half of them Java's and half of them varve-local.js under Node.js, append to
- * one source through networks that lose, duplicate, reorder and cut, are offline now and then, and
- * lose their gateways and the cluster's leader: in the end the log holds each client's events once
- * and in order, all show the same, and none has shown anything again that had been replaced. The
- * visitors of a {@link Playhouse} use the same networks for intents.
+ * Local-first clients, half in Java and half in JavaScript, append to one source. The network
+ * drops, duplicates, reorders and truncates messages, clients go offline, and gateways and leaders
+ * are killed. Each client's events must commit once and in order, all clients must converge, and no
+ * replaced event may reappear. A {@link Playhouse} sends intents through the same network.
  */
 @Tag("faults")
 @Tag("sample")
 class LocalFirstUnderFaultsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
 
-  /** Longer than a token lives, see {@link #startGateways}. */
+  /** Longer than the token lifetime; see {@link #startGateways}. */
   private static final Duration FAULTS = Duration.ofSeconds(Effort.of(40, 600));
 
-  /** How long before the end the last process is killed: the network stays hostile to the end. */
+  /** Process faults stop this long before the end. Network faults continue. */
   private static final Duration LAST_FAULT = Duration.ofSeconds(10);
 
   private static final int JAVA_CLIENTS = 25;
@@ -74,14 +73,14 @@ class LocalFirstUnderFaultsTest {
   private static final int PROXIES = 10;
   private static final int KEYS = 40;
   private static final int PAUSE_MILLIS = 400;
-  // Clients give up, and gateways say that they are there, soon enough to matter within the test.
+  // Timeouts and heartbeats are short enough to take effect during the test.
   private static final int REQUEST_MILLIS = 5_000;
   private static final int SILENCE_MILLIS = 4_000;
   private static final RetryPolicy RETRY =
       new RetryPolicy(Duration.ofMillis(250), Duration.ofSeconds(5), 2.0, Integer.MAX_VALUE);
   private static final String SOURCE = "canvas/shared";
 
-  /** Nobody may append to it: what is written there is refused for good, and holds back nothing. */
+  /** No client may append here. Such events are rejected permanently, and block no others. */
   private static final String FORBIDDEN = "forbidden";
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -96,7 +95,7 @@ class LocalFirstUnderFaultsTest {
   private final List<HostileProxy> proxies = new ArrayList<>();
   private final List<JavaLocalClient> javaClients = new ArrayList<>();
 
-  /** What was done to processes. */
+  /** Faults of processes, as opposed to those of single requests. */
   private enum Fault {
     LEADER_KILLED,
     GATEWAY_KILLED,
@@ -114,7 +113,7 @@ class LocalFirstUnderFaultsTest {
   }
 
   @Test
-  void eachClientsEventsLandOnceAndInOrderAndAllShowTheSame() throws Exception {
+  void eventsCommitOnceInOrderAndClientsConverge() throws Exception {
     NodePackages.requireNode();
     long begun = System.nanoTime();
     ProcessCluster cluster = clusters.create(Options.plain());
@@ -135,16 +134,16 @@ class LocalFirstUnderFaultsTest {
       CompletableFuture<Integer> java =
           CompletableFuture.supplyAsync(
               () -> sumOf(appending), task -> daemon("java-clients", task));
-      nodeClients.tell("append " + PAUSE_MILLIS);
+      nodeClients.send("append " + PAUSE_MILLIS);
       Duration starting = since(begun);
 
-      Map<Fault, Integer> faults = makeFaults(cluster, nodeClients, playhouse);
+      Map<Fault, Integer> faults = injectFaults(cluster, nodeClients, playhouse);
 
       over.set(true);
       int opened = java.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-      nodeClients.tell("stop");
+      nodeClients.send("stop");
       opened += last(nodeClients.await("appended")).get("opened").asInt();
-      proxies.forEach(HostileProxy::behave);
+      proxies.forEach(HostileProxy::disableFaults);
       cluster.awaitReady();
       gateways.forEach(LocalFirstUnderFaultsTest::awaitListening);
       long ended = System.nanoTime();
@@ -200,18 +199,18 @@ class LocalFirstUnderFaultsTest {
     }
   }
 
-  /** Waits until everything has landed and all show it; answers the log. */
+  /** Waits until all events are committed and all clients have synced, and returns the log. */
   private List<Landed> settle(ProcessCluster cluster, NodeClients nodeClients) throws Exception {
-    for (CompletableFuture<Void> landed :
+    for (CompletableFuture<Void> committed :
         javaClients.stream().map(JavaLocalClient::finish).toList()) {
-      landed.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      committed.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
-    // All of Java's are in the log by now; of Node's only when they say so.
-    nodeClients.tell("settle 0");
+    // The Java clients' events are committed; wait for those of the Node.js clients.
+    nodeClients.send("settle 0");
     nodeClients.await("settled");
     List<Landed> log = log(cluster);
     long head = log.get(log.size() - 1).position();
-    nodeClients.tell("settle " + head);
+    nodeClients.send("settle " + head);
     Eventually.holds(
         "Java's clients to be online and to show position " + head,
         LIMIT,
@@ -269,7 +268,7 @@ class LocalFirstUnderFaultsTest {
               Map.of());
       gateways.add(gateway);
       gateway.start();
-      // The first makes the keys that both use.
+      // The first gateway creates the signing keys that both use.
       Eventually.holds(
           keys + " to be made", LIMIT, () -> Files.exists(keys), () -> gateway.logTail(80));
     }
@@ -283,7 +282,7 @@ class LocalFirstUnderFaultsTest {
           if (!gateway.alive()) {
             throw new AssertionError(gateway + " has exited\n" + gateway.logTail(80));
           }
-          // Not found out at its port: to try whether that is taken is to take it.
+          // Check the log, because probing the port by binding it could take it from the gateway.
           return gateway.logContainsSinceStart("ready http=");
         },
         () -> gateway.logTail(80));
@@ -297,17 +296,17 @@ class LocalFirstUnderFaultsTest {
 
   // --- faults ---
 
-  /** Makes faults for as long as they last, and answers what was done how often. */
-  private Map<Fault, Integer> makeFaults(
+  /** Injects faults for the configured duration, and returns the count of each kind. */
+  private Map<Fault, Integer> injectFaults(
       ProcessCluster cluster, NodeClients nodeClients, Playhouse playhouse) {
     long end = System.nanoTime() + FAULTS.toNanos();
     Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
-    // Each once at least, whatever chance says; then as it says.
+    // Each kind once, then random ones.
     Iterator<Fault> first = List.of(Fault.values()).iterator();
     while (end - System.nanoTime() > LAST_FAULT.toNanos() || first.hasNext()) {
       Fault fault =
           first.hasNext() ? first.next() : Fault.values()[random.nextInt(Fault.values().length)];
-      make(fault, cluster, nodeClients, playhouse);
+      inject(fault, cluster, nodeClients, playhouse);
       faults.merge(fault, 1, Integer::sum);
     }
     pause((int) Duration.ofNanos(Math.max(0, end - System.nanoTime())).toMillis());
@@ -319,7 +318,7 @@ class LocalFirstUnderFaultsTest {
     return faults;
   }
 
-  private void make(
+  private void inject(
       Fault fault, ProcessCluster cluster, NodeClients nodeClients, Playhouse playhouse) {
     switch (fault) {
       case LEADER_KILLED -> {
@@ -352,12 +351,12 @@ class LocalFirstUnderFaultsTest {
     }
   }
 
-  /** How long a fault lasts: a statement about time. */
+  /** Sleeps for the duration of a fault; there is no condition to wait for. */
   private static void pause(int millis) {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
-  /** How many requests had which fate so far. */
+  /** Returns the count of each network fault so far. */
   private Map<HostileProxy.Fate, Long> fates() {
     Map<HostileProxy.Fate, Long> fates = new EnumMap<>(HostileProxy.Fate.class);
     for (HostileProxy.Fate fate : HostileProxy.Fate.values()) {
@@ -366,7 +365,7 @@ class LocalFirstUnderFaultsTest {
     return fates;
   }
 
-  /** Prints what there was, and asserts that it was enough to prove something. */
+  /** Prints statistics, and asserts that the run covered every kind of fault. */
   private void report(
       List<Client> clients,
       List<Landed> log,
@@ -427,7 +426,7 @@ class LocalFirstUnderFaultsTest {
     private final BufferedWriter commands;
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-    /** Starts it; it is to say that it has opened them. */
+    /** Starts the process, which prints {@code opened} once its clients are open. */
     NodeClients(List<HostileProxy> through) throws IOException {
       List<String> command = new ArrayList<>();
       command.add("node");
@@ -457,14 +456,14 @@ class LocalFirstUnderFaultsTest {
       daemon("node-answers", this::read);
     }
 
-    /** As when a laptop is closed for a while: its process stands still, its connections do not. */
+    /** Suspends the process like a sleeping laptop, leaving its connections open. */
     void sleep(int millis) {
       Programs.run(List.of("sh", "-c", "kill -STOP " + process.pid()));
       pause(millis);
       Programs.run(List.of("sh", "-c", "kill -CONT " + process.pid()));
     }
 
-    void tell(String command) throws IOException {
+    void send(String command) throws IOException {
       commands.write(command + "\n");
       commands.flush();
     }
@@ -481,13 +480,13 @@ class LocalFirstUnderFaultsTest {
       answers.add("{\"error\":\"the process has ended\"}");
     }
 
-    /** Takes answers until one has a field. */
+    /** Reads responses until one has the given field. */
     List<JsonNode> await(String field) throws IOException, InterruptedException {
       List<JsonNode> read = new ArrayList<>();
       while (true) {
         String line = answers.poll(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         if (line == null) {
-          tell("look");
+          send("look");
           throw new AssertionError(
               "Node.js has not said '%s' for %s; it is at %s"
                   .formatted(field, LIMIT, answers.poll(10, TimeUnit.SECONDS)));
@@ -504,7 +503,7 @@ class LocalFirstUnderFaultsTest {
     }
 
     List<Client> report() throws IOException, InterruptedException {
-      tell("report");
+      send("report");
       List<Client> clients = new ArrayList<>();
       for (JsonNode answer : await("reported")) {
         if (answer.has("reported")) {
@@ -542,7 +541,7 @@ class LocalFirstUnderFaultsTest {
 
     @Override
     public void close() {
-      // It writes to the test's directory until it is gone.
+      // Wait for the exit, because the process writes to the test's directory.
       process.destroyForcibly().onExit().join();
     }
   }

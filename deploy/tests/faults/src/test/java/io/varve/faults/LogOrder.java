@@ -7,12 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What holds for every log, whatever was sent to it. */
+/** The ordering invariants of any log. */
 final class LogOrder {
   private LogOrder() {}
 
   /**
-   * Where positions or versions leave a gap, or recorded time runs backwards.
+   * Returns a finding for each gap in positions or versions, and each decrease in recorded time.
    *
    * @param log the whole log, from position 1
    */

@@ -13,22 +13,21 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Appends whose replies are lost: sent through a {@link CuttingProxy} that swallows what the node
- * answers, seen to land from elsewhere, and only then cut off. So every one of them has landed, and
- * no caller knows it.
+ * Produces appends that are committed but never acknowledged. A {@link CuttingProxy} drops the
+ * replies, and resets the connection once another connection has observed the commits.
  */
 final class LostReplies {
-  private static final Duration SENDING_LIMIT = Effort.TIMEOUT;
+  private static final Duration ATTEMPT_TIMEOUT = Effort.TIMEOUT;
 
   private final CuttingProxy proxy;
   private final History history;
   private final LongSupplier head;
 
   /**
-   * Sets up.
+   * Creates the fixture.
    *
-   * @param proxy stands before the node that is to be sent to
-   * @param head the head as seen from elsewhere, not through the proxy
+   * @param proxy the proxy in front of the target node
+   * @param head reads the head, bypassing the proxy
    */
   LostReplies(CuttingProxy proxy, History history, LongSupplier head) {
     this.proxy = proxy;
@@ -37,17 +36,17 @@ final class LostReplies {
   }
 
   /**
-   * Loses the replies to that many appends, at most some of them in one go: a connection's flow
-   * control would not let many more through without a reply.
+   * Sends appends and drops their replies. It works in batches, because flow control stalls a
+   * connection that gets no replies.
    *
-   * @return the appends, each sent once and none answered
+   * @return the appends, each sent once and unacknowledged
    */
-  List<Operation> lose(String prefix, int count, int inOneGo, int sources) {
+  List<Operation> lose(String prefix, int count, int batchSize, int sources) {
     List<Operation> lost = new ArrayList<>();
     while (lost.size() < count) {
-      int batch = Math.min(inOneGo, count - lost.size());
-      // One call each, and all on one stream, by turns.
-      boolean pipelined = lost.size() / inOneGo % 2 == 1;
+      int batch = Math.min(batchSize, count - lost.size());
+      // Alternate between unary calls and one pipelined stream.
+      boolean pipelined = lost.size() / batchSize % 2 == 1;
       lost.addAll(loseOnce(prefix + "-" + lost.size(), batch, sources, pipelined));
     }
     return lost;
@@ -58,7 +57,7 @@ final class LostReplies {
     long cutBefore = proxy.cutConnections();
     List<Operation> operations = new ArrayList<>();
     try (NodeConnection connection = new NodeConnection(proxy.port())) {
-      connection.head(SENDING_LIMIT); // So that the connection stands before replies are lost.
+      connection.head(ATTEMPT_TIMEOUT); // Connect before dropping replies.
       long before = head.getAsLong();
       proxy.swallowReplies();
       for (int i = 0; i < count; i++) {
@@ -69,15 +68,15 @@ final class LostReplies {
       List<Append> appends = operations.stream().map(Operation::append).toList();
       List<Sent> sent =
           pipelined
-              ? connection.stream(appends, SENDING_LIMIT)
-              : appends.stream().map(append -> connection.send(append, SENDING_LIMIT)).toList();
+              ? connection.stream(appends, ATTEMPT_TIMEOUT)
+              : appends.stream().map(append -> connection.send(append, ATTEMPT_TIMEOUT)).toList();
       Eventually.holds(
           count + " appends to land whose replies are swallowed",
-          SENDING_LIMIT,
+          ATTEMPT_TIMEOUT,
           () -> head.getAsLong() == before + count,
           () -> "head " + head.getAsLong() + " after " + before);
       Eventually.holds(
-          "replies to be swallowed", SENDING_LIMIT, () -> proxy.swallowedBytes() > swallowedBefore);
+          "replies to be swallowed", ATTEMPT_TIMEOUT, () -> proxy.swallowedBytes() > swallowedBefore);
       proxy.cut();
       for (int i = 0; i < count; i++) {
         Attempt attempt = operations.get(i).answered(sentNanos, sent.get(i).outcome());

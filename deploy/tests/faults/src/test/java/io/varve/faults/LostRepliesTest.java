@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Appends that landed and whose callers never heard of it, sent again under every condition. */
+/** Retries appends whose replies were lost, also after a failover and a full restart. */
 @Tag("faults")
 class LostRepliesTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int LOST = 1_000;
-  private static final int IN_ONE_GO = 100;
+  private static final int BATCH_SIZE = 100;
   private static final int SOURCES = 40;
 
   /** Many, so that retries share Raft entries and read indexes, which is most of their cost. */
   private static final int RETRIERS = 100;
 
-  /** What an append of this test takes on the wire at least, so that nearly every round is cut. */
+  /** A lower bound on an append's wire size, so that nearly every round is interrupted. */
   private static final int MIN_APPEND_BYTES = 100;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
@@ -46,13 +46,13 @@ class LostRepliesTest {
   private final History history = new History();
 
   @Test
-  void appendsWhoseAnswerIsLostLandOnce() throws Exception {
+  void retriesAfterLostRepliesCommitOnceAndReturnOriginalResponse() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
-    int earlier = appendsThatWereCutSomewhereLandOnceHoweverTheyAreRetried(cluster);
-    everyRetryIsAnsweredWithTheOriginalAnswer(cluster, earlier);
+    int earlier = assertInterruptedAppendsCommitOnce(cluster);
+    assertRetriesReturnOriginalResponse(cluster, earlier);
   }
 
-  private void everyRetryIsAnsweredWithTheOriginalAnswer(ProcessCluster cluster, int earlier)
+  private void assertRetriesReturnOriginalResponse(ProcessCluster cluster, int earlier)
       throws Exception {
     Leader leader = cluster.awaitLeader(LIMIT);
     NodeProcess follower = cluster.others(leader.node()).get(0);
@@ -63,7 +63,7 @@ class LostRepliesTest {
       CuttingProxy proxy = cluster.proxy(node);
       LostReplies replies =
           new LostReplies(proxy, history, () -> cluster.connection(elsewhere).head(LIMIT));
-      lost.addAll(replies.lose("lost-at-" + node, LOST / 2, IN_ONE_GO, SOURCES));
+      lost.addAll(replies.lose("lost-at-" + node, LOST / 2, BATCH_SIZE, SOURCES));
       System.out.printf(
           "%d replies lost at %s: %d bytes swallowed, %d connections cut%n",
           LOST / 2, node, proxy.swallowedBytes(), proxy.cutConnections());
@@ -77,7 +77,7 @@ class LostRepliesTest {
 
     try (Caller caller = Caller.of(cluster, history)) {
       retryAll(caller, lost, originals);
-      askAll(cluster.connection(follower), lost, originals);
+      lookUpAll(cluster.connection(follower), lost, originals);
 
       leader.node().kill();
       Leader successor = cluster.awaitLeaderAfter(leader, LIMIT);
@@ -91,7 +91,7 @@ class LostRepliesTest {
       cluster.awaitReady();
       retryAll(caller, lost, originals);
       for (NodeProcess node : cluster.nodes()) {
-        askAll(cluster.connection(node), lost, originals);
+        lookUpAll(cluster.connection(node), lost, originals);
         List<RecordedEvent> log = cluster.connection(node).log(LIMIT);
         assertThat(log).as("nothing landed twice").hasSize(earlier + LOST);
         assertThat(HistoryChecker.check(history, log)).as("as %s reads it", node).isEmpty();
@@ -100,11 +100,11 @@ class LostRepliesTest {
   }
 
   /**
-   * Cut at a random byte: some of these arrived, some did not, one may have arrived in part.
+   * Resets connections at a random byte, so that appends arrive fully, partly or not at all.
    *
-   * @return how many landed
+   * @return the number of committed appends
    */
-  private int appendsThatWereCutSomewhereLandOnceHoweverTheyAreRetried(ProcessCluster cluster)
+  private int assertInterruptedAppendsCommitOnce(ProcessCluster cluster)
       throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("cut somewhere"));
     Leader leader = cluster.awaitLeader(LIMIT);
@@ -133,7 +133,7 @@ class LostRepliesTest {
         } finally {
           proxy.forward();
         }
-        // At once, at two nodes at the same time, while the first sending may still be on its way.
+        // Retry twice concurrently, while the first attempt may still be in flight.
         List<Callable<Attempt>> retries = new ArrayList<>();
         for (Operation operation : operations) {
           retries.add(() -> caller.settle(operation, LIMIT));
@@ -173,7 +173,7 @@ class LostRepliesTest {
     return Objects.requireNonNull(originals.get(operation.name()));
   }
 
-  private static void askAll(
+  private static void lookUpAll(
       NodeConnection node, List<Operation> lost, Map<String, Appended> originals) throws Exception {
     List<Callable<Appended>> questions = new ArrayList<>();
     lost.forEach(
@@ -184,7 +184,7 @@ class LostRepliesTest {
         .isEqualTo(lost.stream().map(operation -> original(originals, operation)).toList());
   }
 
-  /** What the answer to each of these one-event appends must be, repeated: taken from the log. */
+  /** Derives from the log the expected response to a retry of each single-event append. */
   private static Map<String, Appended> originals(List<RecordedEvent> log) {
     Map<String, Appended> originals = new HashMap<>();
     for (RecordedEvent event : log) {

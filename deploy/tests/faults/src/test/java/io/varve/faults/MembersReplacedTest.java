@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster grows from three nodes to five, shrinks to the newest three, and has machines replaced
- * until none of the first is left, while an application uses it that was told of those only.
+ * Grows a cluster from three nodes to five, shrinks it to the newest three, and replaces nodes
+ * until no original one is left. The client is configured with only the original addresses.
  */
 @Tag("faults")
 class MembersReplacedTest {
   private static final int ROUNDS = Effort.of(1, 10);
 
-  /** Of the three machines, those that growing and shrinking has not replaced; or all. */
+  /** Short runs replace only the last original node; long runs replace all three nodes. */
   private static final int REPLACED = Effort.of(1, 3);
 
-  /** Between two changes. */
+  /** The number of appends between membership changes. */
   private static final int APPENDS = Effort.of(50, 500);
 
   @TempDir Path directory;
@@ -36,11 +36,11 @@ class MembersReplacedTest {
   private TestCluster cluster;
 
   @BeforeEach
-  void found() {
+  void bootstrap() {
     cluster = TestCluster.whole(directory, 3, MembersReplacedTest::untuned).start().awaitReady();
   }
 
-  /** How long calls wait during a change depends on the timeouts that operators have. */
+  /** Uses the production timeouts, which determine call latency during a change. */
   private static NodeConfig untuned(NodeConfig config) {
     return config.withRaft(steady -> RaftTuning.defaults()).withApi(api -> ApiOptions.defaults());
   }
@@ -58,7 +58,7 @@ class MembersReplacedTest {
     cluster.awaitReady();
   }
 
-  /** Removes the node that has been there longest, and stops it. */
+  /** Removes the oldest member, and stops it. */
   private void removeOldest(VarveClient client) {
     String id = cluster.running().get(0);
     client.admin().expecting(cluster.running()).removeMember(id);
@@ -66,7 +66,7 @@ class MembersReplacedTest {
   }
 
   @Test
-  void noCallFailsOrTakesLong() throws Exception {
+  void replacingAllMembersCausesNoFailedOrSlowCalls() throws Exception {
     try (VarveClient client = VarveClient.builder().targets(cluster.targets()).build();
         SteadyCallers callers = new SteadyCallers(client)) {
       callers.awaitMore(APPENDS);

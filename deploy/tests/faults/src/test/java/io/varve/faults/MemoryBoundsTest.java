@@ -32,10 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A node with much in its log and many who follow it, under as many appends as it takes, for long:
- * its memory stays within what it was given, and nobody who follows fails or misses an event. Some
- * stop reading for the whole time, which must cost the node no memory either. It prints what it
- * measured; {@code -Dvarve.faults.loadSeconds=N} sets how long the load lasts.
+ * Saturates a node that has a large log and many subscribers, some of which stall throughout. Its
+ * memory must stay within the configured limits, and no subscriber may fail or miss an event.
+ * Prints its measurements; {@code -Dvarve.faults.loadSeconds=N} sets the duration of the load.
  */
 @Tag("faults")
 class MemoryBoundsTest {
@@ -43,8 +42,8 @@ class MemoryBoundsTest {
   private static final long STORED = Effort.of(100_000, 1_000_000);
   private static final Duration LOAD =
       Duration.ofSeconds(Integer.getInteger("varve.faults.loadSeconds", Effort.of(20, 600)));
-  private static final int FOLLOWERS = 100;
-  private static final int FOLLOWERS_A_CONNECTION = 10;
+  private static final int SUBSCRIBERS = 100;
+  private static final int SUBSCRIBERS_PER_CONNECTION = 10;
 
   private static final long MIB = 1 << 20;
   private static final long HEAP = 512 * MIB;
@@ -52,7 +51,7 @@ class MemoryBoundsTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   @Test
-  void aNodeWithManyFollowersUnderFullLoadStaysWithinItsMemory() throws Exception {
+  void memoryStaysBoundedWithManySubscribersUnderFullLoad() throws Exception {
     ProcessCluster cluster = clusters.create(options()).start();
     NodeProcess followed = cluster.awaitLeader(LIMIT).node();
     List<ManagedChannel> channels = new ArrayList<>();
@@ -69,7 +68,7 @@ class MemoryBoundsTest {
           "those who follow from the head to be there",
           LIMIT,
           () ->
-              unfailed(followers).stream()
+              requireHealthy(followers).stream()
                   .filter(follower -> follower.selected().fromHead())
                   .allMatch(Follower::hasCaughtUp));
       List<Follower> pausing = every(7, followers);
@@ -77,14 +76,14 @@ class MemoryBoundsTest {
       CompletableFuture<Void> loading = load.start();
       long began = System.nanoTime();
       sampler.start();
-      // A statement about time: nothing fails, and memory holds, for that long.
+      // A soak period: nothing may fail while memory is sampled.
       Eventually.throughout(
           "nobody fails while the load runs",
           LOAD,
           () -> {
-            load.assertUnfailed();
-            sampler.assertUnfailed();
-            return !unfailed(followers).isEmpty();
+            load.assertNoFailures();
+            sampler.assertNoFailures();
+            return !requireHealthy(followers).isEmpty();
           },
           cluster::summary);
       double seconds = (System.nanoTime() - began) / 1e9;
@@ -101,7 +100,7 @@ class MemoryBoundsTest {
 
       load.stop();
       loading.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-      load.assertUnfailed();
+      load.assertNoFailures();
       long catchingUp = System.nanoTime();
       pausing.forEach(Follower::resume);
       long head = cluster.awaitEqualHeads();
@@ -111,7 +110,7 @@ class MemoryBoundsTest {
           "everybody to have seen the last event they asked for",
           LIMIT,
           () ->
-              unfailed(followers).stream()
+              requireHealthy(followers).stream()
                   .allMatch(
                       follower ->
                           follower.tally().last() >= expected.get(follower.selected()).last()));
@@ -147,7 +146,7 @@ class MemoryBoundsTest {
           live / MIB);
       sampler.print();
       for (NodeProcess node : cluster.nodes()) {
-        judgeHeap(node);
+        checkHeap(node);
         sampler.assertBounds(node);
       }
       assertThat(live).as("live heap of %s", followed).isLessThan(HEAP * 3 / 4.0);
@@ -161,8 +160,7 @@ class MemoryBoundsTest {
     List<String> flags =
         new ArrayList<>(
             List.of(
-                // All of the heap is there from the start, so that it is known what of the process
-                // is heap.
+                // Pre-touch the whole heap, so that its share of resident memory is known.
                 "-Xms" + HEAP / MIB + "m",
                 "-Xmx" + HEAP / MIB + "m",
                 "-XX:+AlwaysPreTouch",
@@ -175,10 +173,10 @@ class MemoryBoundsTest {
         .with("writeBufferBytes: " + MemorySampler.WRITE_BUFFER_BYTES);
   }
 
-  /** A mix of everything there is to follow, half from the first event, half from the head. */
+  /** Starts subscriptions of every kind, half from the first event and half from the head. */
   private static List<Follower> start(NodeProcess node, List<ManagedChannel> channels) {
     List<Selected> selected = new ArrayList<>();
-    for (int i = 0; i < FOLLOWERS; i++) {
+    for (int i = 0; i < SUBSCRIBERS; i++) {
       boolean fromHead = i % 2 == 1;
       selected.add(
           switch (i / 2 % 10) {
@@ -189,8 +187,8 @@ class MemoryBoundsTest {
           });
     }
     List<Follower> followers = new ArrayList<>();
-    for (int i = 0; i < FOLLOWERS; i++) {
-      if (i % FOLLOWERS_A_CONNECTION == 0) {
+    for (int i = 0; i < SUBSCRIBERS; i++) {
+      if (i % SUBSCRIBERS_PER_CONNECTION == 0) {
         channels.add(
             NettyChannelBuilder.forAddress("127.0.0.1", node.clientPort())
                 .usePlaintext()
@@ -206,7 +204,7 @@ class MemoryBoundsTest {
     return Stream.iterate(0, i -> i < followers.size(), i -> i + nth).map(followers::get).toList();
   }
 
-  private static List<Follower> unfailed(List<Follower> followers) {
+  private static List<Follower> requireHealthy(List<Follower> followers) {
     for (Follower follower : followers) {
       follower
           .failure()
@@ -218,7 +216,7 @@ class MemoryBoundsTest {
     return followers;
   }
 
-  /** What each must have seen, by the log itself, read once. */
+  /** Computes each subscription's expected tally in one pass over the log. */
   private static Map<Selected, Tally> expected(
       NodeProcess node, ManagedChannel channel, List<Follower> followers, long headAtStart) {
     Map<Selected, Tally> expected = new LinkedHashMap<>();
@@ -243,7 +241,7 @@ class MemoryBoundsTest {
     return expected;
   }
 
-  private static void judgeHeap(NodeProcess node) {
+  private static void checkHeap(NodeProcess node) {
     assertThat(node.alive()).as("%s is alive", node).isTrue();
     assertThat(node.starts()).isEqualTo(1);
     for (String error : List.of("OutOfMemoryError", "OutOfDirectMemoryError")) {

@@ -17,7 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Looks at the memory of nodes again and again, and remembers the most it saw. */
+/** Samples the memory usage of nodes periodically, and records the peaks. */
 final class MemorySampler {
   private static final Duration EVERY = Duration.ofSeconds(2);
   private static final Duration METRICS_LIMIT = Duration.ofSeconds(5);
@@ -27,26 +27,26 @@ final class MemorySampler {
   private static final String CACHE = "varve_store_block_cache_bytes";
   private static final String MEMTABLES = "varve_store_memtable_bytes";
 
-  /** What RocksDB says of itself, where the node tells it. */
+  /** RocksDB's memory metrics, where the node exports them. */
   private static final List<String> STORE =
       List.of(CACHE, MEMTABLES, "varve_store_table_reader_bytes");
 
-  private static final int PRINTED_LOOKS = 20;
+  private static final int PRINTED_SAMPLES = 20;
 
-  /** What the nodes must have as {@code blockCacheBytes} and {@code writeBufferBytes}. */
+  /** The required values of {@code blockCacheBytes} and {@code writeBufferBytes}. */
   static final long CACHE_BYTES = 64 * MIB;
 
   static final long WRITE_BUFFER_BYTES = 64 * MIB;
 
   /**
-   * What else is outside the JVM's accounts: what flushes and compactions read and write through,
-   * open files, the C library's own losses in up to 16 arenas, the data of shared libraries.
+   * The allowance for other native memory: flush and compaction buffers, open files, fragmentation
+   * in up to 16 malloc arenas, and the data of shared libraries.
    */
   private static final long OTHER_BYTES = 128 * MIB;
 
   private final List<NodeProcess> nodes;
-  private final Map<String, Map<String, Long>> most = new LinkedHashMap<>(); // guarded by itself
-  private final Map<String, List<Long>> outside = new LinkedHashMap<>(); // guarded by most
+  private final Map<String, Map<String, Long>> peaks = new LinkedHashMap<>(); // guarded by itself
+  private final Map<String, List<Long>> outside = new LinkedHashMap<>(); // guarded by peaks
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final AtomicReference<Optional<Throwable>> failure =
       new AtomicReference<>(Optional.empty());
@@ -57,10 +57,10 @@ final class MemorySampler {
 
   void start() {
     var unused =
-        thread.scheduleWithFixedDelay(this::look, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::sample, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Looks a last time, and no more. */
+  /** Stops sampling, and waits for the sampler thread to exit. */
   void stop() throws InterruptedException {
     thread.shutdownNow();
     if (!thread.awaitTermination(30, TimeUnit.SECONDS)) {
@@ -68,9 +68,9 @@ final class MemorySampler {
     }
   }
 
-  private void look() {
+  private void sample() {
     try {
-      nodes.forEach(this::look);
+      nodes.forEach(this::sample);
     } catch (Throwable e) {
       if (!thread.isShutdown()) {
         failure.compareAndSet(Optional.empty(), Optional.of(e));
@@ -78,16 +78,16 @@ final class MemorySampler {
     }
   }
 
-  private void look(NodeProcess node) {
+  private void sample(NodeProcess node) {
     Jvm jvm = ProcessMemory.jvm(node);
     Kernel kernel = ProcessMemory.kernel(node);
-    note(node, "resident", kernel.resident());
-    note(node, "anonymous", kernel.anonymous());
-    note(node, "anonymous without the heap", kernel.anonymous() - jvm.heap());
-    note(node, "JVM beside its heap", jvm.committed() - jvm.heap());
-    note(node, OUTSIDE, kernel.anonymous() - jvm.committed());
-    synchronized (most) {
-      // At most one look in two seconds, over minutes.
+    recordPeak(node, "resident", kernel.resident());
+    recordPeak(node, "anonymous", kernel.anonymous());
+    recordPeak(node, "anonymous without the heap", kernel.anonymous() - jvm.heap());
+    recordPeak(node, "JVM beside its heap", jvm.committed() - jvm.heap());
+    recordPeak(node, OUTSIDE, kernel.anonymous() - jvm.committed());
+    synchronized (peaks) {
+      // Stays small: one sample every two seconds, for minutes.
       outside
           .computeIfAbsent(node.id(), id -> new ArrayList<>())
           .add(kernel.anonymous() - jvm.committed());
@@ -95,26 +95,26 @@ final class MemorySampler {
     AdminPort.metrics(node, METRICS_LIMIT)
         .ifPresent(
             metrics -> {
-              note(node, "heap in use", metrics, "jvm_memory_used_bytes{area=\"heap\"}");
-              STORE.forEach(name -> note(node, name, metrics, name));
+              recordPeak(node, "heap in use", metrics, "jvm_memory_used_bytes{area=\"heap\"}");
+              STORE.forEach(name -> recordPeak(node, name, metrics, name));
             });
   }
 
-  private void note(NodeProcess node, String what, Map<String, Double> metrics, String name) {
+  private void recordPeak(NodeProcess node, String what, Map<String, Double> metrics, String name) {
     Double value = metrics.get(name);
     if (value != null) {
-      note(node, what, value.longValue());
+      recordPeak(node, what, value.longValue());
     }
   }
 
-  private void note(NodeProcess node, String what, long bytes) {
-    synchronized (most) {
-      most.computeIfAbsent(node.id(), id -> new LinkedHashMap<>()).merge(what, bytes, Math::max);
+  private void recordPeak(NodeProcess node, String what, long bytes) {
+    synchronized (peaks) {
+      peaks.computeIfAbsent(node.id(), id -> new LinkedHashMap<>()).merge(what, bytes, Math::max);
     }
   }
 
-  /** Fails if a look did. */
-  void assertUnfailed() {
+  /** Asserts that no sample failed. */
+  void assertNoFailures() {
     failure
         .get()
         .ifPresent(
@@ -123,20 +123,20 @@ final class MemorySampler {
             });
   }
 
-  /** The most that was seen of each node, and how what is outside its JVM went on over time. */
+  /** Prints each node's peaks, and its memory outside the JVM over time. */
   void print() {
-    synchronized (most) {
-      most.forEach(
+    synchronized (peaks) {
+      peaks.forEach(
           (node, seen) -> {
             StringBuilder line = new StringBuilder(node + " at most, MiB:");
             seen.forEach((what, bytes) -> line.append(" %s %d;".formatted(what, bytes / MIB)));
             System.out.println(line);
           });
       outside.forEach(
-          (node, looks) -> {
+          (node, samples) -> {
             StringBuilder line = new StringBuilder(node + " outside the JVM over time, MiB:");
-            for (int i = 0; i < PRINTED_LOOKS; i++) {
-              line.append(' ').append(looks.get(i * (looks.size() - 1) / PRINTED_LOOKS) / MIB);
+            for (int i = 0; i < PRINTED_SAMPLES; i++) {
+              line.append(' ').append(samples.get(i * (samples.size() - 1) / PRINTED_SAMPLES) / MIB);
             }
             System.out.println(line);
           });
@@ -144,17 +144,16 @@ final class MemorySampler {
   }
 
   /**
-   * Fails if a node's memory outside the JVM was more than RocksDB's configuration explains: the
-   * block cache, and the write buffers twice, as new ones fill while full ones are being flushed.
+   * Asserts that a node's memory outside the JVM stayed within RocksDB's budget: the block cache
+   * plus twice the write buffers, since new ones fill while full ones are flushed.
    *
-   * <p>It is measured as what the kernel counts as anonymous less what the JVM has committed. The
-   * heap of that is touched from the start, so it is exact; of the rest some may be committed and
-   * not resident, by which RocksDB may have more than is measured: no more than the JVM has beside
-   * its heap, which is printed.
+   * <p>The measure is anonymous resident memory minus the JVM's committed memory. The heap is
+   * pre-touched, but other JVM memory may be committed without being resident. RocksDB's usage is
+   * therefore underestimated by at most the JVM's non-heap memory, which is printed.
    */
   void assertBounds(NodeProcess node) {
-    synchronized (most) {
-      Map<String, Long> seen = most.getOrDefault(node.id(), Map.of());
+    synchronized (peaks) {
+      Map<String, Long> seen = peaks.getOrDefault(node.id(), Map.of());
       assertThat(seen).as("what was measured of %s", node).containsKey(OUTSIDE);
       assertThat(seen.get(OUTSIDE))
           .as("bytes of %s outside the JVM", node)

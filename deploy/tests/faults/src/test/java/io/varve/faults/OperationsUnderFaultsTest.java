@@ -35,8 +35,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Machines are replaced, backups taken and a backup restored, while clients write and the power of
- * nodes fails. An operation that a fault has cut short is only run again, as the manual says.
+ * Replaces nodes, takes backups and restores one, under load and power cuts. An interrupted
+ * operation is simply rerun, as the manual instructs.
  */
 @Tag("faults")
 class OperationsUnderFaultsTest {
@@ -59,7 +59,7 @@ class OperationsUnderFaultsTest {
   private int repeated;
 
   @Test
-  void nothingAcknowledgedIsMissingBeforeOrAfterTheRestore() throws Exception {
+  void acknowledgedAppendsSurviveNodeReplacementBackupAndRestore() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS).start();
     try (Caller caller = Caller.of(cluster, history);
         Load load = new Load(caller, 4, 4_000, random.split())) {
@@ -76,7 +76,7 @@ class OperationsUnderFaultsTest {
       load.stop();
     }
     succeeds(varve(Map.of(), "backup", backups().toString(), "--target", cluster.target()));
-    int backups = assertBackupsAreOfTheLog(cluster);
+    int backups = assertBackupsMatchLog(cluster);
     Aftermath.assertNothingLost(cluster, history);
 
     ProcessCluster restored = restore();
@@ -138,8 +138,8 @@ class OperationsUnderFaultsTest {
     }
   }
 
-  /** Every backup is sound and has the log's own chain hash. Returns how many there are. */
-  private int assertBackupsAreOfTheLog(ProcessCluster cluster) throws IOException {
+  /** Asserts that each backup is consistent and has the log's chain hash. Returns their count. */
+  private int assertBackupsMatchLog(ProcessCluster cluster) throws IOException {
     try (BackupTarget target =
             BackupTargets.open(backups().toString(), Map.of(), S3Options.DEFAULTS);
         VarveClient client = DeviceLoad.client(cluster)) {
@@ -198,7 +198,7 @@ class OperationsUnderFaultsTest {
     cluster.awaitReady();
   }
 
-  /** Cuts the power of one node up to all, and starts them again. */
+  /** Cuts the power of a random, non-empty set of nodes, and restarts them. */
   private void cutSome(ProcessCluster cluster) {
     List<NodeProcess> nodes = new ArrayList<>(cluster.nodes());
     Collections.shuffle(nodes, new Random(random.nextLong()));

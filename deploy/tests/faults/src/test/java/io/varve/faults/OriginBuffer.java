@@ -7,25 +7,24 @@ import io.varve.proto.v1.Origin;
 import java.util.Optional;
 
 /**
- * What one client has buffered: numbers from 1, most of them events, some voids. What a number
- * holds follows from the number, so that any run can be cut from it at any time. Origins share
- * their sources with each other.
+ * A client's buffer of events and a few voids, with sequence numbers from 1. The content is derived
+ * from the sequence number, so any batch can be rebuilt at any time. All buffers write to the same
+ * sources.
  *
  * @param client the client id
  * @param buffer the buffer id
- * @param size how many numbers there are to send
+ * @param size the last sequence number
  */
 record OriginBuffer(String client, String buffer, int size) {
   private static final int VOID_EVERY = 13;
   private static final int SOURCES = 7;
   private static final int KEYS = 9;
 
-  /** Whether a number holds no event. */
   boolean isVoid(long number) {
     return (number + client.length()) % VOID_EVERY == 0;
   }
 
-  /** What a number holds; empty = a void. */
+  /** Returns the event with this sequence number; empty for a void. */
   Optional<NewEvent> event(long number) {
     return isVoid(number) ? Optional.empty() : Optional.of(eventOf(number, ""));
   }
@@ -42,16 +41,16 @@ record OriginBuffer(String client, String buffer, int size) {
         .build();
   }
 
-  /** A run of numbers, as it is. */
+  /** Builds a batch of consecutive sequence numbers. */
   Append run(long first, int length) {
     return run(first, length, 0);
   }
 
   /**
-   * A run that says something else of one of its numbers: of a void that it is an event, of an
-   * event sometimes that it is a void, else that its payload is another.
+   * Builds a batch that diverges at one sequence number: a void becomes an event, and an event
+   * becomes a void or gets a different payload.
    *
-   * @param altered that number
+   * @param altered the sequence number to alter
    */
   Append divergingRun(long first, int length, long altered) {
     if (altered < first || altered >= first + length) {

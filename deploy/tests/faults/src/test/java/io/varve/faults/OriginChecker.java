@@ -18,18 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges what origins sent and were answered against the log that was read back when all was over:
+ * Checks pushed batches and their responses against the final log.
  *
  * <ul>
- *   <li>every event in the log is, in full, the one that its buffer has under its number;
- *   <li>each number is there once, each buffer's numbers in order, none is missing, and nothing is
- *       there for a void;
- *   <li>every answer names the position of each of its numbers, 0 for a void;
- *   <li>what an answer calls newly landed is the end of its run, adjacent, with the versions and
- *       the time that the log has, and no other answer calls it so; an answer marked as replayed
- *       names nothing new;
- *   <li>a run that leaves a gap is refused with the number expected next; one that says something
- *       else of a number that has landed is refused as diverging; no other run is refused.
+ *   <li>Every event in the log equals the buffered event with its sequence number.
+ *   <li>Each buffer's events appear exactly once and in order, and voids store nothing.
+ *   <li>Every response has the position of each sequence number, or 0 for a void.
+ *   <li>The events reported as newly committed are a suffix of the batch, are adjacent, and have
+ *       the log's versions and time. No other response reports them as new, and a replayed response
+ *       reports none.
+ *   <li>A batch that leaves a gap is rejected with the next expected sequence number. One that
+ *       differs from committed events is rejected as diverged. No other batch is rejected.
  * </ul>
  */
 final class OriginChecker {
@@ -37,7 +36,7 @@ final class OriginChecker {
 
   private final List<String> findings = new ArrayList<>();
   private final List<RecordedEvent> log;
-  private final Map<OriginBuffer, long[]> positions = new LinkedHashMap<>(); // by number
+  private final Map<OriginBuffer, long[]> positions = new LinkedHashMap<>(); // by sequence number
   private final Set<Long> claimed = new HashSet<>();
   private final Map<String, Integer> kinds = new HashMap<>();
 
@@ -47,10 +46,10 @@ final class OriginChecker {
   }
 
   /**
-   * Everything that is wrong, at most five findings of a kind; empty = all is as it must be.
+   * Returns up to five violations of each kind; empty if the history is valid.
    *
-   * @param history what was sent and answered; nothing may be under way any more
-   * @param buffers all buffers that sent; all of their numbers must have landed
+   * @param history the requests and responses, with none still in flight
+   * @param buffers all buffers, which must be fully committed
    * @param log the whole log, from position 1
    */
   static List<String> check(
@@ -128,7 +127,7 @@ final class OriginChecker {
         case TRUE -> check(sending, landed.appended());
       }
     } else if (sending.attempt() instanceof Attempt.NotAppended refused
-        && !OriginReplayer.isPassing(refused)) {
+        && !OriginReplayer.isTransient(refused)) {
       checkRefusal(sending, refused);
     } else if (sending.attempt() instanceof Attempt.Conflicted) {
       found("denied: %s met a conflict", sending);
@@ -146,7 +145,7 @@ final class OriginChecker {
       found("denied: %s, with %d landed, was refused: %s", sending, sending.landed(), refused);
     }
     long expected = refused.error().getExpectedSequence();
-    // What is on its way may have landed or not; nothing else is in doubt.
+    // Only batches in flight have an unknown outcome.
     if (sending.kind() == Kind.GAP
         && (expected < sending.landed() + 1 || expected > sending.sent() + 1)) {
       found(
@@ -201,12 +200,12 @@ final class OriginChecker {
         found("decided twice: position %d was told as new once more to %s", position, sending);
       }
     }
-    Map<String, Long> told = new LinkedHashMap<>();
+    Map<String, Long> reported = new LinkedHashMap<>();
     for (SourceVersion version : answer.getVersionsList()) {
-      told.put(version.getSource(), version.getVersion());
+      reported.put(version.getSource(), version.getVersion());
     }
-    if (!List.copyOf(versions.entrySet()).equals(List.copyOf(told.entrySet()))) {
-      found("new: %s was told versions %s, and has %s", sending, told, versions);
+    if (!List.copyOf(versions.entrySet()).equals(List.copyOf(reported.entrySet()))) {
+      found("new: %s was told versions %s, and has %s", sending, reported, versions);
     }
   }
 }

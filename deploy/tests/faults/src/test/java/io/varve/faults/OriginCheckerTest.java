@@ -15,17 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The trial of {@link OriginReplaysTest}'s own machinery: the same origins and the same checker
- * clear a log without a bug and convict one with any.
- */
+/** Validates the harness of {@link OriginReplaysTest} against logs with and without seeded bugs. */
 class OriginCheckerTest {
   private static final int ORIGINS = 8;
   private static final int NUMBERS = 100;
 
   private final OriginHistory history = new OriginHistory();
 
-  private List<String> verdict(Bug bug) throws Exception {
+  private List<String> findings(Bug bug) throws Exception {
     BuggyOrigins log = new BuggyOrigins(bug);
     List<OriginBuffer> buffers = new ArrayList<>();
     List<Callable<Boolean>> replays = new ArrayList<>();
@@ -47,8 +44,8 @@ class OriginCheckerTest {
   }
 
   @Test
-  void aLogWithoutABugIsClearedOfRunsOfEveryKind() throws Exception {
-    assertThat(verdict(Bug.NONE)).isEmpty();
+  void acceptsCorrectLogWithEveryKindOfBatch() throws Exception {
+    assertThat(findings(Bug.NONE)).isEmpty();
     for (Kind kind : Kind.values()) {
       assertThat(history.sendings().stream().filter(sending -> sending.kind() == kind))
           .as("runs %s", kind)
@@ -62,7 +59,7 @@ class OriginCheckerTest {
   @Tag("integration")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void aSeededBugIsConvicted(Bug bug) throws Exception {
-    assertThat(verdict(bug)).anyMatch(finding -> finding.startsWith(bug.kind()));
+  void detectsSeededBug(Bug bug) throws Exception {
+    assertThat(findings(bug)).anyMatch(finding -> finding.startsWith(bug.kind()));
   }
 }

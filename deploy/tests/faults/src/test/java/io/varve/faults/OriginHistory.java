@@ -6,28 +6,28 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Every run that origins sent, and what it came to. Thread-safe. */
+/** Records every pushed batch and its outcome. Thread-safe. */
 final class OriginHistory {
 
-  /** What must become of a run. */
+  /** The kind of batch, which determines its expected outcome. */
   enum Kind {
-    /** It says what the buffer says, and leaves no gap: it lands, as far as it has not. */
+    /** Matches the buffer and leaves no gap, so its new events commit. */
     TRUE,
-    /** Numbers are missing before it: it is refused. */
+    /** Skips sequence numbers, so it is rejected. */
     GAP,
-    /** It says something else of a number that has landed: it is refused. */
+    /** Differs from a committed event or void, so it is rejected. */
     DIVERGING
   }
 
   /**
-   * One sending of a run.
+   * One attempt to push a batch.
    *
-   * @param buffer what it was cut from
-   * @param kind what must become of it
-   * @param append the run
-   * @param landed up to which number everything was known to have landed when it was sent
-   * @param sent up to which number anything had been sent by then, by runs that may land
-   * @param attempt what it came to
+   * @param buffer the buffer that the batch came from
+   * @param kind determines the expected outcome
+   * @param append the batch
+   * @param landed the highest sequence number known to be committed when it was sent
+   * @param sent the highest sequence number sent in a valid batch by then
+   * @param attempt the outcome
    */
   record Sending(
       OriginBuffer buffer, Kind kind, Append append, long landed, long sent, Attempt attempt) {

@@ -15,32 +15,31 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends one buffer as a bad network and a nervous client would: runs that overlap, repeat and cut
- * each other, some through two nodes at once without waiting for the first answer, until all has
- * landed; in between, runs that must be refused. One thread runs it; {@link #landed} may be asked
- * by any.
+ * Pushes one buffer in overlapping and duplicate batches until all of it is committed. Some batches
+ * go through two nodes concurrently, and some are invalid and must be rejected. Not thread-safe,
+ * except for {@link #committed()}.
  */
 final class OriginReplayer {
-  /** Longer than an election, so that a node that waits for one may still answer. */
-  private static final Duration SENDING_LIMIT = Duration.ofSeconds(4);
+  /** Longer than an election, so that a node waiting for a leader can still respond. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(4);
 
   private static final int MAX_NEW = 12;
   private static final int MAX_OVERLAP = 15;
   private static final int MAX_ABANDONED = 4;
 
-  /** So many sendings a number are far more than it takes: a log that refuses all is given up. */
-  private static final int MAX_SENDINGS_A_NUMBER = 4;
+  /** A generous limit, so that the replay ends even if the log rejects everything. */
+  private static final int MAX_ATTEMPTS_PER_SEQUENCE = 4;
 
-  private final Backoff backoff = new Backoff(Caller.BETWEEN_SENDINGS);
+  private final Backoff backoff = new Backoff(Caller.RETRY_BACKOFF);
   private final OriginBuffer buffer;
   private final List<? extends AppendTarget> nodes;
   private final OriginHistory history;
   private final SplittableRandom random;
   private final Queue<Abandoned> abandoned = new ArrayDeque<>();
   private int node;
-  private volatile long landed;
+  private volatile long committed;
   private long sent;
-  private long sendings;
+  private long attempts;
 
   private record Abandoned(Append run, long landed, long sent, Sent answer) {}
 
@@ -56,14 +55,14 @@ final class OriginReplayer {
     this.node = random.nextInt(nodes.size());
   }
 
-  /** Up to which number everything is known to have landed. */
-  long landed() {
-    return landed;
+  /** Returns the highest sequence number known to be committed. */
+  long committed() {
+    return committed;
   }
 
-  /** Sends until all has landed, and waits for every answer. */
+  /** Pushes until the whole buffer is committed, and waits for all responses. */
   void replay() {
-    while (landed < buffer.size() && sendings < (long) MAX_SENDINGS_A_NUMBER * buffer.size()) {
+    while (committed < buffer.size() && attempts < (long) MAX_ATTEMPTS_PER_SEQUENCE * buffer.size()) {
       int choice = random.nextInt(20);
       if (choice < 9) {
         advance();
@@ -83,13 +82,13 @@ final class OriginReplayer {
     }
   }
 
-  /** Sends everything once more, in runs cut elsewhere. */
+  /** Pushes the whole buffer again, with different batch boundaries. */
   void replayAll() {
     for (long first = 1; first <= buffer.size(); ) {
       int length = upTo(first, 1 + random.nextInt(3 * MAX_NEW));
       Attempt attempt = exchange(Kind.TRUE, buffer.run(first, length));
       if (attempt instanceof Attempt.Landed
-          || sendings > 2L * MAX_SENDINGS_A_NUMBER * buffer.size()) {
+          || attempts > 2L * MAX_ATTEMPTS_PER_SEQUENCE * buffer.size()) {
         first += length;
       }
     }
@@ -97,32 +96,32 @@ final class OriginReplayer {
 
   private void advance() {
     int overlap =
-        random.nextBoolean() ? random.nextInt((int) Math.min(landed, MAX_OVERLAP) + 1) : 0;
-    long first = landed + 1 - overlap;
+        random.nextBoolean() ? random.nextInt((int) Math.min(committed, MAX_OVERLAP) + 1) : 0;
+    long first = committed + 1 - overlap;
     exchange(Kind.TRUE, buffer.run(first, upTo(first, overlap + 1 + random.nextInt(MAX_NEW))));
   }
 
   private void repeat() {
-    if (landed > 0) {
-      long first = 1 + random.nextLong(landed);
-      int length = 1 + random.nextInt((int) Math.min(landed - first + 1, 2 * MAX_NEW));
+    if (committed > 0) {
+      long first = 1 + random.nextLong(committed);
+      int length = 1 + random.nextInt((int) Math.min(committed - first + 1, 2 * MAX_NEW));
       exchange(Kind.TRUE, buffer.run(first, length));
     }
   }
 
-  /** Sends a run, does not wait, and sends a part of it through another node. */
+  /** Sends a batch without waiting, and a prefix of it through another node. */
   private void abandon() {
     if (abandoned.size() == MAX_ABANDONED) {
       settleAbandoned();
     }
-    if (landed == buffer.size()) {
-      return; // By what was just settled: there is nothing left to send.
+    if (committed == buffer.size()) {
+      return; // The batch that just completed was the last one.
     }
-    long first = landed + 1;
+    long first = committed + 1;
     int length = upTo(first, 2 + random.nextInt(MAX_NEW));
     Append run = buffer.run(first, length);
-    sending(Kind.TRUE, run);
-    abandoned.add(new Abandoned(run, landed, sent, target().send(run, SENDING_LIMIT)));
+    countAttempt(Kind.TRUE, run);
+    abandoned.add(new Abandoned(run, committed, sent, target().send(run, ATTEMPT_TIMEOUT)));
     node++;
     exchange(Kind.TRUE, buffer.run(first, (length + 1) / 2));
   }
@@ -138,15 +137,15 @@ final class OriginReplayer {
   }
 
   private void diverge() {
-    if (landed > 0) {
-      long altered = 1 + random.nextLong(landed);
+    if (committed > 0) {
+      long altered = 1 + random.nextLong(committed);
       long first = altered - random.nextInt((int) Math.min(altered, MAX_OVERLAP));
       int length = (int) (altered - first) + 1 + random.nextInt(MAX_NEW);
       exchange(Kind.DIVERGING, buffer.divergingRun(first, length, altered));
     }
   }
 
-  /** At most that many numbers, from one on. */
+  /** Caps a batch's length at the end of the buffer. */
   private int upTo(long first, int length) {
     return (int) Math.min(length, buffer.size() - first + 1);
   }
@@ -155,8 +154,8 @@ final class OriginReplayer {
     return nodes.get(Math.floorMod(node, nodes.size()));
   }
 
-  private void sending(Kind kind, Append run) {
-    sendings++;
+  private void countAttempt(Kind kind, Append run) {
+    attempts++;
     if (kind == Kind.TRUE) {
       sent = Math.max(sent, last(run));
     }
@@ -170,28 +169,28 @@ final class OriginReplayer {
   }
 
   private Attempt exchange(Kind kind, Append run) {
-    sending(kind, run);
-    Attempt attempt = note(kind, run, landed, sent, target().send(run, SENDING_LIMIT).outcome());
-    if (attempt instanceof Attempt.Unknown || isPassing(attempt)) {
-      node++; // Another node may know better.
+    countAttempt(kind, run);
+    Attempt attempt = note(kind, run, committed, sent, target().send(run, ATTEMPT_TIMEOUT).outcome());
+    if (attempt instanceof Attempt.Unknown || isTransient(attempt)) {
+      node++; // Fail over to the next node.
       LockSupport.parkNanos(backoff.nextSpaced().toNanos());
-      sendings--; // It says nothing against the log.
+      attempts--; // Transient failures do not count towards the limit.
     } else {
       backoff.reset();
     }
     return attempt;
   }
 
-  private Attempt note(Kind kind, Append run, long wasLanded, long wasSent, Attempt attempt) {
-    history.add(new Sending(buffer, kind, run, wasLanded, wasSent, attempt));
+  private Attempt note(Kind kind, Append run, long wasCommitted, long wasSent, Attempt attempt) {
+    history.add(new Sending(buffer, kind, run, wasCommitted, wasSent, attempt));
     if (kind == Kind.TRUE && attempt instanceof Attempt.Landed) {
-      landed = Math.max(landed, last(run));
+      committed = Math.max(committed, last(run));
     }
     return attempt;
   }
 
-  /** Whether a refusal says nothing about the run: the node could not decide it now. */
-  static boolean isPassing(Attempt attempt) {
+  /** Returns whether the node rejected the attempt without evaluating the batch. */
+  static boolean isTransient(Attempt attempt) {
     return attempt instanceof Attempt.NotAppended refused
         && switch (refused.code()) {
           case ERROR_CODE_UNAVAILABLE, ERROR_CODE_OVERLOADED, ERROR_CODE_DEADLINE_EXCEEDED -> true;

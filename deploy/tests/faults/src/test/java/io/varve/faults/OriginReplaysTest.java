@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Clients that were offline send what they have buffered, in runs that overlap, repeat and cut each
- * other, while the process that decides about them is killed and comes back: each number lands
- * once, in order, and every answer says truly where.
+ * Clients push their buffers in overlapping and duplicate batches while leaders are killed and
+ * restarted. Each event must commit once and in order, and every response must have the correct
+ * positions.
  */
 @Tag("faults")
 class OriginReplaysTest {
@@ -44,7 +44,7 @@ class OriginReplaysTest {
   private final List<OriginReplayer> replayers = new ArrayList<>();
 
   @Test
-  void everyNumberLandsOnceAndInOrderThoughTheLeaderIsKilled() throws Exception {
+  void pushedEventsCommitOnceInOrderAcrossLeaderKills() throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("OriginReplaysTest"));
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     List<NodeConnection> connections =
@@ -57,19 +57,19 @@ class OriginReplaysTest {
       }
       CompletableFuture<Void> replaying = inParallel(OriginReplayer::replay);
       for (int kill = 1; kill <= KILLS; kill++) {
-        // Much is left after the last kill: finding the leader takes its time, and they go on.
+        // Leave ample work after the last kill, because clients continue during the leader lookup.
         long due = (long) ORIGINS * NUMBERS * kill / (KILLS + 2);
         Eventually.holds(
-            due + " numbers to have landed", LIMIT, () -> landed() >= due || replaying.isDone());
+            due + " numbers to have landed", LIMIT, () -> committed() >= due || replaying.isDone());
         Leader old = cluster.awaitLeader(LIMIT);
         assertThat(replaying).as("origins send when the leader is killed").isNotDone();
         old.node().kill();
         Leader successor = cluster.awaitLeaderAfter(old, LIMIT);
-        long then = landed();
+        long then = committed();
         Eventually.holds(
             "numbers to land under the new leader",
             LIMIT,
-            () -> landed() > then || replaying.isDone());
+            () -> committed() > then || replaying.isDone());
         System.out.printf(
             "killed leader %s of term %d after %d numbers; %s leads term %d%n",
             old.node(), old.term(), due, successor.node(), successor.term());
@@ -81,7 +81,7 @@ class OriginReplaysTest {
       long head = cluster.awaitEqualHeads();
       long events = buffers.stream().mapToLong(OriginReplaysTest::events).sum();
       assertThat(head).as("one event for every number that is no void").isEqualTo(events);
-      // Once more after every node has only what is on its disk.
+      // Replay everything after all nodes have recovered from disk.
       cluster.nodes().forEach(NodeProcess::kill);
       cluster.nodes().forEach(NodeProcess::start);
       cluster.awaitReady();
@@ -117,8 +117,8 @@ class OriginReplaysTest {
         });
   }
 
-  private long landed() {
-    return replayers.stream().mapToLong(OriginReplayer::landed).sum();
+  private long committed() {
+    return replayers.stream().mapToLong(OriginReplayer::committed).sum();
   }
 
   private static long events(OriginBuffer buffer) {
@@ -131,8 +131,8 @@ class OriginReplaysTest {
 
   private void assertEveryKindHappened(long head) {
     List<Sending> sendings = history.sendings();
-    long whole = sendings.stream().filter(OriginReplaysTest::landedWhole).count();
-    long partly = sendings.stream().filter(OriginReplaysTest::landedPartly).count();
+    long whole = sendings.stream().filter(OriginReplaysTest::committedFully).count();
+    long partly = sendings.stream().filter(OriginReplaysTest::committedPartly).count();
     long replayed = sendings.stream().filter(OriginReplaysTest::replayed).count();
     long gaps = refused(sendings, Kind.GAP, ErrorCode.ERROR_CODE_SEQUENCE_GAP);
     long diverged = refused(sendings, Kind.DIVERGING, ErrorCode.ERROR_CODE_ORIGIN_DIVERGED);
@@ -166,22 +166,22 @@ class OriginReplaysTest {
   }
 
   private static boolean replayed(Sending sending) {
-    return sending.attempt() instanceof Attempt.Landed landed && landed.appended().getReplayed();
+    return sending.attempt() instanceof Attempt.Landed committed && committed.appended().getReplayed();
   }
 
-  private static boolean landedWhole(Sending sending) {
-    return landedNew(sending) == sending.append().getEventsCount();
+  private static boolean committedFully(Sending sending) {
+    return newlyCommitted(sending) == sending.append().getEventsCount();
   }
 
-  private static boolean landedPartly(Sending sending) {
-    return landedNew(sending) > 0 && !landedWhole(sending);
+  private static boolean committedPartly(Sending sending) {
+    return newlyCommitted(sending) > 0 && !committedFully(sending);
   }
 
-  /** How many of its events an answer calls newly landed. */
-  private static long landedNew(Sending sending) {
-    return sending.attempt() instanceof Attempt.Landed landed
-            && landed.appended().getFirstPosition() > 0
-        ? landed.appended().getLastPosition() - landed.appended().getFirstPosition() + 1
+  /** Returns how many events a response reports as newly committed; -1 if none. */
+  private static long newlyCommitted(Sending sending) {
+    return sending.attempt() instanceof Attempt.Landed committed
+            && committed.appended().getFirstPosition() > 0
+        ? committed.appended().getLastPosition() - committed.appended().getFirstPosition() + 1
         : -1;
   }
 }

@@ -7,11 +7,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Runs things side by side. */
+/** Runs tasks concurrently. */
 final class Parallel {
   private Parallel() {}
 
-  /** Runs all, at most that many at a time, and answers their results in order. */
+  /** Runs all tasks with bounded concurrency, and returns their results in order. */
   static <T> List<T> all(int atATime, List<Callable<T>> callables) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(atATime);
     try {

@@ -128,33 +128,33 @@ class PartialFailuresTest {
 
   @Tag("sample")
   @Test
-  void leaderWithSlowFsyncs() {
+  void appendsRecoverFromSlowFsyncsOnLeader() {
     slowFsyncs(leader.node(), 500);
 
     load.assertRecovers("500 ms fsyncs on the leader", Bound.ONE_SLOW_NODE);
   }
 
   @Test
-  void leaderWithVerySlowFsyncs() {
+  void appendsRecoverFromVerySlowFsyncsOnLeader() {
     slowFsyncs(leader.node(), 3_000);
 
     load.assertRecovers("3 s fsyncs on the leader", Bound.ONE_SLOW_NODE);
   }
 
   @Test
-  void leaderWithAHungStore() {
+  void appendsRecoverFromHungStoreOnLeader() {
     diskFaults.add(cluster.disk(leader.node()).hang(".sst", WRITE, SYNC));
     undo.add(load.usePayloadsOf(10_000));
     Eventually.holds(
         "the store to stall",
-        () -> anAppendIsStuck() || cluster.awaitLeader(LIMIT).term() > leader.term());
+        () -> isAppendStuck() || cluster.awaitLeader(LIMIT).term() > leader.term());
 
     load.assertRecovers("a hung store on the leader", Bound.ONE_SLOW_NODE);
   }
 
   /** Appends need no table reads, but the consumer groups that the leader serves do. */
   @Test
-  void leaderWhoseTableReadsHang() {
+  void leaderWithHungTableReadsIsReplacedAndReportsUnready() {
     Fault reads = cluster.disk(leader.node()).hang(".sst", READ);
     diskFaults.add(reads);
     Runnable smallPayloads = load.usePayloadsOf(10_000);
@@ -170,15 +170,15 @@ class PartialFailuresTest {
   }
 
   @Test
-  void leaderWithLatencyOnItsLinks() {
+  void appendsRecoverFromLatencyOnLeaderLinks() {
     network(leader.node()).delay(Duration.ofMillis(300));
-    Eventually.holds("appends to slow down", this::anAppendIsStuck);
+    Eventually.holds("appends to slow down", this::isAppendStuck);
 
     load.assertRecovers("latency on the leader's links", Bound.ONE_SLOW_NODE);
   }
 
   @Test
-  void leaderWithLossyLinks() {
+  void appendsRecoverFromPacketLossOnLeaderLinks() {
     FaultyNetwork network = network(leader.node());
     network.lose(0.3);
 
@@ -190,7 +190,7 @@ class PartialFailuresTest {
   }
 
   @Test
-  void leaderThatIsPausedInBursts() {
+  void repeatedlyPausedLeaderIsReplaced() {
     NodeProcess paused = leader.node();
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     var unusedPauses = timer.scheduleAtFixedRate(paused::pause, 0, 1_000, MILLISECONDS);
@@ -207,14 +207,14 @@ class PartialFailuresTest {
   }
 
   @Test
-  void leaderWhoseClientPortIsBlocked() {
+  void appendsRecoverFromBlockedClientPortOnLeader() {
     network(leader.node()).blockPort(leader.node().clientPort());
 
     load.assertRecovers("a blocked client port on the leader", Bound.ONE_SLOW_NODE);
   }
 
   @Test
-  void slowFollowerChangesNothing() {
+  void slowFollowerAffectsNeitherLatencyNorLeadership() {
     slowFsyncs(follower, 3_000);
 
     load.assertRecovers(
@@ -224,7 +224,7 @@ class PartialFailuresTest {
   }
 
   @Test
-  void farFollowerLeavesTheElectionToTheNearOne() {
+  void highLatencyFollowerIsNotElected() {
     network(follower).delay(Duration.ofMillis(40));
     // A node's distance is its shortest round trip of the last ten seconds.
     load.assertRecovers("a far follower", Bound.AFTER_OUTAGE.withWindow(Duration.ofSeconds(12)));
@@ -238,7 +238,7 @@ class PartialFailuresTest {
   }
 
   @Test
-  void leaderKilledWhileAFollowerReplays() {
+  void replayingFollowerIsNotElectedAfterLeaderKill() {
     follower.kill();
     undo.add(this::startKilledNodes);
     long killedAt = metric(leader.node(), "varve_raft_last_index").orElseThrow();
@@ -271,7 +271,7 @@ class PartialFailuresTest {
   @Order(FIRST)
   @ParameterizedTest(name = "carries entries: {0}")
   @ValueSource(booleans = {true, false})
-  void connectionToAFollowerDiesSilently(boolean carriesEntries) {
+  void blackholedFollowerConnectionRecoversWithoutElection(boolean carriesEntries) {
     FaultyNetwork network = network(leader.node());
     List<Integer> ports = network.connectionsTo(follower);
     assertThat(ports).hasSize(2);
@@ -312,7 +312,7 @@ class PartialFailuresTest {
   /** Slow fsyncs make the round trip longer than what is left of the oldest retries' timeouts. */
   @Order(LAST)
   @Test
-  void pauseLongerThanTheCallTimeout() {
+  void appendsRecoverFromPauseLongerThanCallTimeout() {
     cluster.nodes().forEach(node -> slowFsyncs(node, 250));
     load.assertRecovers("250 ms fsyncs everywhere", Bound.AFTER_OUTAGE);
 
@@ -343,7 +343,7 @@ class PartialFailuresTest {
 
   @Order(LAST + 1)
   @Test
-  void electionOnEquallySlowDisks() {
+  void failoverSucceedsWhenAllDisksAreSlow() {
     cluster.nodes().forEach(node -> slowFsyncs(node, 900));
     Eventually.holds(() -> diskFaults.stream().allMatch(fault -> fault.count() > 0));
 
@@ -370,7 +370,7 @@ class PartialFailuresTest {
   }
 
   /** Whether the append of half a second ago is still unacknowledged. */
-  private boolean anAppendIsStuck() {
+  private boolean isAppendStuck() {
     List<Call> recent = load.callsSince(System.nanoTime() - Duration.ofMillis(500).toNanos());
     return !recent.isEmpty() && recent.get(0).succeededNanos().isEmpty();
   }

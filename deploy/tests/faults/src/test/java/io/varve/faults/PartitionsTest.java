@@ -34,8 +34,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * The network between the nodes is cut in one way after the other, under load. Clients reach every
- * node all the while, so that they also ask a leader that has been replaced and does not know it.
+ * Partitions the network between nodes in several ways, under load. Clients can always reach every
+ * node, including a deposed leader that has not yet stepped down.
  */
 @Tag("faults")
 @ResourceLock(Machines.LOCK)
@@ -44,8 +44,8 @@ class PartitionsTest {
   private static final int ROUNDS = Effort.of(1, 5);
 
   /**
-   * A leader without followers gives up after the longest election timeout, and one of them may
-   * lead after the shortest. The further these are apart, the longer there are two.
+   * An isolated leader steps down after the maximum election timeout, and a successor can be
+   * elected after the minimum. A wide range prolongs the period with two leaders.
    */
   private static final Options OPTIONS =
       Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).with("electionTimeoutMax: 4s").onMachines();
@@ -54,26 +54,26 @@ class PartitionsTest {
   private static final int MAX_PAYLOAD_BYTES = 4_000;
 
   /** Several election timeouts. */
-  private static final Duration EVERYBODY_ALONE_FOR = Duration.ofSeconds(5);
+  private static final Duration FULL_PARTITION_DURATION = Duration.ofSeconds(5);
 
   private static final int FLAPS = 10;
-  private static final int LONGEST_PAUSE_MILLIS = 400;
+  private static final int MAX_PAUSE_MILLIS = 400;
 
-  /** A leader that answers reads without asking has been convicted long before. */
-  private static final int MAX_CUTS_OF_BUG = 10;
+  /** Far more partitions than it usually takes to detect the seeded stale reads. */
+  private static final int MAX_DETECTION_ATTEMPTS = 10;
 
-  /** What is cut between the nodes. */
+  /** The kinds of partition. */
   private enum Cut {
     LEADER_ALONE,
-    /** The leader's packets are lost, those to it arrive. */
+    /** Only the leader's outgoing packets are dropped. */
     LEADER_UNHEARD,
-    /** The packets to the leader are lost, its own arrive. */
+    /** Only the leader's incoming packets are dropped. */
     LEADER_DEAF,
     /** The leader and one follower do not reach each other; the third node reaches both. */
     ONE_PAIR,
     FOLLOWER_ALONE,
     EVERYBODY_ALONE,
-    /** The leader is alone for some hundred milliseconds, again and again. */
+    /** The leader is isolated repeatedly, for a few hundred milliseconds. */
     FLAPPING;
 
     /** Whether packets from one machine to another are lost. */
@@ -90,10 +90,10 @@ class PartitionsTest {
   }
 
   /**
-   * The way of packets from one machine to another.
+   * A directed link between two machines.
    *
-   * @param from the number of the one that sends
-   * @param to the number of the one that receives
+   * @param from the sender's number
+   * @param to the receiver's number
    */
   private record Way(int from, int to) {}
 
@@ -104,13 +104,13 @@ class PartitionsTest {
 
   @Tag("sample")
   @Test
-  void nothingIsLostOrStaleWhateverPartOfTheNetworkIsCut() throws Exception {
+  void partitionsCauseNoLostAppendsOrStaleReads() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS).start();
     List<Cut> cuts = new ArrayList<>();
     for (int round = 1; round <= ROUNDS; round++) {
       cuts.addAll(List.of(Cut.values()));
     }
-    Map<Cut, Long> newTerms = cutUnderLoad(cluster, cuts);
+    Map<Cut, Long> newTerms = partitionUnderLoad(cluster, cuts);
     long head = Aftermath.assertNothingLost(cluster, history);
     System.out.printf(
         "%d acknowledged appends, %d reads, head %d, new terms %s%n",
@@ -118,21 +118,21 @@ class PartitionsTest {
   }
 
   @Test
-  void aLeaderThatAnswersReadsWithoutAskingIsConvicted() throws Exception {
+  void detectsStaleReadsWhenLeaderSkipsQuorumCheck() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS.with(NodeBug.LEADS_WITHOUT_ASKING)).start();
     List<String> findings = List.of();
-    // Whether a read meets the moment between the new leader's first append and the old one's end
-    // is up to chance.
-    for (int cuts = 0; findings.isEmpty() && cuts < MAX_CUTS_OF_BUG; cuts++) {
-      cutUnderLoad(cluster, List.of(Cut.LEADER_ALONE));
+    // Repeat, because a read must happen to fall between the new leader's first append and the old
+    // leader's step-down.
+    for (int cuts = 0; findings.isEmpty() && cuts < MAX_DETECTION_ATTEMPTS; cuts++) {
+      partitionUnderLoad(cluster, List.of(Cut.LEADER_ALONE));
       cluster.awaitEqualHeads();
       findings = HistoryChecker.check(history, cluster.connection(cluster.node(1)).log(LIMIT));
     }
     assertThat(findings).isNotEmpty().allMatch(finding -> finding.startsWith("stale read"));
   }
 
-  /** Makes and mends one cut after the other; answers how many new terms each kind has cost. */
-  private Map<Cut, Long> cutUnderLoad(ProcessCluster cluster, List<Cut> cuts) throws Exception {
+  /** Creates and heals each partition in turn, and returns the number of new terms by kind. */
+  private Map<Cut, Long> partitionUnderLoad(ProcessCluster cluster, List<Cut> cuts) throws Exception {
     Map<Cut, Long> newTerms = new EnumMap<>(Cut.class);
     try (Caller caller = Caller.of(cluster, history);
         Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
@@ -140,7 +140,7 @@ class PartitionsTest {
         OneNodeClients clients = new OneNodeClients(cluster)) {
       for (Cut cut : cuts) {
         Leader leader = cluster.awaitLeader(LIMIT);
-        cutAndMend(cut, cluster, leader, load);
+        partitionAndHeal(cut, cluster, leader, load);
         load.awaitMore(100, LIMIT);
         cluster.awaitReady();
         newTerms.merge(cut, cluster.awaitLeader(LIMIT).term() - leader.term(), Long::sum);
@@ -160,7 +160,7 @@ class PartitionsTest {
     return newTerms;
   }
 
-  private void cutAndMend(Cut cut, ProcessCluster cluster, Leader leader, Load load) {
+  private void partitionAndHeal(Cut cut, ProcessCluster cluster, Leader leader, Load load) {
     Machines machines = cluster.machines();
     int leading = cluster.number(leader.node());
     int follower = (leading + random.nextInt(2)) % 3 + 1;
@@ -212,13 +212,13 @@ class PartitionsTest {
   }
 
   private void pause() {
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(LONGEST_PAUSE_MILLIS)));
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_PAUSE_MILLIS)));
   }
 
   /** Without a majority no node acknowledges an append, nor answers a linearizable read. */
   private void assertNothingAnswered(long sinceNanos) {
-    LockSupport.parkNanos(EVERYBODY_ALONE_FOR.toNanos());
-    // What was first sent earlier may have been on a majority's disks already.
+    LockSupport.parkNanos(FULL_PARTITION_DURATION.toNanos());
+    // Appends sent before the partition may already have been committed.
     assertThat(history.operations())
         .filteredOn(append -> append.invokedNanos() >= sinceNanos)
         .as("appends while everybody was alone")
@@ -231,12 +231,12 @@ class PartitionsTest {
   }
 
   /**
-   * Two clients for each node that go to no other, whatever has become of it. One appends and one
-   * reads. Neither waits long: who asks just when a leader is replaced may meet both leaders.
+   * A writer and a reader pinned to each node. Their timeouts are short, so that calls reach both
+   * the old and the new leader during a failover.
    */
   private final class OneNodeClients implements AutoCloseable {
     private static final Duration CALL_LIMIT = Duration.ofMillis(300);
-    private static final Duration AFTER_A_FAILURE = Duration.ofMillis(20);
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(20);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> running = new ArrayList<>();
@@ -257,7 +257,7 @@ class PartitionsTest {
         long sent = System.nanoTime();
         Attempt attempt = operation.answered(sent, node.append(operation.append(), CALL_LIMIT));
         if (!(attempt instanceof Attempt.Landed)) {
-          LockSupport.parkNanos(AFTER_A_FAILURE.toNanos());
+          LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
         }
       }
     }
@@ -270,7 +270,7 @@ class PartitionsTest {
           history.read(source, node.source(source, CALL_LIMIT).getVersion(), sent);
         } catch (StatusRuntimeException e) {
           node.reconnectSoon();
-          LockSupport.parkNanos(AFTER_A_FAILURE.toNanos());
+          LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
         }
       }
     }

@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A majority is paused with appends in flight for longer than Ratis remembers requests, then goes
- * on; everything is sent again. Whoever rests on Ratis's retry cache writes twice here.
+ * Pauses a majority with appends in flight until Ratis's retry cache expires, then resumes it and
+ * retries everything. Deduplication that relied on that cache would commit duplicates.
  */
 @Tag("faults")
 class PausedQuorumTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int IN_FLIGHT = 300;
 
-  /** The short run shortens Ratis's memory; the long one outlasts the real setting. */
+  /** Short runs shorten the retry cache's expiry; long runs outlast the default. */
   private static final Options OPTIONS =
       Effort.isLong() ? Options.plain() : Options.plain().with(NodeYaml.RETRY_CACHE_OF_TWO_SECONDS);
 
@@ -47,7 +47,7 @@ class PausedQuorumTest {
   }
 
   @Test
-  void nothingLandsTwiceWhenAllIsSentAgain() throws Exception {
+  void retriesCommitOnceAfterRetryCacheExpires() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS).start();
     for (Paused paused : Paused.values()) {
       pauseAndSendAgain(cluster, paused);
@@ -63,8 +63,8 @@ class PausedQuorumTest {
     NodeProcess left = cluster.others(toPause.toArray(NodeProcess[]::new)).get(0);
     List<Operation> operations = new ArrayList<>();
 
-    // Answered before the pause; in flight when it begins, at the leader and at the node that is
-    // left; and sent when no majority is there any more.
+    // Appends are acknowledged before the pause, in flight when it begins (at the leader and at the
+    // unpaused node), or sent during it.
     assertThat(
             Burst.exchange(
                 history,
@@ -98,14 +98,14 @@ class PausedQuorumTest {
               toPause.stream().allMatch(node -> node.state().equals(Optional.of('T')))
                   && cluster.self(left).map(self -> self.getHead() == head).orElse(true),
           cluster::summary);
-      // Again, now that nobody remembers them: the log may come to hold each of these twice.
+      // Retry after the cache has expired, so that the Raft log may get each append twice.
       bursts.add(Burst.again(toLeft, operations.subList(0, IN_FLIGHT), PAUSE.plus(LIMIT)));
       bursts.add(Burst.again(toLeft, bursts.get(0).operations(), PAUSE.plus(LIMIT)));
       bursts.add(Burst.again(toLeft, bursts.get(1).operations(), PAUSE.plus(LIMIT)));
       toPause.forEach(NodeProcess::resume);
       bursts.subList(0, 3).forEach(burst -> operations.addAll(burst.operations()));
 
-      // At once and at every node, while the first sendings may still be on their way.
+      // Retry at once, while the earlier attempts may still be in flight.
       resendAll(cluster, operations);
       int answered = 0;
       for (Burst burst : bursts) {
@@ -126,7 +126,7 @@ class PausedQuorumTest {
     }
   }
 
-  /** The head when what was on its way to it has arrived: two looks see the same. */
+  /** Returns the head once two consecutive polls agree. */
   private static long settledHead(ProcessCluster cluster, NodeProcess node) {
     long[] seen = {-1};
     Eventually.holds(
@@ -142,11 +142,11 @@ class PausedQuorumTest {
 
   private void resendAll(ProcessCluster cluster, List<Operation> operations) throws Exception {
     try (Caller caller = Caller.of(cluster, history)) {
-      List<Callable<Attempt>> sendings = new ArrayList<>();
+      List<Callable<Attempt>> retries = new ArrayList<>();
       for (Operation operation : operations) {
-        sendings.add(() -> caller.settle(operation, LIMIT));
+        retries.add(() -> caller.settle(operation, LIMIT));
       }
-      assertThat(Parallel.all(128, sendings)).allMatch(Attempt.Landed.class::isInstance);
+      assertThat(Parallel.all(128, retries)).allMatch(Attempt.Landed.class::isInstance);
     }
   }
 }

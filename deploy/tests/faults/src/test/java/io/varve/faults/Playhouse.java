@@ -58,7 +58,8 @@ final class Playhouse implements AutoCloseable {
   record Moved(String client) {}
 
   /**
-   * A return is not checked here: it builds on the wish, and the checker sees one that slips by.
+   * Takes a free seat. Returns need no such check: they depend on the request's intent, and the
+   * checker detects an invalid one.
    */
   @Command
   record Take(@Key String source, String seat, String client) {
@@ -83,18 +84,18 @@ final class Playhouse implements AutoCloseable {
 
   private static final IntentHandlers HANDLERS =
       IntentHandlers.builder(EventTypes.of(SeatWanted.class, ReturnWanted.class, Moved.class))
-          .on(SeatWanted.class, (wish, by) -> new Take(SOURCE, wish.seat(), by.client()))
-          .on(ReturnWanted.class, (wish, by) -> new Return(SOURCE, wish.seat(), by.client()))
+          .on(SeatWanted.class, (request, by) -> new Take(SOURCE, request.seat(), by.client()))
+          .on(ReturnWanted.class, (request, by) -> new Return(SOURCE, request.seat(), by.client()))
           .build();
 
   private final String target;
   private final List<GroupConsumer> consumers = new ArrayList<>();
   private final List<VarveClient> services = new ArrayList<>();
   private final List<JavaVisitor> javaVisitors = new ArrayList<>();
-  private final List<CompletableFuture<Void>> wishing = new ArrayList<>();
+  private final List<CompletableFuture<Void>> requesting = new ArrayList<>();
   private final AtomicBoolean over = new AtomicBoolean();
   private final Process nodeVisitors;
-  private final BufferedReader nodeSays;
+  private final BufferedReader nodeOutput;
 
   /** Starts at once, with a visitor of each kind at each gateway's address. */
   Playhouse(String target, List<URI> gateways, Path directory, SplittableRandom random)
@@ -122,13 +123,13 @@ final class Playhouse implements AutoCloseable {
               .streamTimeout(Duration.ofSeconds(4));
       JavaVisitor visitor = new JavaVisitor(buffer::open, random.split());
       javaVisitors.add(visitor);
-      wishing.add(
+      requesting.add(
           CompletableFuture.runAsync(
-              () -> visitor.wishUntil(over), task -> new Thread(task).start()));
+              () -> visitor.requestSeatsUntil(over), task -> new Thread(task).start()));
     }
     nodeVisitors =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    nodeSays = nodeVisitors.inputReader();
+    nodeOutput = nodeVisitors.inputReader();
   }
 
   private VarveClient connect() {
@@ -149,17 +150,17 @@ final class Playhouse implements AutoCloseable {
             .start());
   }
 
-  /** Cuts the older service off in whatever it does, and starts another. */
+  /** Abruptly closes the older service's client, and starts another service. */
   void replaceService() {
     services.remove(0).close();
     startService();
   }
 
-  /** Ends the wishes, waits for all verdicts, and fails unless every promise was kept. */
+  /** Stops the visitors, waits for all verdicts, and checks the guarantees of intents. */
   void finish() throws Exception {
     over.set(true);
     askNode("stop");
-    for (CompletableFuture<Void> one : wishing) {
+    for (CompletableFuture<Void> one : requesting) {
       one.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
     awaitJava(0);
@@ -199,8 +200,8 @@ final class Playhouse implements AutoCloseable {
     Eventually.holds(
         "JavaScript's visitors to answer " + line,
         LIMIT,
-        () -> nodeSays.ready() || !nodeVisitors.isAlive());
-    String answer = nodeSays.readLine();
+        () -> nodeOutput.ready() || !nodeVisitors.isAlive());
+    String answer = nodeOutput.readLine();
     assertThat(answer).as("the answer to %s", line).isNotNull();
     return answer;
   }
@@ -223,7 +224,7 @@ final class Playhouse implements AutoCloseable {
     return new Move(intent, clientIn(event.data()), event.key(), !event.tombstone());
   }
 
-  /** Of a {@link Moved}. */
+  /** Extracts the client id from a {@link Moved} payload. */
   static String clientIn(Bytes data) {
     return data.toUtf8().replaceAll(".*\"client\":\"(.*)\".*", "$1");
   }

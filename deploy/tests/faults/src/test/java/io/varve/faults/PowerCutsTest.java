@@ -22,9 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The power of one node, two or all three fails at random points under load, again and again, and
- * takes with it what was not synced. Every node starts again by itself, and nothing that was
- * acknowledged is missing.
+ * Repeatedly cuts the power of one, two or all three nodes under load, which loses unsynced writes.
+ * Every node must recover without intervention, and no acknowledged append may be lost.
  */
 @Tag("faults")
 @Tag("sample")
@@ -38,7 +37,7 @@ class PowerCutsTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
-  /** In short runs one kind of disk, which the seed chooses. */
+  /** Short runs use one kind of disk, chosen by the seed. */
   static Stream<Metadata> disks() {
     List<Metadata> all = new ArrayList<>(List.of(Metadata.values()));
     Collections.shuffle(all, new Random(SEED));
@@ -47,7 +46,7 @@ class PowerCutsTest {
 
   @ParameterizedTest
   @MethodSource("disks")
-  void nothingAcknowledgedIsMissingAndEveryNodeStartsByItself(Metadata metadata) throws Exception {
+  void nodesRecoverFromPowerCutsWithoutLosingAcknowledgedAppends(Metadata metadata) throws Exception {
     SplittableRandom random = new SplittableRandom(SEED);
     ProcessCluster cluster =
         clusters
@@ -78,7 +77,7 @@ class PowerCutsTest {
         "power cuts of one node %d, of two %d, of all %d: %s; %d acknowledged appends, head %d%n",
         cutsOf[1], cutsOf[2], cutsOf[3], undone, history.acknowledged(), head);
     assertThat(undone.sectorsUndone()).as("sectors that had not reached the disks").isPositive();
-    if (Effort.isLong()) { // A file is made or renamed now and then only.
+    if (Effort.isLong()) { // Files are created or renamed too rarely for a short run.
       assertThat(undone.namesUndone()).as("names that had not reached the disks").isPositive();
     }
   }

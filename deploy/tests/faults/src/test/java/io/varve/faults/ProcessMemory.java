@@ -13,12 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node's memory as it is seen from outside its process: what the kernel counts, what its JVM says
- * it has taken (native memory tracking, by {@code jcmd}), and what its collector logged. The node
- * must run with {@link #FLAGS}.
+ * Measures a node's memory from outside its process, using /proc, native memory tracking ({@code
+ * jcmd}) and the GC log. The node must run with {@link #FLAGS}.
  */
 final class ProcessMemory {
-  /** What the node's JVM needs to be started with to be measured. */
+  /** The JVM flags that the measurements require. */
   static final List<String> FLAGS =
       List.of("-XX:NativeMemoryTracking=summary", "-Xlog:gc:file=gc.log:uptime");
 
@@ -33,14 +32,13 @@ final class ProcessMemory {
   private ProcessMemory() {}
 
   /**
-   * What the kernel counts, in bytes.
+   * Memory usage according to the kernel, in bytes.
    *
-   * @param resident all memory of the process that is in RAM
-   * @param anonymous the part of it that is no file's: heap, stacks, everything allocated
+   * @param resident the resident set size
+   * @param anonymous the part not backed by files: heap, stacks and native allocations
    */
   record Kernel(long resident, long anonymous) {}
 
-  /** What the kernel counts now. */
   static Kernel kernel(NodeProcess node) {
     try {
       List<String> status =
@@ -60,21 +58,20 @@ final class ProcessMemory {
   }
 
   /**
-   * What the JVM has taken for itself and for Java's buffers outside the heap, in bytes. What
-   * RocksDB takes is not in it: it asks the C library, past the JVM.
+   * Memory committed by the JVM, in bytes. Includes direct buffers, but not RocksDB, which calls
+   * malloc directly.
    *
-   * @param committed all of it
-   * @param heap the heap
+   * @param committed the total
+   * @param heap the heap's share
    */
   record Jvm(long committed, long heap) {}
 
-  /** What the JVM says now. */
   static Jvm jvm(NodeProcess node) {
     String summary = jcmd(node, "VM.native_memory", "summary");
     return new Jvm(kib(COMMITTED, summary), kib(HEAP, summary));
   }
 
-  /** What the kernel counts as taken and the JVM does not know of, in bytes. */
+  /** Returns the anonymous resident bytes that the JVM does not track. */
   static long outside(NodeProcess node) {
     Jvm jvm = jvm(node);
     return kernel(node).anonymous() - jvm.committed();
@@ -88,15 +85,14 @@ final class ProcessMemory {
     return Long.parseLong(matcher.group(1)) << 10;
   }
 
-  /** Has the node collect all garbage now. */
   static void collectGarbage(NodeProcess node) {
     jcmd(node, "GC.run");
   }
 
   /**
-   * Has the C library give back what it holds and nobody uses. What is left was really taken.
+   * Makes malloc return its free memory to the operating system.
    *
-   * @return whether the JVM can do that
+   * @return whether the JVM supports this
    */
   static boolean trim(NodeProcess node) {
     return jcmd(node, "help").contains("System.trim_native_heap")
@@ -129,16 +125,16 @@ final class ProcessMemory {
   }
 
   /**
-   * One collection.
+   * One garbage collection.
    *
-   * @param uptimeSeconds when, in seconds since the JVM's start
-   * @param full whether it was one of the whole heap
-   * @param leftMib what was left afterwards, garbage that a partial one does not see included
-   * @param pauseMillis how long everything stood still for it
+   * @param uptimeSeconds the JVM's uptime at the collection
+   * @param full whether it was a full GC
+   * @param leftMib the heap usage afterwards, including garbage that a young GC does not collect
+   * @param pauseMillis the stop-the-world pause
    */
   record Collection(double uptimeSeconds, boolean full, long leftMib, double pauseMillis) {}
 
-  /** What the collector logged. */
+  /** Parses the GC log. */
   static List<Collection> collections(NodeProcess node) {
     try {
       return Files.readAllLines(node.home().resolve("gc.log")).stream()

@@ -12,14 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a node's disk shows of its Raft log and its snapshots, from outside. */
+/** Inspects a node's Raft log segments and snapshots on disk. */
 final class RaftFiles {
   private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
   private static final Pattern SNAPSHOT = Pattern.compile("snapshot-(\\d+)-(\\d+)");
 
   private RaftFiles() {}
 
-  /** The index the Raft log begins with; 0 = there is no log. Above 1 = it has been purged. */
+  /** Returns the Raft log's first index: 0 if there is no log, above 1 if it was purged. */
   static long firstLogIndex(Path data) {
     return names(data, SEGMENT)
         .map(matcher -> Long.parseLong(matcher.group(1)))
@@ -27,14 +27,14 @@ final class RaftFiles {
         .orElse(0L);
   }
 
-  /** The snapshots that lie on the disk now, by name. */
+  /** Returns the names of the snapshots on disk. */
   static Set<String> snapshots(Path data) {
     Set<String> names = new TreeSet<>();
     names(data, SNAPSHOT).forEach(matcher -> names.add(matcher.group()));
     return names;
   }
 
-  /** Everything found, for messages. */
+  /** Returns a summary for failure messages. */
   static String describe(Path data) {
     return "log from index %d, snapshots %s".formatted(firstLogIndex(data), snapshots(data));
   }
@@ -45,13 +45,13 @@ final class RaftFiles {
         .filter(Matcher::matches);
   }
 
-  /** The tree as it is while a node writes to it: files may come and go during the walk. */
+  /** Lists a directory tree that a running node may be changing. */
   private static List<Path> walk(Path data) {
     while (Files.exists(data)) {
       try (Stream<Path> paths = Files.walk(data, 6)) {
         return paths.toList();
       } catch (UncheckedIOException e) {
-        // Something was deleted under the walk: walk again.
+        // A file was deleted during the walk; retry.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes killed at random points under load, again and again; then every disk is recomputed. */
+/** Repeatedly kills random nodes under load, then audits every store. */
 @Tag("faults")
 class RandomKillsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
@@ -26,7 +26,7 @@ class RandomKillsTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   @Test
-  void theChainsRecomputedFromEachDiskAreEqual() throws Exception {
+  void randomKillsLoseNoAppendsAndLeaveEqualChainHashes() throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("random kills"));
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS)).start();
@@ -39,7 +39,7 @@ class RandomKillsTest {
       for (int kill = 1; kill <= KILLS; kill++) {
         load.awaitMore(1 + random.nextInt(300), LIMIT);
         NodeProcess chosen = cluster.node(1 + random.nextInt(3));
-        // One leader at least, not left to chance.
+        // Ensure that at least one leader is killed.
         NodeProcess victim = kill == 1 ? cluster.awaitLeader(LIMIT).node() : chosen;
         leadersKilled +=
             cluster.leader().filter(leader -> leader.node().equals(victim)).isPresent() ? 1 : 0;

@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every promise on the page stands beside a test that there is. */
+/** Checks the tests that {@code docs/reliability.md} cites. */
 class ReliabilityPageTest {
 
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)`");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| .* \\| .* \\| (.*) \\|$");
 
   @Test
-  void everyPromiseHasItsTest() throws IOException {
+  void everyFailureModeCitesAnExistingTest() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/reliability.md"));
     String faults = page.substring(page.indexOf("## Failure modes"), page.indexOf("## Full"));
     Set<String> tests = tests();

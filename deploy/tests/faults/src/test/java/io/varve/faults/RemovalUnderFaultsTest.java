@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The power of nodes fails while a rule, erasures and purges are at work beside other writers. */
+/** Cuts the power of nodes during retention, erasures and purges, under load. */
 @Tag("faults")
 class RemovalUnderFaultsTest {
 
@@ -52,7 +52,7 @@ class RemovalUnderFaultsTest {
   private FaultyDisk.Undone undone = FaultyDisk.Undone.NOTHING;
 
   @Test
-  void whatIsGoneStaysGoneAndAllElseStays() throws Exception {
+  void erasureAndRetentionSurvivePowerCutsWithoutLosingOtherEvents() throws Exception {
     ProcessCluster cluster =
         clusters
             .create(
@@ -107,7 +107,7 @@ class RemovalUnderFaultsTest {
                   .allMatch(round -> client.log(LOGS + round).rules().preview(RULE) == 0),
           cluster::summary);
     }
-    assertEveryNodeHasLetGo(cluster);
+    assertRemovedOnEveryNode(cluster);
     Aftermath.assertNothingLost(cluster, history);
     assertThat(undone.sectorsUndone()).as("sectors that had not reached the disks").isPositive();
   }
@@ -119,7 +119,7 @@ class RemovalUnderFaultsTest {
         .count();
   }
 
-  /** Recorded so long ago that the rule need not wait for their first minute. */
+  /** Backdates the events, because nothing expires in its first minute. */
   private void write(VarveClient log) {
     String marker = ByteSearch.marker(random);
     markers.add(marker);
@@ -148,7 +148,7 @@ class RemovalUnderFaultsTest {
     cluster.awaitReady();
   }
 
-  private void assertEveryNodeHasLetGo(ProcessCluster cluster) throws IOException {
+  private void assertRemovedOnEveryNode(ProcessCluster cluster) throws IOException {
     Set<List<Event>> logs = new HashSet<>();
     for (NodeProcess node : cluster.nodes()) {
       for (String marker : markers) {

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * A node with a long log is soon of use again after it was killed, and remembers which appends it
- * has seen: nobody can append twice because a node had to build its memory anew.
- */
+/** A killed node with a large log must restart quickly, and still deduplicate earlier appends. */
 @Tag("faults")
 class RestartTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
@@ -38,7 +35,7 @@ class RestartTest {
   private final History history = new History();
 
   @Test
-  void aKilledNodeIsSoonReadyAndRemembersItsAppends() throws Exception {
+  void killedNodesBecomeReadyAndStillDeduplicateRetries() throws Exception {
     ProcessCluster cluster =
         clusters.create(Options.untuned("-Xmx512m", "-XX:+UseParallelGC")).start();
     try (VarveClient client = DeviceLoad.client(cluster);
@@ -49,7 +46,7 @@ class RestartTest {
         load.fill(STORED / MARKED, 50);
         long known = cluster.connection(cluster.node(1)).head(LIMIT);
         marked.add(history.begin(Caller.append("marked-" + i, "marked-" + i % 3, known, 100)));
-        landed(caller.settle(marked.get(i), LIMIT));
+        committed(caller.settle(marked.get(i), LIMIT));
       }
       Leader leader = cluster.awaitLeader(LIMIT);
       NodeProcess follower = cluster.others(leader.node()).get(0);
@@ -60,7 +57,7 @@ class RestartTest {
       retry(caller, marked, follower);
       restart(cluster, List.of(leader.node()), "the leader", head);
       retry(caller, marked, leader.node());
-      // Now whoever leads has only what it found on its disk.
+      // After this, the leader has only the state that it recovered from disk.
       restart(cluster, cluster.nodes(), "all three", head);
       cluster.nodes().forEach(node -> retry(caller, marked, node));
       assertThat(cluster.awaitEqualHeads()).as("no retry appended anything").isEqualTo(head);
@@ -91,7 +88,7 @@ class RestartTest {
     try (NodeConnection connection = new NodeConnection(node.clientPort())) {
       for (Operation operation : marked) {
         Appended original = original(operation);
-        Appended again = landed(caller.send(operation, connection, LIMIT));
+        Appended again = committed(caller.send(operation, connection, LIMIT));
         assertThat(again)
             .as("the answer to %s, sent again to %s", operation, node)
             .isEqualTo(original.toBuilder().setReplayed(true).build());
@@ -103,13 +100,13 @@ class RestartTest {
     return operation.answers().stream()
         .map(History.Answer::attempt)
         .filter(Attempt.Landed.class::isInstance)
-        .map(RestartTest::landed)
+        .map(RestartTest::committed)
         .filter(appended -> !appended.getReplayed())
         .findFirst()
         .orElseThrow(() -> new AssertionError(operation + " has no original answer"));
   }
 
-  private static Appended landed(Attempt attempt) {
+  private static Appended committed(Attempt attempt) {
     assertThat(attempt).isInstanceOf(Attempt.Landed.class);
     return ((Attempt.Landed) attempt).appended();
   }

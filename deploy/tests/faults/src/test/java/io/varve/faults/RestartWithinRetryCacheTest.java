@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A leader is killed, restarted and made the leader again while every node still remembers the
- * requests of its former life. If a request of the new life bears the name of one of the old, Ratis
- * answers it with the old one's success and appends nothing.
+ * Kills, restarts and re-elects a leader while its earlier requests are still in the retry caches.
+ * If a new request reused an old one's id, Ratis would return the cached success and append
+ * nothing.
  */
 @Tag("faults")
 class RestartWithinRetryCacheTest {
@@ -35,27 +35,27 @@ class RestartWithinRetryCacheTest {
   private final History history = new History();
 
   @Test
-  void noAppendIsAnsweredWithAnothersOutcome() throws Exception {
+  void reelectedLeaderReturnsNoStaleRetryCacheResponses() throws Exception {
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.RETRY_CACHE_OF_TEN_MINUTES)).start();
     Leader leader = cluster.awaitLeader(LIMIT);
     NodeProcess a = leader.node();
-    landed(Burst.exchange(history, cluster.connection(a), "before", APPENDS, 60, LIMIT));
+    assertNewlyCommitted(Burst.exchange(history, cluster.connection(a), "before", APPENDS, 60, LIMIT));
 
     long killed = System.nanoTime();
     a.kill();
     Leader between = cluster.awaitLeaderAfter(leader, LIMIT);
     NodeProcess b = between.node();
     NodeProcess c = cluster.others(a, b).get(0);
-    landed(Burst.exchange(history, cluster.connection(b), "between", APPENDS / 10, 60, LIMIT));
+    assertNewlyCommitted(Burst.exchange(history, cluster.connection(b), "between", APPENDS / 10, 60, LIMIT));
     a.start();
     cluster.awaitReady();
     cluster.awaitEqualHeads();
 
-    // C is made to lack an entry that A has: with B paused, only A can be elected. A paused C would
-    // find the entry in its socket when it goes on; a killed one has no socket.
+    // Make C miss an entry that A has, so that only A can be elected while B is paused. C is killed
+    // because a paused process would later read the entry from its socket buffer.
     c.kill();
-    landed(Burst.exchange(history, cluster.connection(b), "without-c", 1, 60, LIMIT));
+    assertNewlyCommitted(Burst.exchange(history, cluster.connection(b), "without-c", 1, 60, LIMIT));
     Eventually.holds(
         "A to have it",
         LIMIT,
@@ -71,7 +71,7 @@ class RestartWithinRetryCacheTest {
     Duration since = Duration.ofNanos(System.nanoTime() - killed);
     assertThat(since).as("within the retry cache's time").isLessThan(RETRY_CACHE);
     b.resume();
-    landed(Burst.exchange(history, cluster.connection(a), "after", APPENDS, 60, LIMIT));
+    assertNewlyCommitted(Burst.exchange(history, cluster.connection(a), "after", APPENDS, 60, LIMIT));
     System.out.printf(
         "%s led terms %d and %d, killed in between, %d ms apart, %d appends before and after%n",
         a, leader.term(), again.term(), since.toMillis(), APPENDS);
@@ -85,13 +85,13 @@ class RestartWithinRetryCacheTest {
     }
   }
 
-  private static void landed(List<Attempt> attempts) {
+  private static void assertNewlyCommitted(List<Attempt> attempts) {
     assertThat(attempts)
         .allSatisfy(
             attempt ->
                 assertThat(attempt)
                     .isInstanceOfSatisfying(
                         Attempt.Landed.class,
-                        landed -> assertThat(landed.appended().getReplayed()).isFalse()));
+                        committed -> assertThat(committed.appended().getReplayed()).isFalse()));
   }
 }

@@ -48,11 +48,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Nodes are replaced one by one by those of a newer release, and back, while clients write: nothing
- * is lost, and all nodes decide alike. It starts from each released binary, or from those that
- * {@code varve.faults.releases} names, and from this version made to know no more than the first
- * release. Only long runs go back. No call of the old or the new Java client fails or takes 5 s. If
- * the release supports tenants, a {@link TenantWorkload} runs at every stage of the upgrade.
+ * Upgrades nodes one at a time under load; long runs also roll back. Nothing may be lost, replicas
+ * must not diverge, and no call of the old or new Java client may fail or take 5 s.
+ *
+ * <p>It starts from each release, or those in {@code varve.faults.releases}, and from this build
+ * limited to the first format level. If the release supports tenants, a {@link TenantWorkload} runs
+ * at every stage.
  */
 @Tag("faults")
 class RollingUpgradeTest {
@@ -62,11 +63,11 @@ class RollingUpgradeTest {
 
   private static final Options OPTIONS = Options.plain().with(NodeYaml.SLOW_ELECTIONS);
 
-  /** An event recorded long ago, which only a log of format level 2 takes as that. */
+  /** A client-supplied recorded time, which requires format level 2. */
   private static final Timestamp LONG_AGO =
       Timestamp.newBuilder().setSeconds(1_000_000_000).build();
 
-  /** The format level at which each release founds a cluster. */
+  /** The format level at which each release bootstraps a cluster. */
   private static final Map<String, Integer> LEVELS =
       Map.of(
           "", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5, "836df55", 6, "38875f8",
@@ -80,7 +81,7 @@ class RollingUpgradeTest {
   private int sharesGiven;
   private int indexesBuilt;
 
-  /** The commits of the releases to begin with; empty = this version acts as the first one. */
+  /** Returns the commits to upgrade from. The empty string means this build at format level 1. */
   static List<String> released() throws IOException {
     String commits =
         System.getProperty("varve.faults.releases", "," + String.join(",", Releases.commits()));
@@ -97,7 +98,7 @@ class RollingUpgradeTest {
   @Tag("sample")
   @ParameterizedTest
   @MethodSource("released")
-  void nodesAreReplacedUnderLoadAndBackUntilTheActivation(String commit) throws Exception {
+  void rollingUpgradeAndActivationLoseNoAppendsAndFailNoCalls(String commit) throws Exception {
     Release old = release(commit);
     ProcessCluster cluster = clusters.create(Options.plain());
     cluster.nodes().forEach(old::install);
@@ -122,7 +123,7 @@ class RollingUpgradeTest {
       load.awaitMore(50, LIMIT);
       assertThat(level).as("the format level until it is activated").isEqualTo(LEVELS.get(commit));
       if (!commit.isEmpty() && level < Capability.NEWEST_LEVEL) {
-        refuses(cluster, cluster.node(2), old);
+        assertDowngradeIsRefused(cluster, cluster.node(2), old);
       }
       load.stop();
       older.assertUndisturbed();
@@ -143,15 +144,15 @@ class RollingUpgradeTest {
       Eventually.holds(
           node + " to be ready", LIMIT, () -> AdminPort.ready(node, PROBE), cluster::summary);
       cluster.awaitReady();
-      offerTimes(cluster);
-      offerFields(cluster);
+      tryBackdatedAppends(cluster);
+      assertUnindexedFieldIsRejected(cluster);
       if (Capability.INDEXES.isIn(level)) {
         throughEachNode(cluster, this::buildAndDropIndex);
       }
       if (Capability.TIMERS.isIn(level)) {
         fireTimers(cluster);
       } else {
-        offer(
+        assertRejectedBeforeActivation(
             cluster,
             AppendRequest.builder()
                 .timer(Timer.after(Duration.ZERO, "t", NewEvent.builder("timed", "T").build())));
@@ -159,15 +160,15 @@ class RollingUpgradeTest {
       if (Capability.SHARES.isIn(level)) {
         throughEachNode(cluster, this::replaceShare);
       } else {
-        offer(cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
+        assertRejectedBeforeActivation(cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
       }
       workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
     }
   }
 
-  /** What a mixed cluster cannot decide alike must get past no node that knows it. */
-  private void offerTimes(ProcessCluster cluster) {
+  /** Sends each node a client-supplied time, which must not make mixed-version replicas diverge. */
+  private void tryBackdatedAppends(ProcessCluster cluster) {
     for (NodeProcess node : cluster.nodes()) {
       Append append =
           Caller.append("times-" + node + "-" + random.nextLong(), "times", 0, 10).toBuilder()
@@ -178,7 +179,7 @@ class RollingUpgradeTest {
               .begin(append)
               .answered(System.nanoTime(), cluster.connection(node).append(append, LIMIT));
       if (attempt instanceof Attempt.NotAppended refused) {
-        // A log that takes times refuses this one for being before its newest event.
+        // From level 2, this time is rejected because it precedes the newest event.
         boolean takesTimes = cluster.describe(node).orElseThrow().getFormatLevel() > 1;
         assertThat(refused.code())
             .isEqualTo(
@@ -190,7 +191,7 @@ class RollingUpgradeTest {
   }
 
   /** Old or new, leading or forwarding: no node may append an event without its timer or share. */
-  private static void offer(ProcessCluster cluster, AppendRequest.Builder inactive) {
+  private static void assertRejectedBeforeActivation(ProcessCluster cluster, AppendRequest.Builder inactive) {
     AppendRequest request = inactive.event(NewEvent.builder("timed", "T").build()).build();
     throughEachNode(
         cluster,
@@ -203,7 +204,7 @@ class RollingUpgradeTest {
   }
 
   /** Old or new: no node may ignore a filter's field, and so select too much. */
-  private static void offerFields(ProcessCluster cluster) {
+  private static void assertUnindexedFieldIsRejected(ProcessCluster cluster) {
     Filter filter = Filter.anyOf(FilterItem.builder().types("T").field("coupon", "a").build());
     AppendRequest request =
         AppendRequest.of(
@@ -303,7 +304,7 @@ class RollingUpgradeTest {
     }
   }
 
-  private static void refuses(ProcessCluster cluster, NodeProcess node, Release old) {
+  private static void assertDowngradeIsRefused(ProcessCluster cluster, NodeProcess node, Release old) {
     node.stop(STOP_LIMIT);
     old.install(node);
     node.start();
@@ -319,11 +320,11 @@ class RollingUpgradeTest {
 
   @ParameterizedTest
   @MethodSource("released")
-  void olderNodesKeepWhatNewerOnesWriteOfTheMembers(String commit) throws Exception {
+  void olderNodeReplicatesMembershipRecordsOfNewerLeader(String commit) throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS);
     release(commit).install(cluster.node(3));
     cluster.start();
-    hasNewerNodeLead(cluster);
+    ensureNewerNodeLeads(cluster);
     // A client's first call goes to any of its targets, and the oldest releases lack this one.
     String newer = "127.0.0.1:" + cluster.node(1).clientPort();
     try (VarveClient client = VarveClient.builder().target(newer).deadline(LIMIT).build()) {
@@ -341,7 +342,7 @@ class RollingUpgradeTest {
     DiskAudit.assertEqualChains(cluster, head);
   }
 
-  private static void hasNewerNodeLead(ProcessCluster cluster) {
+  private static void ensureNewerNodeLeads(ProcessCluster cluster) {
     if (cluster.awaitLeader(LIMIT).node() == cluster.node(3)) {
       cluster.node(3).stop(STOP_LIMIT);
       cluster.awaitLeader(LIMIT);
@@ -351,15 +352,15 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void aFieldThatIsWrittenWithoutActivationIsConvictedByUnequalChains() throws Exception {
+  void chainHashesDetectFieldWrittenBeforeActivation() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS);
     Release hasty = Release.with(NodeBug.TAKES_TIMES_WITHOUT_ACTIVATION);
     hasty.install(cluster.node(1));
     hasty.install(cluster.node(2));
     release(Effort.isLong() ? "db38e40" : "").install(cluster.node(3));
     cluster.start();
-    hasNewerNodeLead(cluster);
-    offerTimes(cluster);
+    ensureNewerNodeLeads(cluster);
+    tryBackdatedAppends(cluster);
     long head = cluster.awaitEqualHeads();
     assertThat(head).isPositive();
     cluster.nodes().forEach(NodeProcess::terminate);

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The fault tests' own trial: the same writers, the same lost replies and the same checker that
- * judge a cluster judge a log with a seeded bug, and convict it; without one they clear it.
+ * Validates the fault harness: its writers, lost replies and checker must detect each seeded bug,
+ * and accept a correct log.
  */
 class SeededBugsTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
 
-  /** Everything the fault tests do to a cluster's API, and the verdict. */
-  private static List<String> verdict(Bug bug) throws Exception {
+  /** Runs the fault tests' workload against a log with this bug, and returns the violations. */
+  private static List<String> findings(Bug bug) throws Exception {
     History history = new History();
     try (BuggyLog log = new BuggyLog(bug);
         CuttingProxy proxy = new CuttingProxy(0, log.port());
@@ -42,13 +42,13 @@ class SeededBugsTest {
   }
 
   @Test
-  void aLogWithoutABugIsCleared() throws Exception {
-    assertThat(verdict(Bug.NONE)).isEmpty();
+  void acceptsCorrectLog() throws Exception {
+    assertThat(findings(Bug.NONE)).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void aSeededBugIsConvicted(Bug bug) throws Exception {
+  void detectsSeededBug(Bug bug) throws Exception {
     String kind =
         switch (bug) {
           case FORGETS_APPEND_IDS -> "twice";
@@ -58,6 +58,6 @@ class SeededBugsTest {
           case READS_STALE -> "stale read";
           case NONE -> throw new IllegalArgumentException();
         };
-    assertThat(verdict(bug)).anyMatch(finding -> finding.startsWith(kind));
+    assertThat(findings(bug)).anyMatch(finding -> finding.startsWith(kind));
   }
 }

@@ -5,10 +5,10 @@ import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.SubscribeRequest;
 import java.util.List;
 
-/** Which of {@link DeviceLoad}'s events a subscription asks for, and from where on. */
+/** The filter and start position of a subscription to {@link DeviceLoad}'s events. */
 record Selected(String name, Kind kind, int number, boolean fromHead) {
 
-  /** What selects. */
+  /** The kind of filter. */
   enum Kind {
     /** Everything. */
     LOG,
@@ -16,7 +16,7 @@ record Selected(String name, Kind kind, int number, boolean fromHead) {
     SOURCE,
     /** A tag, which a tenth of the devices carry. */
     TAG,
-    /** Any of three devices, one of which must have a certain type. */
+    /** Any of three devices, each combined with an event type. */
     DEVICES
   }
 
@@ -38,7 +38,6 @@ record Selected(String name, Kind kind, int number, boolean fromHead) {
     };
   }
 
-  /** What to send for it. */
   SubscribeRequest request() {
     SubscribeRequest.Builder request = SubscribeRequest.newBuilder();
     switch (kind) {

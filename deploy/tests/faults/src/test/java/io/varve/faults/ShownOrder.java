@@ -6,24 +6,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Watches what one client shows of a source, key by key, while it goes on: an event that was
- * replaced never comes back, and one writer's events come in its order. That is what "without
- * flicker" means: it holds for a writer's own events, on top until they are pulled, and for
- * everything that is pulled again after a stream broke. Thread-safe.
+ * Checks that a client's view does not flicker: for each key, a replaced event never reappears, and
+ * each writer's events appear in order. This covers the client's own pending events, and events
+ * that are pulled again after a reconnect. Thread-safe.
  */
 final class ShownOrder {
   private static final int MAX_FINDINGS = 5;
 
-  /** An event by its origin. */
+  /** Identifies an event by its origin. */
   private record Shown(String writer, long number) {}
 
   private final Map<String, Shown> shown = new HashMap<>();
-  // By key and writer: the least number that may still be shown.
-  private final Map<String, Map<String, Long>> least = new HashMap<>();
+  // The minimum sequence number that may still appear, by key and writer.
+  private final Map<String, Map<String, Long>> minSequences = new HashMap<>();
   private final List<String> findings = new ArrayList<>();
   private long changes;
 
-  /** The client shows this event under a key now, or still. */
+  /** Records the event that the view currently has for a key. */
   synchronized void shows(String key, String writer, long number) {
     Shown now = new Shown(writer, number);
     if (now.equals(shown.get(key))) {
@@ -32,16 +31,16 @@ final class ShownOrder {
     replace(key);
     shown.put(key, now);
     changes++;
-    long may = least.computeIfAbsent(key, any -> new HashMap<>()).getOrDefault(writer, 1L);
-    if (number < may && findings.size() < MAX_FINDINGS) {
+    long min = minSequences.computeIfAbsent(key, any -> new HashMap<>()).getOrDefault(writer, 1L);
+    if (number < min && findings.size() < MAX_FINDINGS) {
       findings.add(
           "%s shows number %d of %s, after number %d had been replaced"
-              .formatted(key, number, writer, may - 1));
+              .formatted(key, number, writer, min - 1));
     }
-    least.get(key).merge(writer, number, Long::max);
+    minSequences.get(key).merge(writer, number, Long::max);
   }
 
-  /** The client shows nothing under a key now, or still: it was removed. */
+  /** Records that the view currently has no event for a key. */
   synchronized void showsNothing(String key) {
     replace(key);
   }
@@ -49,16 +48,16 @@ final class ShownOrder {
   private void replace(String key) {
     Shown before = shown.remove(key);
     if (before != null) {
-      least.get(key).merge(before.writer(), before.number() + 1, Long::max);
+      minSequences.get(key).merge(before.writer(), before.number() + 1, Long::max);
     }
   }
 
-  /** What came back; at most five. */
+  /** Returns up to five violations. */
   synchronized List<String> findings() {
     return List.copyOf(findings);
   }
 
-  /** How many changes were seen: without any, nothing was watched. */
+  /** Returns the number of observed changes, so that tests can rule out a vacuous check. */
   synchronized long changes() {
     return changes;
   }

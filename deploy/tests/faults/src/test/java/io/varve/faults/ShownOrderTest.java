@@ -8,7 +8,7 @@ class ShownOrderTest {
   private final ShownOrder order = new ShownOrder();
 
   @Test
-  void acquitsWhatOnlyGoesForward() {
+  void acceptsMonotonicViews() {
     order.shows("k", "a", 1);
     order.shows("k", "a", 1);
     order.shows("k", "b", 7);
@@ -22,14 +22,14 @@ class ShownOrderTest {
   }
 
   @Test
-  void convictsAWritersOlderEvent() {
+  void detectsOlderEventOfSameWriter() {
     order.shows("k", "a", 2);
     order.shows("k", "a", 1);
     assertThat(order.findings()).singleElement().asString().contains("k shows number 1 of a");
   }
 
   @Test
-  void convictsAFlicker() {
+  void detectsReappearanceOfReplacedEvent() {
     order.shows("k", "a", 1);
     order.shows("k", "b", 1);
     order.shows("k", "a", 1);
@@ -37,7 +37,7 @@ class ShownOrderTest {
   }
 
   @Test
-  void convictsWhatComesBackAfterItWasRemoved() {
+  void detectsReappearanceOfRemovedEvent() {
     order.shows("k", "a", 1);
     order.showsNothing("k");
     order.shows("k", "a", 1);

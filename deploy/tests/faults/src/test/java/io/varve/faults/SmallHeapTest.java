@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever moves or reads a whole store does it with a heap of a quarter of its size. */
+/** Operations on a whole store must work with a heap a quarter of the store's size. */
 @Tag("faults")
 @Tag("sample")
 class SmallHeapTest {
@@ -38,8 +38,8 @@ class SmallHeapTest {
   private final Commands varve = new Commands(HEAP_MIB);
 
   @Test
-  void aStoreOfFourHeapsIsCaughtUpWithRefilledBackedUpAndRestored() throws Exception {
-    // Without a snapshot, so that the node which is away gets every entry of the Raft log.
+  void storeLargerThanHeapIsReplicatedBackedUpAndRestored() throws Exception {
+    // Avoid snapshots, so that the stopped node catches up from the Raft log.
     Options options =
         Options.untuned("-Xmx" + HEAP_MIB + "m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
             .with("blockCacheBytes: 8MiB\nwriteBufferBytes: 16MiB\nsnapshotLogBytes: 4GiB")
@@ -87,7 +87,7 @@ class SmallHeapTest {
   }
 
   @Test
-  void aMonthOfHourlyBackupsOfAHundredGibIsListed() throws Exception {
+  void listsBackupsWhoseManifestsTogetherExceedHeap() throws Exception {
     ObjectMapper json = new ObjectMapper();
     ObjectNode manifest = json.createObjectNode().put("format", 1).put("storeFormat", 1);
     manifest.put("taken", "2026-12-01T00:00:00Z").put("madeBy", "a test").put("node", "n1");

@@ -24,16 +24,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * An application that is never to notice what is done to its cluster: writers that append to
- * sources of their own and read them back, and a subscriber, over one Java client. Every call that
- * fails, and the time of the longest one, is remembered.
+ * An application that cluster maintenance must not disturb. Writers append to their own sources and
+ * read them back, sharing one Java client with a subscriber. Records all failures and the maximum
+ * latency.
  */
 final class SteadyCallers implements AutoCloseable {
   private static final int WRITERS = 8;
   private static final Duration SLOWEST_CALL =
       Duration.ofSeconds(Long.getLong("varve.callers.slowestSeconds", 5));
 
-  /** Between two appends of a writer: the nodes share the machine with their callers. */
+  /** The pause between a writer's appends, which leaves CPU for the nodes. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -50,7 +50,7 @@ final class SteadyCallers implements AutoCloseable {
   private final AtomicLong longestNanos = new AtomicLong();
   private volatile boolean stopped;
 
-  /** Begins at once; the client is the caller's to close. */
+  /** Starts at once. The caller must close the client. */
   SteadyCallers(VarveClient client) {
     this.client = client;
     subscription =
@@ -87,10 +87,10 @@ final class SteadyCallers implements AutoCloseable {
                     client.append(
                         NewEvent.builder(source, name).build(),
                         ExpectedVersion.exactly(source, expected)));
-        long landed = result.orThrow().version(source);
+        long committed = result.orThrow().version(source);
         long read = timed(() -> client.version(source));
-        if (landed != version + 1 || read != landed) {
-          throw new AssertionError(source + " is at " + landed + ", read " + read);
+        if (committed != version + 1 || read != committed) {
+          throw new AssertionError(source + " is at " + committed + ", read " + read);
         }
         appended.incrementAndGet();
         LockSupport.parkNanos(PAUSE.toNanos());
@@ -113,7 +113,7 @@ final class SteadyCallers implements AutoCloseable {
     }
   }
 
-  /** Waits until so many more appends have landed since now. */
+  /** Waits until {@code more} further appends have committed. */
   void awaitMore(long more) {
     long target = appended.get() + more;
     Eventually.holds(
@@ -123,7 +123,7 @@ final class SteadyCallers implements AutoCloseable {
         () -> appended.get() + " of " + target);
   }
 
-  /** Stops the writers and waits until the subscriber has seen all that landed. */
+  /** Stops the writers, and waits until the subscriber has received all committed events. */
   private void stop() throws InterruptedException {
     stopped = true;
     for (Thread writer : writers) {
@@ -136,9 +136,7 @@ final class SteadyCallers implements AutoCloseable {
         () -> followed.get() + " of " + appended.get());
   }
 
-  /**
-   * Stops, and fails if a call has failed or has taken 5 s, or the subscriber has missed something.
-   */
+  /** Stops, and asserts that no call failed or took 5 s, and that the subscriber missed nothing. */
   void assertUndisturbed() throws InterruptedException {
     stop();
     Duration longest = Duration.ofNanos(longestNanos.get());

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Nodes get SIGTERM or SIGKILL at random moments before, during and after the founding of their
- * cluster. Each starts again by itself, and together they found one log.
+ * Sends SIGTERM or SIGKILL to nodes at random points before, during and after bootstrap. They must
+ * restart without intervention, and form a single cluster.
  */
 @Tag("faults")
 class StoppedFoundingTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
 
   /**
-   * What Kubernetes gives a node, see {@code k8s/base}. One that is starting its Raft server does
-   * so to the end before it stops, which takes a busy machine ten seconds.
+   * The Kubernetes grace period in {@code k8s/base}. A node finishes starting its Raft server
+   * before it stops, which takes ten seconds on a busy machine.
    */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
@@ -43,17 +43,17 @@ class StoppedFoundingTest {
 
   private static final int MAX_START_DELAY_MILLIS = 1_000;
 
-  /** About what a node logs until its log is founded. */
+  /** Roughly the number of lines that a node logs until bootstrap completes. */
   private static final int MAX_LINES = 200;
 
-  /** About what a node takes until it waits for the others. */
+  /** Roughly the time until a starting node waits for its peers. */
   private static final int MAX_WAIT_MILLIS = 6_000;
 
-  /** How far a founding is, as it can be told from outside. */
+  /** The bootstrap phase, as observed from outside. */
   private enum Progress {
     /** No node belongs to a cluster. */
     BEFORE,
-    /** One does, and none has logged that the log is founded. */
+    /** A node belongs to a cluster, but none has logged that bootstrap is complete. */
     DURING,
     AFTER
   }
@@ -65,7 +65,7 @@ class StoppedFoundingTest {
   private int kills;
 
   @Test
-  void nodesStoppedAtAnyMomentStartAgainAndFoundOneLog() throws Exception {
+  void interruptedBootstrapStillFormsOneCluster() throws Exception {
     for (int i = 0; i < CLUSTERS; i++) {
       ProcessCluster cluster = clusters.create(Options.plain());
       stopAndStart(cluster);
@@ -89,7 +89,7 @@ class StoppedFoundingTest {
     List<NodeProcess> down = new ArrayList<>(cluster.nodes());
     List<NodeProcess> up = new ArrayList<>();
     for (int stopped = 0; stopped < STOPS || !down.isEmpty(); ) {
-      // Mostly all three are up: otherwise nothing is founded.
+      // Prefer starting nodes, because bootstrap needs all three.
       if (stopped == STOPS || up.isEmpty() || (!down.isEmpty() && random.nextInt(4) > 0)) {
         NodeProcess node = down.remove(random.nextInt(down.size()));
         LockSupport.parkNanos(
@@ -107,13 +107,13 @@ class StoppedFoundingTest {
   }
 
   /**
-   * Waits until the node has logged a random number of lines since it was started, or is ready.
-   * Time would seldom meet the founding: starting takes seconds, and each step of it a moment.
+   * Waits until the node has logged a random number of lines since its start, or is ready. A random
+   * delay would rarely hit the bootstrap steps, which are short compared with startup.
    */
   private void awaitRandomMoment(NodeProcess node, boolean allUp) {
-    // Small numbers more often than large ones: the first steps log little.
+    // Favour small counts, because the first steps log little.
     int lines = random.nextInt(1 + random.nextInt(MAX_LINES));
-    // While it waits for the others it logs nothing, so that only time can end this.
+    // A node logs nothing while it waits for its peers, so that case needs a timeout.
     long wait =
         allUp ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_WAIT_MILLIS));
     long began = System.nanoTime();

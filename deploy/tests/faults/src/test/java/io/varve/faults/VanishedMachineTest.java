@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * A machine vanishes without closing a connection, as one that loses its power does. TCP itself
- * would believe in it for some fifteen minutes.
+ * A machine vanishes without closing its connections, as in a power cut. TCP alone would take about
+ * fifteen minutes to detect this.
  */
 @Tag("faults")
 @ResourceLock(Machines.LOCK)
@@ -47,7 +47,7 @@ class VanishedMachineTest {
     machines = nodes.machines();
   }
 
-  /** A client that is told of these machines only, and goes to no address it learns. */
+  /** Creates a client for these machines only, with address discovery disabled. */
   private VarveClient client(Integer... targets) {
     return VarveClient.builder()
         .targets(
@@ -60,18 +60,18 @@ class VanishedMachineTest {
   }
 
   @Test
-  void everybodyGoesOnWithoutTheLeaderAndItIsFoundAgainUnderAnotherAddress() {
+  void clientsFailOverAndVanishedLeaderRejoinsAtNewAddress() {
     int leader;
     try (VarveClient any = client(1, 2, 3)) {
       append(any);
-      leader = Eventually.value("a whole cluster", LIMIT, () -> wholeClustersLeader(any));
+      leader = Eventually.value("a whole cluster", LIMIT, () -> leaderIfAllReachable(any));
     }
     int follower = leader % 3 + 1;
     Path read = directory.resolve("read");
     Process reader = tail(leader, read);
     try (VarveClient all = client(1, 2, 3);
         VarveClient viaFollower = client(follower)) {
-      // Each has its connections: the first to the leader, the second to one that forwards there.
+      // Establish connections: one to the leader, and one to a follower that forwards to it.
       append(all);
       long before = append(viaFollower);
       Eventually.holds("the reader to follow", LIMIT, () -> events(read) == before);
@@ -79,11 +79,11 @@ class VanishedMachineTest {
       machines.vanish(leader);
       long vanished = System.nanoTime();
       append(all);
-      say("appends go on", vanished);
+      printElapsed("appends go on", vanished);
       long head = append(viaFollower);
-      say("appends through a follower go on", vanished);
+      printElapsed("appends through a follower go on", vanished);
       Eventually.holds("the reader to go on", LIMIT, () -> events(read) == head);
-      say("the leader's reader goes on", vanished);
+      printElapsed("the leader's reader goes on", vanished);
       assertThat(viaFollower.head().position()).isEqualTo(head);
 
       NodeProcess process = nodes.node(leader);
@@ -98,7 +98,7 @@ class VanishedMachineTest {
             "the returned node to catch up",
             LIMIT,
             () -> returned.head(ReadConsistency.local()).position() == head);
-        say("the node that returned has caught up", back);
+        printElapsed("the node that returned has caught up", back);
       }
     } finally {
       reader.destroyForcibly();
@@ -109,7 +109,7 @@ class VanishedMachineTest {
     return client.append(NewEvent.builder("s", "Happened").build()).orThrow().lastPosition();
   }
 
-  /** A reader that is told of one node, and learns of the others from it. */
+  /** Starts a subscriber that is given one node, and discovers the others. */
   private Process tail(int machine, Path output) {
     String target = Machines.host(machine) + ":" + nodes.node(machine).clientPort();
     try {
@@ -123,7 +123,7 @@ class VanishedMachineTest {
     }
   }
 
-  /** How many events stand there, one a line, among what the process logged. */
+  /** Counts the event lines in the process's output. */
   private static long events(Path file) {
     try (Stream<String> lines = Files.lines(file)) {
       return lines.filter(line -> line.startsWith("{")).count();
@@ -132,7 +132,7 @@ class VanishedMachineTest {
     }
   }
 
-  private static Optional<Integer> wholeClustersLeader(VarveClient client) {
+  private static Optional<Integer> leaderIfAllReachable(VarveClient client) {
     ClusterDescription cluster = client.describe();
     return cluster.members().stream().allMatch(ClusterDescription.Member::reachable)
         ? cluster.leaderId().map(id -> Integer.parseInt(id.replaceAll("\\D", "")))
@@ -147,7 +147,7 @@ class VanishedMachineTest {
     }
   }
 
-  private static void say(String what, long sinceNanos) {
+  private static void printElapsed(String what, long sinceNanos) {
     long millis = (System.nanoTime() - sinceNanos) / 1_000_000;
     System.out.println("VanishedMachineTest: " + what + " after " + millis + " ms");
   }

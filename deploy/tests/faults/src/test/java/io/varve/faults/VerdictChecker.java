@@ -5,22 +5,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds where intents, or the theatre that they are about, have broken a promise. */
+/** Checks the guarantees of intents, and the invariants of the seat booking workload. */
 final class VerdictChecker {
   /**
-   * An intent as its device knows it in the end.
+   * An intent's final state on its device.
    *
-   * @param buildsOn an earlier id, or empty
+   * @param buildsOn the id of the intent that it depends on, or empty
    * @param state {@code accepted}, {@code refused}, {@code pending} or {@code unknown}
    */
   record Wish(String id, String buildsOn, String state) {}
 
   /**
-   * A device in the end.
+   * A device's final state.
    *
-   * @param wishes in the order in which they were written
-   * @param seats which client it shows on each seat
-   * @param shownAfterRefusal the intents that it has shown when it knew them as refused
+   * @param wishes its intents, in the order written
+   * @param seats each seat's holder in its view
+   * @param shownAfterRefusal the intents that stayed in its view after it learned of their refusal
    */
   record Visitor(
       String client,
@@ -37,7 +37,7 @@ final class VerdictChecker {
   private VerdictChecker() {}
 
   /**
-   * What is wrong, each finding beginning with its kind. Verdicts and moves are in the log's order.
+   * Returns the violations, each prefixed with its kind. Verdicts and moves must be in log order.
    */
   static List<String> check(List<Visitor> visitors, List<Verdict> verdicts, List<Move> moves) {
     List<String> findings = new ArrayList<>();
@@ -57,9 +57,9 @@ final class VerdictChecker {
     for (Visitor visitor : visitors) {
       List<Verdict> known =
           visitor.wishes().stream()
-              .filter(wish -> List.of("accepted", "refused").contains(wish.state()))
+              .filter(intent -> List.of("accepted", "refused").contains(intent.state()))
               .map(
-                  wish -> new Verdict(visitor.client(), wish.id(), wish.state().equals("accepted")))
+                  intent -> new Verdict(visitor.client(), intent.id(), intent.state().equals("accepted")))
               .toList();
       List<Verdict> given =
           verdicts.stream().filter(verdict -> verdict.client().equals(visitor.client())).toList();
@@ -67,9 +67,9 @@ final class VerdictChecker {
         findings.add("verdicts: a device has " + visitor.wishes() + ", and the log " + given);
       }
       visitor.wishes().stream()
-          .filter(wish -> accepted.contains(wish.id()) && !wish.buildsOn().isEmpty())
-          .filter(wish -> !accepted.contains(wish.buildsOn()))
-          .forEach(wish -> findings.add("built on a refusal: " + wish));
+          .filter(intent -> accepted.contains(intent.id()) && !intent.buildsOn().isEmpty())
+          .filter(intent -> !accepted.contains(intent.buildsOn()))
+          .forEach(intent -> findings.add("built on a refusal: " + intent));
       visitor.shownAfterRefusal().forEach(id -> findings.add("shown after its refusal: " + id));
       if (!visitor.seats().equals(seats)) {
         findings.add("seats: a device shows " + visitor.seats() + ", and the log has " + seats);

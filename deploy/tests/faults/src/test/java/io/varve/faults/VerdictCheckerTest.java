@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Each test seeds one bug in a history that is right. */
+/** Seeds one anomaly at a time into a valid history. */
 class VerdictCheckerTest {
-  private final List<Wish> wishes =
+  private final List<Wish> intents =
       new ArrayList<>(List.of(new Wish("1", "", "accepted"), new Wish("2", "", "refused")));
   private final List<Verdict> verdicts =
       new ArrayList<>(List.of(new Verdict("c", "1", true), new Verdict("c", "2", false)));
@@ -24,64 +24,64 @@ class VerdictCheckerTest {
   private final List<String> shown = new ArrayList<>();
 
   private List<String> kinds() {
-    return VerdictChecker.check(List.of(new Visitor("c", wishes, seats, shown)), verdicts, moves)
+    return VerdictChecker.check(List.of(new Visitor("c", intents, seats, shown)), verdicts, moves)
         .stream()
         .map(finding -> finding.substring(0, finding.indexOf(':')))
         .toList();
   }
 
   private void accept(String buildsOn, String seat) {
-    wishes.add(new Wish("3", buildsOn, "accepted"));
+    intents.add(new Wish("3", buildsOn, "accepted"));
     verdicts.add(new Verdict("c", "3", true));
     moves.add(new Move("3", "c", seat, true));
     seats.put(seat, "c");
   }
 
   @Test
-  void theRightHistoryPasses() {
+  void acceptsValidHistory() {
     accept("1", "B");
     assertThat(kinds()).isEmpty();
   }
 
   @Test
-  void aSecondVerdict() {
+  void detectsDuplicateVerdict() {
     verdicts.add(verdicts.get(1));
     assertThat(kinds()).containsExactly("verdicts");
   }
 
   @Test
-  void noVerdict() {
-    wishes.add(new Wish("3", "", "pending"));
+  void detectsMissingVerdict() {
+    intents.add(new Wish("3", "", "pending"));
     assertThat(kinds()).containsExactly("verdicts");
   }
 
   @Test
-  void verdictsInAnotherOrder() {
+  void detectsReorderedVerdicts() {
     Collections.reverse(verdicts);
     assertThat(kinds()).containsExactly("verdicts");
   }
 
   @Test
-  void anEventWithoutItsVerdict() {
+  void detectsEventOfRefusedIntent() {
     moves.add(new Move("2", "c", "B", true));
     seats.put("B", "c");
     assertThat(kinds()).containsExactly("events");
   }
 
   @Test
-  void aSeatGivenTwice() {
+  void detectsDoubleBookedSeat() {
     accept("", "A");
     assertThat(kinds()).containsExactly("overbooked");
   }
 
   @Test
-  void anIntentThatOutlivesItsBase() {
+  void detectsAcceptedIntentWithRefusedDependency() {
     accept("2", "B");
     assertThat(kinds()).containsExactly("built on a refusal");
   }
 
   @Test
-  void aRefusedWishThatStillShows() {
+  void detectsRefusedIntentStillInView() {
     shown.add("2");
     seats.put("B", "c");
     assertThat(kinds()).containsExactly("shown after its refusal", "seats");

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The one way to lose acknowledged events without losing a majority of disks: a node comes back
- * with an empty one and votes for a leader that lacks them. This test builds exactly that.
+ * Acknowledged events could be lost with only one disk, if the wiped node voted for a candidate
+ * that lacks them. This test sets up that scenario.
  */
 @Tag("faults")
 class WipedDiskTest {
   private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final Duration SENDING_LIMIT = Duration.ofMillis(1_500);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(1_500);
 
   /** Many election timeouts: long enough for a wrong leader to be elected many times over. */
   private static final Duration LEADERLESS = Duration.ofSeconds(Effort.of(12, 60));
@@ -43,7 +43,7 @@ class WipedDiskTest {
   private final History history = new History();
 
   @Test
-  void aWipedNodeCannotElectALeaderThatLacksAcknowledgedEvents() throws Exception {
+  void wipedNodeCannotElectLeaderMissingAcknowledgedEvents() throws Exception {
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS)).start();
     Leader leader = cluster.awaitLeader(LIMIT);
@@ -88,7 +88,7 @@ class WipedDiskTest {
             Operation operation =
                 history.begin(Caller.append("leaderless-" + refused[0]++, "leaderless", 0, 0));
             long sent = System.nanoTime();
-            Attempt attempt = cluster.connection(node).append(operation.append(), SENDING_LIMIT);
+            Attempt attempt = cluster.connection(node).append(operation.append(), ATTEMPT_TIMEOUT);
             operation.answered(sent, attempt);
             leaderless &= !(attempt instanceof Attempt.Landed);
           }

@@ -1,11 +1,11 @@
 /**
- * Tests of whole clusters under faults: processes killed, paused and wiped, replies lost, all of
- * them against three real node processes.
+ * Fault injection tests against clusters of three node processes, with kills, pauses, wiped disks
+ * and lost replies.
  *
- * <p>The rules here: every test proves that its fault happened (an exit code of 137, a process
- * state of T, a count of swallowed bytes), every history goes through {@link
- * io.varve.faults.HistoryChecker}, whose own tests show it convicting seeded bugs, and nothing
- * waits for time where it could wait for a condition.
+ * <p>Every test verifies that its fault happened, for example by exit code 137, process state T or
+ * a count of dropped bytes. Every history goes through {@link io.varve.faults.HistoryChecker},
+ * which is itself tested with seeded bugs. Tests wait for conditions instead of sleeping wherever
+ * possible.
  */
 @NullMarked
 package io.varve.faults;

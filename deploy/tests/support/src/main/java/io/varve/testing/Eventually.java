@@ -53,7 +53,7 @@ public final class Eventually {
       Awaitility.await()
           .pollInSameThread()
           .pollDelay(Duration.ZERO)
-          .pollInterval((looks, before) -> pause(looks, pollNanos[0]))
+          .pollInterval((polls, before) -> pause(polls, pollNanos[0]))
           .atMost(limit)
           .until(
               () -> {
@@ -128,8 +128,8 @@ public final class Eventually {
    * Returns the poll interval. Cheap checks run every 5 ms, to catch transient states. Expensive
    * checks back off to 200 ms, to leave CPU for the processes that they query.
    */
-  private static Duration pause(int looks, long pollNanos) {
-    double max = Math.min(200, 5 * Math.pow(1.1, looks));
+  private static Duration pause(int polls, long pollNanos) {
+    double max = Math.min(200, 5 * Math.pow(1.1, polls));
     return Duration.ofMillis((long) Math.min(max, Math.max(5, 50 * pollNanos / 1e6)));
   }
 

@@ -49,7 +49,7 @@ public final class GroupChecker {
    * skipped}, {@code overtook}, {@code came back}, {@code twice} or {@code no reaction}.
    *
    * @param matching the group's events, in log order
-   * @param reactions the events to which reactions have landed
+   * @param reactions the events whose reactions were committed
    */
   public synchronized List<String> findings(List<Item> matching, List<Item> reactions) {
     Map<Item, Item> before = new HashMap<>();
@@ -85,10 +85,10 @@ public final class GroupChecker {
           }
         });
 
-    Map<Item, Long> landed =
+    Map<Item, Long> committed =
         reactions.stream().collect(Collectors.groupingBy(item -> item, Collectors.counting()));
     for (Item item : matching) {
-      long times = landed.getOrDefault(item, 0L);
+      long times = committed.getOrDefault(item, 0L);
       if (!everHandled.contains(item)) {
         findings.add("skipped: " + item);
       } else if (times != 1) {

@@ -13,9 +13,9 @@ class EventuallyTest {
 
   @Test
   void waitsUntilTheConditionHolds() {
-    AtomicInteger looks = new AtomicInteger();
-    Eventually.holds("three looks", Duration.ofSeconds(10), () -> looks.incrementAndGet() == 3);
-    assertThat(looks).hasValue(3);
+    AtomicInteger polls = new AtomicInteger();
+    Eventually.holds("three looks", Duration.ofSeconds(10), () -> polls.incrementAndGet() == 3);
+    assertThat(polls).hasValue(3);
   }
 
   @Test
@@ -31,11 +31,11 @@ class EventuallyTest {
 
   @Test
   void failsAsSoonAsAConditionCeasesToHold() {
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger polls = new AtomicInteger();
     assertThatThrownBy(
             () ->
                 Eventually.throughout(
-                    "peace", Duration.ofSeconds(10), () -> looks.incrementAndGet() < 3, () -> ""))
+                    "peace", Duration.ofSeconds(10), () -> polls.incrementAndGet() < 3, () -> ""))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("peace");
     Eventually.throughout("peace", SHORT, () -> true, () -> "");

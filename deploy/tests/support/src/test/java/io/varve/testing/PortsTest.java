@@ -18,7 +18,7 @@ class PortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
-  void aReservedPortServesOneServerAfterTheOtherAndRefusesConnectionsBetween() throws IOException {
+  void reservedPortIsReusableAndRefusesConnectionsWithoutServer() throws IOException {
     int port = Ports.reserve();
 
     for (int start = 0; start < 2; start++) {
@@ -34,7 +34,7 @@ class PortsTest {
   }
 
   @Test
-  void everyPortOfARowStaysTaken() throws IOException {
+  void everyPortInRangeStaysReserved() throws IOException {
     int first = Ports.reserveRange(10);
 
     for (int port = first; port < first + 10; port++) {
@@ -46,7 +46,7 @@ class PortsTest {
   }
 
   @Test
-  void aPortIsNotFreeWhileSomebodyListens() throws IOException {
+  void awaitFreeBlocksUntilServerCloses() throws IOException {
     int port = Ports.reserve();
     CompletableFuture<InetSocketAddress> free;
     try (ServerSocket server = new ServerSocket(port, 1, LOOPBACK)) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ProgramsTest {
   @Test
-  void aMissingProgramFailsTheTestByName() {
+  void missingProgramFailsWithItsName() {
     assertThatThrownBy(() -> Programs.find("no-such-program"))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("'no-such-program'");

@@ -90,7 +90,7 @@ class ClientsFollowMovesTest {
   }
 
   @Test
-  void writersReadersAndConsumersContinueThereAndBack() throws Exception {
+  void writersReadersAndConsumersFollowMoveAndMoveBack() throws Exception {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     List<Long> projected = new CopyOnWriteArrayList<>();
     List<Long> projectedByPrefix = new CopyOnWriteArrayList<>();
@@ -161,7 +161,7 @@ class ClientsFollowMovesTest {
   }
 
   @Test
-  void everyKindOfCallLeavesAStaleRoute() {
+  void everyKindOfCallRefreshesStaleRoute() {
     log.append(NewEvent.builder("person", "Named").data("{}").build());
     log.groups().create("group", GroupSettings.defaults(), GroupStart.first());
     List<Consumer<VarveClient>> calls =
@@ -209,7 +209,7 @@ class ClientsFollowMovesTest {
   }
 
   @Test
-  void gatewayFollowsWithOpenStreamsUnlessItHasOneCluster() throws Exception {
+  void gatewayStreamsFollowMoveOnlyIfTargetClusterIsConfigured() throws Exception {
     URI following = gateway(otherClusters());
     URI alone = gateway("[]");
     LocalBuffer device = device(following);
@@ -237,7 +237,7 @@ class ClientsFollowMovesTest {
   }
 
   @Test
-  void gatewayReportsANameInTwoClustersWithoutAddresses() throws Exception {
+  void gatewayReportsDuplicateLogNameWithoutLeakingAddresses() throws Exception {
     second.client.logs().create(LOG);
     URI gateway = gateway(otherClusters());
 

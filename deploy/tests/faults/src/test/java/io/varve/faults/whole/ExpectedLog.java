@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The model of one log: its acknowledged events, and what has become of each. */
+/** The model of one log: its acknowledged events, and which are erased or expired. */
 final class ExpectedLog {
   /**
    * An acknowledged event. Its id is a unique marker, which its payload repeats.

@@ -87,7 +87,7 @@ class LogMoveTest {
   }
 
   @Test
-  void commandAndLeadersStopAfterEveryWrite() throws IOException {
+  void moveResumesAfterCommandKillsAndNodeRestarts() throws IOException {
     source.client(log).rules().set(Rule.under("old/").withMaxCount(5));
     source.client(log).schemas().add("Strict", WriteOperations.SCHEMA);
     source.run("log", "limit", log.name, "--bytes=1GiB").done();
@@ -132,7 +132,7 @@ class LogMoveTest {
   }
 
   @Test
-  void sealedLogIsReadButNotChangedAndMovedLogIsNeverMissing() {
+  void sealedLogIsReadOnlyAndMovedLogRejectsWritesAsMoved() {
     stopBefore(MoveStep.MOVE_STEP_RELEASE);
     List<Consumer<VarveClient>> changes =
         List.of(
@@ -220,7 +220,7 @@ class LogMoveTest {
   }
 
   @Test
-  void reactionOfAPrefixGroupLandsOnceIfItCrossesTheMove() {
+  void openDeliveryOfPrefixGroupIsRedeliveredAtTarget() {
     Groups tenants = source.client.groups().ofPrefix("tenant-");
     tenants.create("billing", GroupSettings.defaults().withFilter(Filter.types("Ordered")));
     source.client(log).append(NewEvent.builder("order", "Ordered").build()).orThrow();
@@ -256,7 +256,7 @@ class LogMoveTest {
   }
 
   @Test
-  void finishingAgainCarriesADropToTheSourceAndItsBackups() throws IOException {
+  void repeatedFinishPropagatesDropToSourceAndItsBackups() throws IOException {
     String backups = directory.resolve("backups-a").toString();
     String before = source.run("backup", backups).done().get("backup").asText();
     move("--yes").done();
@@ -288,7 +288,7 @@ class LogMoveTest {
   }
 
   @Test
-  void restoredSourceOfASealedLogNamesTheWayOut() throws IOException {
+  void moveOfRestoredSealedLogReportsRecoveryCommands() throws IOException {
     stopBefore(MoveStep.MOVE_STEP_RELEASE);
     source.restore(List.of(backUp(source)));
 
@@ -301,7 +301,7 @@ class LogMoveTest {
   }
 
   @Test
-  void dryRunNamesWhatTheClustersDoNotShare() {
+  void dryRunReportsCrossLogReactionsAndMismatchedSchemasAndGroups() {
     source.client.schemas().ofPrefix("tenant-").add("Strict", WriteOperations.SCHEMA);
     source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
     target.client.logs().create("tenant-b");
@@ -405,7 +405,7 @@ class LogMoveTest {
   }
 
   @Test
-  void damagedChunksAreRefusedAndTheMoveContinues() {
+  void corruptChunksAreRejectedAndMoveCanResume() {
     for (int section : List.of(0, META, BY_SOURCE)) {
       assertThatThrownBy(
               () ->
@@ -499,7 +499,7 @@ class LogMoveTest {
   }
 
   @Test
-  void reopenNamesItsGroupsAndTheTargetsCopyUntilThatIsDropped() {
+  void reopenWarnsOfGroupsAndReportsTargetCopyUntilDropped() {
     source.client.groups().ofPrefix("tenant-").create("billing", GroupSettings.defaults());
     move("--yes").done();
 
@@ -515,7 +515,7 @@ class LogMoveTest {
   }
 
   @Test
-  void erasureNamesARelativeThatHasMovedAway() {
+  void erasureReportsRelatedLogThatMovedAway() {
     source.run("log", "restore", backUp(source), "--from=tenant-a", "--as=copy", "--exact").done();
     move("--yes").done();
     move("--finish", "--force").done();
@@ -533,7 +533,7 @@ class LogMoveTest {
   }
 
   @Test
-  void movedLogKeepsItsNameFromAnotherTenant() {
+  void unrelatedLogCannotMoveInUnderNameOfMovedLog() {
     move("--yes").done();
     assertThat(source.client.erasures().status().copies())
         .singleElement()
@@ -557,7 +557,7 @@ class LogMoveTest {
   }
 
   @Test
-  void abortedCopyIsNamedUntilItIsDeletedEvenAfterADrop() throws IOException {
+  void abortedCopyIsReportedUntilDeletedEvenAfterDrop() throws IOException {
     stopBefore(MoveStep.MOVE_STEP_RELEASE);
     source.run("log", "move", log.name, "--abort").done();
     source.client.logs().drop(log.name);

@@ -146,7 +146,7 @@ final class MoveOperations {
     new LogMover(mover.source(), mover.target(), true).move(events -> {});
   }
 
-  /** Only the target takes appends, and it has all that the source knew. */
+  /** Asserts that only the target accepts appends, and that it has all the source's state. */
   static void check(World from, World to, ExpectedLog log) {
     assertThat(
             catchThrowable(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the other commands say at each stage of a move. */
+/** Checks the output of other commands at each stage of a move. */
 @Tag("integration")
 class MoveVisibilityTest {
   private static final String LOG = "tenant-a";

@@ -162,7 +162,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void timeBeforeEveryLogIsRefused() throws IOException {
+  void restoreToTimeBeforeAllEventsIsRejected() throws IOException {
     append(event("a", ""));
     backUp();
 
@@ -201,7 +201,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void erasureThatCannotIdentifyExpiredEventsIsNamed() throws IOException {
+  void erasureThatCannotIdentifyExpiredEventsIsReported() throws IOException {
     append(event("a", ""));
     String before = backUp();
     tenant().rules().trim("a", 1);
@@ -268,7 +268,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void deviceLosesOnlyWhatWasNotErasedThroughTwoRestores() throws IOException {
+  void lostEventCountExcludesErasedEventsAcrossTwoRestores() throws IOException {
     String before = backUp();
     tenant()
         .append(
@@ -292,7 +292,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void selectionOfSeveralPagesTakesOlderEventsOfItsKeys() throws IOException {
+  void multiPageErasureIncludesOlderEventsOfSelectedKeys() throws IOException {
     append(event("a", "0"), event("a", "3999"), event("a", "superseded"));
     append(NewEvent.builder("a", "Selected").key("superseded").build(), event("a", "superseded"));
     Instant time = Instant.MIN;
@@ -366,7 +366,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void salvagedBackupHasErasuresAndNamesUnconfirmedEventsOfTenants() throws IOException {
+  void salvagedBackupHasErasuresAndReportsUnconfirmedTenantEvents() throws IOException {
     append(event("a", ""));
     String before = backUp();
     // Flushes the store, and leaves no background work that could change files while they are
@@ -432,7 +432,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void cutEventsLeaveTheDisk() throws IOException {
+  void pointInTimeRestoreRemovesLaterEventsFromDisk() throws IOException {
     String secret = "mail-secret-7f3a9c21e5";
     Instant time = append(event("a", "")).recorded();
     append(NewEvent.builder("person", "T").tags(secret).build());
@@ -490,7 +490,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void dropInAnAbandonedForkKeepsTheLivingLog() throws IOException {
+  void dropInOneForkDoesNotAffectRestoreOfAnother() throws IOException {
     append(event("a", ""));
     String shared = backUp();
     append(event("a", ""));
@@ -525,7 +525,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void exactCopyNamesTheGroupsThatMayReactAgain() {
+  void exactCopyWarnsOfGroupsThatMayReactAgain() {
     append(event("a", ""));
     tenant().groups().create("mailer", GroupSettings.defaults());
     backUp();
@@ -534,7 +534,7 @@ class RemovalAndRestoreTest {
   }
 
   @Test
-  void restoresNameTheIndexesDroppedAfterTheirPoint() throws IOException {
+  void restoresReportIndexesDroppedAfterRestorePoint() throws IOException {
     List.of("early", "late", "recreated").forEach(this::createIndex);
     tenant().indexes().drop("early");
     AppendResult.Appended point = append(event("a", ""));

@@ -154,7 +154,7 @@ final class RemovalOperations {
     }
   }
 
-  /** Sets a rule until it has done its work. */
+  /** Sets a retention rule, waits until it has been applied, and removes it. */
   void rule(ExpectedLog log) {
     VarveClient client = world.client(log);
     String source = world.pick(List.of("ledger", "person-2"));

@@ -16,7 +16,7 @@ final class Removals {
   final Set<ExpectedShares.Change> shareChanges = new HashSet<>();
   final Set<String> dropped = new HashSet<>();
 
-  /** Expired events that an erasure matched but could not know, with its reason. */
+  /** Expired events that an erasure matched but could not identify, with the erasure's reason. */
   final Map<Written, String> toRepeat = new HashMap<>();
 
   /** When each {@code log/source} was last erased as a whole. */

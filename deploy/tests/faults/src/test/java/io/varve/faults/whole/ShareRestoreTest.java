@@ -70,7 +70,7 @@ class ShareRestoreTest {
   }
 
   @Test
-  void restoresNameTheSharesThatTheyWithdrawAgain() throws IOException {
+  void restoresReportReplayedWithdrawals() throws IOException {
     String before = backUp();
     append(tenant(), REDUCED, KEPT.holder().withdraw("p/"));
     backUp();
@@ -134,7 +134,7 @@ class ShareRestoreTest {
   }
 
   @Test
-  void withdrawalInACopyThatTookOverHoldsWhenTheOriginalIsRestoredAgain() throws IOException {
+  void withdrawalInReplacementCopyAppliesToRestoredOriginal() throws IOException {
     String before = backUp();
     copy("second", before);
     world.client.logs().drop(LOG);
@@ -180,7 +180,7 @@ class ShareRestoreTest {
   }
 
   @Test
-  void shareGivenAgainAfterTheReplayOfACopysWithdrawalSurvivesTheNextRestore() throws IOException {
+  void shareRegrantedAfterReplayedWithdrawalSurvivesNextRestore() throws IOException {
     copy("copy", backUp());
     append(world.client.log("copy"), WITHDRAWN);
     world.restore(List.of(target, backUp()));
@@ -208,7 +208,7 @@ class ShareRestoreTest {
   }
 
   @Test
-  void withdrawalReachesAForkThatRepeatedTheShareButNotOneGivenAfterItsReplay() throws IOException {
+  void withdrawalAppliesAcrossForksButNotToLaterRegrant() throws IOException {
     String first = backUp();
     append(tenant(), GIVEN);
     String repeated = backUp();

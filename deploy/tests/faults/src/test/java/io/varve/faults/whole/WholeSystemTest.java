@@ -31,7 +31,7 @@ class WholeSystemTest {
   }
 
   @Test
-  void buildAndDropSpanAMoveAndARestore(@TempDir Path directory) throws IOException {
+  void indexBuildAndDropResumeAfterMoveAndRestore(@TempDir Path directory) throws IOException {
     try (InProcessNodes first = new InProcessNodes(directory.resolve("home"), 1);
         InProcessNodes second = new InProcessNodes(directory.resolve("away"), 1);
         World home = new World(first, 1);

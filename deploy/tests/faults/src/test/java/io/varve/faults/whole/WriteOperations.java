@@ -51,7 +51,7 @@ final class WriteOperations {
       world.client.logs().create(log.name);
       world.logs.put(log.name, log);
       for (int minutes = 60; minutes > 54; minutes--) {
-        land(
+        commit(
             log,
             withId(log)
                 .recorded(
@@ -71,16 +71,16 @@ final class WriteOperations {
       assertThat(client.append(request.expectVersion(source, version - 1).build()))
           .isInstanceOf(AppendResult.Conflict.class);
     } else {
-      land(log, request.expectVersion(source, version).build());
+      commit(log, request.expectVersion(source, version).build());
     }
   }
 
   void push(ExpectedLog log) {
     long next = 1L + log.where(event -> event.sequenceIn(world.buffer) > 0).size();
-    land(log, events().origin(Origin.of(DEVICE, world.buffer, next)).build());
+    commit(log, events().origin(Origin.of(DEVICE, world.buffer, next)).build());
   }
 
-  /** Repeats an append or push, whatever has become of its events. */
+  /** Retries an append or push, even if its events were erased or have expired. */
   void retry(ExpectedLog log) {
     List<Written> repeatable = repeatable(log);
     if (!repeatable.isEmpty()) {
@@ -135,7 +135,7 @@ final class WriteOperations {
       String data = "{\"" + marker + "\":\"" + "x".repeat(10_000) + "\"}";
       NewEvent valid =
           NewEvent.builder(world.pick(World.SOURCES), type).id(marker).data(data).build();
-      land(log, withId(log).event(valid).build());
+      commit(log, withId(log).event(valid).build());
     }
   }
 
@@ -287,7 +287,7 @@ final class WriteOperations {
     groups.update("group", GroupUpdate.none().withRetryParked(Duration.ZERO));
   }
 
-  private void land(ExpectedLog log, AppendRequest request) {
+  private void commit(ExpectedLog log, AppendRequest request) {
     AppendResult.Appended result = world.client(log).append(request).orThrow();
     log.add(request, result);
     world.note(

@@ -30,7 +30,7 @@ class TestLogFileTest {
   }
 
   @Test
-  void outputGoesToTheFileThatAFailureNames(@TempDir Path directory) {
+  void outputGoesToFileAndFailurePrintsItsPath(@TempDir Path directory) {
     String console = runSample(directory.toString());
 
     assertThat(console).hasLineCount(1).contains("Sample.fails() failed; its log is " + directory);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A database server of this machine's own programs, on loopback, for one test class. */
+/** Runs a locally installed database server on loopback, for one test class. */
 public abstract class DatabaseServer
     implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   final int port = Ports.reserve();

@@ -148,7 +148,7 @@ public final class TestCluster implements AutoCloseable {
     return raftOnly(directory, nodes, tuning, FoundingSettings.defaults());
   }
 
-  /** Creates stopped Raft-only nodes with the given founding settings. */
+  /** Creates stopped Raft-only nodes with the given bootstrap settings. */
   public static TestCluster raftOnly(
       Path directory, int nodes, RaftTuning tuning, FoundingSettings founding) {
     return new TestCluster(
@@ -407,9 +407,9 @@ public final class TestCluster implements AutoCloseable {
     return halts;
   }
 
-  /** Appends one event through the current leader, retrying until it is known to have landed. */
+  /** Appends one event through the current leader, retrying until it is acknowledged. */
   public AppendOutcome.Appended append(String source, int bytes) {
-    return land(named().addEvents(event(source, bytes)).build());
+    return commit(named().addEvents(event(source, bytes)).build());
   }
 
   /** Submits one event to a leader, without waiting or retrying. */
@@ -422,10 +422,10 @@ public final class TestCluster implements AutoCloseable {
         .setAppendId(AppendId.newBuilder().setId(randomBytes(16)).setKnownPosition(maxHead()));
   }
 
-  private AppendOutcome.Appended land(Append append) {
-    Optional<AppendOutcome.Appended> landed = Optional.empty();
+  private AppendOutcome.Appended commit(Append append) {
+    Optional<AppendOutcome.Appended> committed = Optional.empty();
     long deadline = System.nanoTime() + Eventually.TIMEOUT.toNanos();
-    while (landed.isEmpty()) {
+    while (committed.isEmpty()) {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("could not append; halts: " + halts);
       }
@@ -433,7 +433,7 @@ public final class TestCluster implements AutoCloseable {
         AppendOutcome outcome =
             node(awaitLeader()).replicate(command(append)).get(10, TimeUnit.SECONDS).get(0);
         if (outcome instanceof AppendOutcome.Appended appended) {
-          landed = Optional.of(appended);
+          committed = Optional.of(appended);
         } else {
           throw new AssertionError("not appended: " + outcome);
         }
@@ -441,7 +441,7 @@ public final class TestCluster implements AutoCloseable {
         // The outcome is unknown, or there is no leader. The append id makes a retry safe.
       }
     }
-    return landed.get();
+    return committed.get();
   }
 
   /** Appends {@code bytes} in events of {@code eventBytes}, and returns the last position. */
@@ -473,7 +473,7 @@ public final class TestCluster implements AutoCloseable {
       return ((AppendOutcome.Appended) entry.outcomes.join().get(0)).lastPosition();
     } catch (CompletionException e) {
       // The leader has changed.
-      return land(entry.append).lastPosition();
+      return commit(entry.append).lastPosition();
     }
   }
 

@@ -8,7 +8,7 @@ import io.varve.proto.v1.ErrorCode;
 /** The outcome of one append attempt, as the client sees it. */
 public sealed interface Attempt {
 
-  /** The append landed, in this attempt or an earlier one. */
+  /** The append committed, in this attempt or an earlier one. */
   record Landed(Appended appended) implements Attempt {}
 
   /** A condition did not hold. */

@@ -195,10 +195,10 @@ public final class FaultyDisk {
   }
 
   private Undone cutPower(String what) {
-    String said =
+    String output =
         Programs.run(List.of(tools.powerCut().toString(), data.toString(), state.toString(), what));
     Map<String, Long> numbers =
-        Arrays.stream(said.trim().split(" "))
+        Arrays.stream(output.trim().split(" "))
             .map(number -> number.split("="))
             .collect(Collectors.toMap(number -> number[0], number -> Long.parseLong(number[1])));
     return new Undone(

@@ -35,7 +35,7 @@ public final class Machines implements AutoCloseable {
   private static final int THIS_PROCESS = 254;
 
   /** A MAC address that no machine has. */
-  private static final String NOBODY = "02:00:00:00:00:01";
+  private static final String UNUSED_MAC = "02:00:00:00:00:01";
 
   /** A port with no listener; the kernel only counts datagrams sent to it. */
   private static final int UNUSED_PORT = 9;
@@ -58,7 +58,7 @@ public final class Machines implements AutoCloseable {
    */
   public Machines(int count, Path hostsFile) {
     this.hostsFile = hostsFile;
-    Said made = say("netns", "add", network);
+    Said made = tryIp("netns", "add", network);
     assertThat(made.exit).as("this test needs root and the program 'ip': %s", made.text).isZero();
     try {
       ip("-n", network, "link", "add", "switch", "type", "bridge");
@@ -141,7 +141,7 @@ public final class Machines implements AutoCloseable {
    * and this process still reaches both.
    */
   public void cut(int from, int to) {
-    neighbour(List.of("-n", namespace(from)), address(to), NOBODY);
+    neighbour(List.of("-n", namespace(from)), address(to), UNUSED_MAC);
   }
 
   /** Heals all cuts between machines. */
@@ -216,23 +216,23 @@ public final class Machines implements AutoCloseable {
   /** Deletes the network. All processes on the machines must have exited. */
   @Override
   public void close() {
-    addresses.keySet().forEach(machine -> say("netns", "del", namespace(machine)));
+    addresses.keySet().forEach(machine -> tryIp("netns", "del", namespace(machine)));
     // The kernel destroys a namespace's links later, and the next instance reuses this one's name.
-    Said unused = say("link", "del", name);
-    unused = say("netns", "del", network);
+    Said unused = tryIp("link", "del", name);
+    unused = tryIp("netns", "del", network);
   }
 
   private static String ip(String... arguments) {
-    Said said = say(arguments);
-    if (said.exit != 0) {
-      throw new AssertionError("ip " + String.join(" ", arguments) + ": " + said.text);
+    Said result = tryIp(arguments);
+    if (result.exit != 0) {
+      throw new AssertionError("ip " + String.join(" ", arguments) + ": " + result.text);
     }
-    return said.text;
+    return result.text;
   }
 
   private record Said(int exit, String text) {}
 
-  private static Said say(String... arguments) {
+  private static Said tryIp(String... arguments) {
     List<String> command = new ArrayList<>(List.of("ip"));
     command.addAll(List.of(arguments));
     try {

@@ -19,16 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What the faulty disk does, tried on the files of small programs: by many seeds, as it chooses.
- */
+/** Tests the faulty disk with shell scripts, over many seeds because power cuts are random. */
 @Tag("faults")
 class FaultyDiskTest {
   private static final int SEEDS = 24;
 
   /**
-   * The library follows one process after the other, so that a shell must leave all writing to
-   * programs of their own.
+   * The library tracks one process at a time, so the shell must leave all writes to child
+   * processes.
    */
   private static final String FUNCTIONS =
       """
@@ -53,7 +51,7 @@ class FaultyDiskTest {
     disk = new FaultyDisk(data, fresh.resolve("state"), metadata);
   }
 
-  /** Runs a script in the data directory, and answers what it exits with. */
+  /** Runs a script in the data directory, and returns its exit code. */
   private int run(String script) throws Exception {
     ProcessBuilder shell =
         new ProcessBuilder("/bin/sh", "-c", FUNCTIONS + script)
@@ -68,7 +66,7 @@ class FaultyDiskTest {
     String at() throws IOException;
   }
 
-  /** Everything that is seen after a power cut, over many seeds, each with a disk of its own. */
+  /** Returns the distinct states after a power cut, over many seeds with a fresh disk each. */
   private Set<String> seenAfterCuts(String script, Look look) throws Exception {
     return seenAfterCuts(Metadata.ANY_ORDER, script, look);
   }
@@ -90,7 +88,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void whatWasSyncedSurvives() throws Exception {
+  void syncedChangesSurvivePowerCut() throws Exception {
     String script =
         """
         put file first; sync file; append file ' second'; sync -d file; append file lost
@@ -111,7 +109,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void bytesThatWereNotSyncedAreTornAtSectors() throws Exception {
+  void unsyncedWritesTearAtSectorBoundaries() throws Exception {
     Set<String> seen =
         seenAfterCuts("sectors file o 0 16; sync file; sectors file n 4 8", () -> text("file"));
     String kept = "o".repeat(4 * 512);
@@ -124,7 +122,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void whatWasAppendedAndNotSyncedMayBeMissing() throws Exception {
+  void unsyncedAppendsMayBeLost() throws Exception {
     Set<String> seen =
         seenAfterCuts("sectors file o 0 8; sync file; sectors file n 8 8", () -> text("file"));
     String old = "o".repeat(8 * 512);
@@ -134,14 +132,14 @@ class FaultyDiskTest {
   }
 
   @Test
-  void aTruncationIsUndoneWholeOrNotAtAll() throws Exception {
+  void unsyncedTruncationIsAtomic() throws Exception {
     assertThat(
             seenAfterCuts("put file 0123456789; sync file; truncate -s 4 file", () -> text("file")))
         .containsExactlyInAnyOrder("0123456789", "0123");
   }
 
   @Test
-  void aNewNameIsOnTheDiskOnceTheFileOrItsDirectoryWasSynced() throws Exception {
+  void fileCreationIsDurableAfterFileOrDirectorySync() throws Exception {
     assertThat(seenAfterCuts("put file x", () -> text("file")))
         .contains("absent", "", "x")
         .isSubsetOf("absent", "", "x", "\0");
@@ -150,7 +148,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void aRenameOrARemovalIsOnTheDiskOnceTheDirectoryWasSynced() throws Exception {
+  void renameAndRemovalMayRollBackWithoutDirectorySync() throws Exception {
     String rename = "put file old; sync file; put tmp new; sync tmp; mv tmp file";
     assertThat(seenAfterCuts(rename, () -> text("file") + " " + text("tmp")))
         .containsExactlyInAnyOrder("old new", "new absent");
@@ -161,7 +159,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void whereNamesKeepTheirOrderAnySyncBringsAlongAllEarlierOnes() throws Exception {
+  void syncPersistsEarlierMetadataChangesInOrderedMode() throws Exception {
     String script =
         "put a 12; sync a; truncate -s 1 a; mv a b; put file x; sync file; mv b c; mv file d";
     Look look = () -> String.join(" ", text("a"), text("b"), text("c"), text("file"), text("d"));
@@ -172,7 +170,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void noNameIsThereWithoutWhatItNeeds() throws Exception {
+  void linkSurvivesOnlyIfEarlierDirectoryRenameDoes() throws Exception {
     Set<String> seen =
         seenAfterCuts(
             "mkdir a; put a/file x; sync a/file; mv a b; ln b/file b/link",
@@ -185,7 +183,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void whatAFailedSyncLostNoLaterSyncSaves() throws Exception {
+  void retriedSyncDoesNotPersistDataLostByFailedSync() throws Exception {
     assertThat(run("put file old; sync file")).isZero();
     Fault fault = disk.fail(FaultyDisk.EIO, "file", 1, Operation.SYNC);
     assertThat(run("put file new; sync file")).isEqualTo(1);
@@ -204,7 +202,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void errorsStrikeTheNamedFilesAndAreCounted() throws Exception {
+  void errorsAffectOnlyMatchingPathsAndAreCounted() throws Exception {
     Fault full = disk.fail(FaultyDisk.ENOSPC, "some", -1, Operation.WRITE, Operation.CREATE);
     assertThat(run("put other x")).isZero();
     assertThat(run("put some x")).isNotZero();

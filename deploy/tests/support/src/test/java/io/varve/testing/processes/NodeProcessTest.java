@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the faults do to a process, tried on a shell that only sleeps. */
+/** Tests process faults on a shell that only sleeps. */
 @Tag("faults")
 class NodeProcessTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -41,20 +41,20 @@ class NodeProcessTest {
   }
 
   @Test
-  void aKillIsProvenByTheExitCode() {
+  void killEndsProcess() {
     process.kill();
     assertThat(process.alive()).isFalse();
     assertThat(process.state()).isEmpty();
   }
 
   @Test
-  void aProcessThatHadGoneByItselfWasNotKilled() {
+  void killFailsIfProcessAlreadyExited() {
     process.destroy();
     assertThatThrownBy(process::kill).isInstanceOf(AssertionError.class);
   }
 
   @Test
-  void aPauseIsProvenByTheProcessState() {
+  void pauseAndResumeChangeProcessState() {
     process.pause();
     assertThat(process.state()).contains('T');
     process.resume();
@@ -62,21 +62,21 @@ class NodeProcessTest {
   }
 
   @Test
-  void aPausedProcessCanBeKilled() {
+  void pausedProcessCanBeKilled() {
     process.pause();
     process.kill();
     assertThat(process.alive()).isFalse();
   }
 
   @Test
-  void aProcessThatStopsWhenAskedTellsItsExitCode() {
+  void terminateReturnsExitCode() {
     NodeProcess.Termination termination = process.terminate();
     assertThat(termination.exitCode()).isZero();
     assertThat(termination.took()).isLessThan(LIMIT);
   }
 
   @Test
-  void aWipeLeavesNothing() throws IOException {
+  void wipeRequiresStoppedProcessAndDeletesDataDirectory() throws IOException {
     Files.createDirectories(process.dataDirectory().resolve("a/b"));
     Files.writeString(process.dataDirectory().resolve("a/b/c"), "d");
     assertThatThrownBy(process::wipe).isInstanceOf(IllegalStateException.class);
@@ -86,7 +86,7 @@ class NodeProcessTest {
   }
 
   @Test
-  void aRestartKeepsTheLog() {
+  void restartAppendsToLogFile() {
     process.kill();
     process.start();
     assertThat(process.starts()).isEqualTo(2);
@@ -94,7 +94,7 @@ class NodeProcessTest {
   }
 
   @Test
-  void whatWasSaidBeforeARestartIsToldFromWhatIsSaidSince() {
+  void logContainsSinceStartIgnoresEarlierRuns() {
     process.kill();
     NodeProcess silent = process("while :; do sleep 0.02; done");
     silent.start();
