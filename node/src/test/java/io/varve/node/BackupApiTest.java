@@ -38,7 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The calls of those who make backups, at whichever node. */
+/** Tests the backup RPCs on leaders and followers. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
@@ -73,16 +73,16 @@ class BackupApiTest {
     return send(stub(node, token).copyStore(), begin(BeginCopy.getDefaultInstance()));
   }
 
-  /** A call that has got its copy. */
+  /** A call that has received its copy's manifest. */
   private record Opened(
       BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call, StoreCopy copy) {
 
-    void giveUp() {
+    void cancel() {
       call.cancel("enough", null);
     }
   }
 
-  /** Waits until the node has done with copies that were given up. */
+  /** Opens a copy, retrying until the node has released cancelled ones. */
   private Opened open(String node) {
     AtomicReference<Opened> opened = new AtomicReference<>();
     Eventually.holds(
@@ -115,7 +115,7 @@ class BackupApiTest {
     return call;
   }
 
-  /** What the call ends with instead of an answer. */
+  /** Returns the error that ends the call. */
   private static Error refusal(BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call) {
     return errorOf(
         () -> {
@@ -130,7 +130,7 @@ class BackupApiTest {
   }
 
   @Test
-  void everyNodeHandsOutWhatWasAcknowledgedByAnother() throws Exception {
+  void copyFromAnyNodeIncludesAcknowledgedAppends() throws Exception {
     for (String node : List.of(cluster.leader(), cluster.follower())) {
       long position =
           cluster
@@ -163,7 +163,7 @@ class BackupApiTest {
   }
 
   @Test
-  void moreThanTwoCopiesAtATimeAreRefusedUntilOneIsGivenUp() throws Exception {
+  void thirdConcurrentCopyIsRejectedUntilOneIsCancelled() throws Exception {
     String node = cluster.follower();
     Opened first = open(node);
     Opened second = open(node);
@@ -172,23 +172,23 @@ class BackupApiTest {
     assertThat(refused.getCode()).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);
     assertThat(refused.getMessage()).contains("copies of this node's store (limit 2)");
 
-    first.giveUp();
-    open(node).giveUp();
-    second.giveUp();
+    first.cancel();
+    open(node).cancel();
+    second.cancel();
   }
 
   @Test
-  void whoHasNoTokenGetsNothing() throws Exception {
+  void invalidTokenIsDenied() throws Exception {
     for (String node : List.of(cluster.leader(), cluster.follower())) {
       assertThat(refusal(begin(node, "another")).getCode())
           .isEqualTo(ErrorCode.ERROR_CODE_PERMISSION_DENIED);
-      assertThat(note(node, "another", noted()).getCode())
+      assertThat(note(node, "another", noteRequest()).getCode())
           .isEqualTo(ErrorCode.ERROR_CODE_PERMISSION_DENIED);
     }
   }
 
   @Test
-  void aBadRequestIsToldWhichFieldIsWrong() throws Exception {
+  void invalidRequestErrorNamesField() throws Exception {
     String node = cluster.leader();
     Error first = refusal(send(stub(node, TOKEN).copyStore(), file("CURRENT")));
     assertThat(first.getField()).isEqualTo("begin");
@@ -202,20 +202,20 @@ class BackupApiTest {
     assertThat(refusal(send(stub(node, TOKEN).copyStore(), begin(other))).getCode())
         .isNotEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
 
-    assertThat(note(node, TOKEN, noted().clearLogIdentity()).getField()).isEqualTo("log_identity");
-    assertThat(note(node, TOKEN, noted().clearTaken()).getField()).isEqualTo("taken");
+    assertThat(note(node, TOKEN, noteRequest().clearLogIdentity()).getField()).isEqualTo("log_identity");
+    assertThat(note(node, TOKEN, noteRequest().clearTaken()).getField()).isEqualTo("taken");
   }
 
   @Test
-  void aBackupIsNotedAtAnyNode() throws Exception {
+  void noteBackupSucceedsOnAnyNode() throws Exception {
     for (String node : List.of(cluster.leader(), cluster.follower())) {
-      assertThat(stub(node, TOKEN).noteBackup(noted().build())).isNotNull();
+      assertThat(stub(node, TOKEN).noteBackup(noteRequest().build())).isNotNull();
     }
   }
 
-  private NoteBackupRequest.Builder noted() {
+  private NoteBackupRequest.Builder noteRequest() {
     Opened opened = open(cluster.leader());
-    opened.giveUp();
+    opened.cancel();
     return NoteBackupRequest.newBuilder()
         .setLogIdentity(opened.copy().getLogIdentity())
         .setTaken(Timestamp.newBuilder().setSeconds(1_800_000_000));

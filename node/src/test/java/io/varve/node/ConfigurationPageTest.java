@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/configuration.md against the keys that the parser asks for. */
+/** Checks docs/configuration.md against the parser's keys. */
 class ConfigurationPageTest {
 
   private static final Path PAGE = Path.of("..", "docs", "configuration.md");
@@ -24,11 +24,11 @@ class ConfigurationPageTest {
       Pattern.compile(
           "(?m)^\\| `([A-Za-z.]+)` \\| `([A-Z_]+)` \\| (\\w+) \\| ([^|]*) \\| ([^|]*)\\|");
 
-  /** Where a range or a default is said in words, the parser has none to compare with. */
+  /** A table row. A range or default given in prose has no parser value to compare with. */
   private record Row(String key, String variable, String kind, String otherwise, String range) {}
 
   @Test
-  void thePageAndTheParserAgreeOnEveryKey() throws IOException {
+  void documentedKeysMatchParser() throws IOException {
     List<Row> documented = new ArrayList<>();
     for (Matcher row = ROW.matcher(Files.readString(PAGE)); row.find(); ) {
       documented.add(
@@ -59,7 +59,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void thePageAndTheBudgetAgreeOnMemory() throws IOException {
+  void documentedMemorySizesMatchBudget() throws IOException {
     String page = Files.readString(PAGE);
     Matcher row =
         Pattern.compile("(?m)^\\| (\\d+ [MG]iB) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\|$")
@@ -78,7 +78,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void everyVariableIsOfOneKey() {
+  void environmentVariableNamesAreUnique() {
     assertThat(NodeConfig.keys()).extracting(ConfigKey::variable).doesNotHaveDuplicates();
     assertThat(NodeConfig.keys())
         .extracting(ConfigKey::variable)
@@ -86,7 +86,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void thePagesExampleIsOne(@TempDir Path directory) throws IOException {
+  void documentedExampleLoads(@TempDir Path directory) throws IOException {
     Matcher block = Pattern.compile("(?ms)^```yaml\n(.*?)^```$").matcher(Files.readString(PAGE));
     assertThat(block.find()).isTrue();
     Path file = Files.writeString(directory.resolve("node.yaml"), block.group(1));

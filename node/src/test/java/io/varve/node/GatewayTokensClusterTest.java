@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes that know gateways by a token: who may write what, at whichever node. */
+/** Tests write authorization by gateway token, on leaders and followers. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
@@ -69,7 +69,7 @@ class GatewayTokensClusterTest {
     return headers;
   }
 
-  private LogServiceBlockingStub showing(String node, String authorization) {
+  private LogServiceBlockingStub stubWithAuthorization(String node, String authorization) {
     return cluster
         .stub(node)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(authorization(authorization)));
@@ -79,7 +79,7 @@ class GatewayTokensClusterTest {
     return cluster.stub(cluster.leader()).getHead(GetHeadRequest.getDefaultInstance()).getHead();
   }
 
-  private void denied(String field, Error error) {
+  private void assertDenied(String field, Error error) {
     assertThat(error.getCode())
         .as(error.toString())
         .isEqualTo(ErrorCode.ERROR_CODE_PERMISSION_DENIED);
@@ -88,59 +88,58 @@ class GatewayTokensClusterTest {
   }
 
   @Test
-  void whoIsNoGatewaySetsNoOrigin() {
+  void appendWithOriginRequiresGatewayToken() {
     long before = head();
     for (String node : nodes()) {
       Append append = ofOrigin("somebody", "device/1");
-      denied("append.origin", errorOf(() -> cluster.stub(node).append(request(append))));
+      assertDenied("append.origin", errorOf(() -> cluster.stub(node).append(request(append))));
       for (String wrong :
           List.of("Bearer " + TOKEN + "0", "Bearer ", "Bearer", "Basic " + TOKEN, TOKEN, "")) {
-        denied("append.origin", errorOf(() -> showing(node, wrong).append(request(append))));
+        assertDenied("append.origin", errorOf(() -> stubWithAuthorization(node, wrong).append(request(append))));
       }
     }
     assertThat(head()).isEqualTo(before);
   }
 
   @Test
-  void whoIsNoGatewayWritesNothingThatGatewaysKeep() {
+  void appendToIdentitySourceRequiresGatewayToken() {
     long before = head();
     for (String node : nodes()) {
       Append append =
           append("mine", "T").toBuilder()
               .addEvents(append("_varve/identity", "GrantsChanged").getEvents(0))
               .build();
-      denied("append.events[1].source", errorOf(() -> cluster.stub(node).append(request(append))));
+      assertDenied("append.events[1].source", errorOf(() -> cluster.stub(node).append(request(append))));
     }
     assertThat(head()).isEqualTo(before);
   }
 
   @Test
-  void aGatewayDoesBothAtAnyNodeWithEitherToken() {
+  void eitherTokenAuthorizesGatewayAppendsOnAnyNode() {
     for (String node : nodes()) {
       for (String shown : List.of("Bearer " + TOKEN, "bearer " + NEXT)) {
         Append run = ofOrigin("client-" + node + shown.length(), "device/2");
-        assertThat(showing(node, shown).append(request(run)).hasAppended()).isTrue();
+        assertThat(stubWithAuthorization(node, shown).append(request(run)).hasAppended()).isTrue();
         Append record = append("_varve/identity", "GrantsChanged");
-        assertThat(showing(node, shown).append(request(record)).hasAppended()).isTrue();
+        assertThat(stubWithAuthorization(node, shown).append(request(record)).hasAppended()).isTrue();
       }
     }
   }
 
   @Test
-  void everybodyElseWritesAndReadsAsBefore() {
+  void plainAppendNeedsNoGatewayToken() {
     for (String node : nodes()) {
       assertThat(cluster.stub(node).append(request(append("order-1", "T"))).hasAppended()).isTrue();
       assertThat(
-              showing(node, "Bearer of-a-service-mesh")
+              stubWithAuthorization(node, "Bearer of-a-service-mesh")
                   .append(request(append("order-1", "T")))
                   .hasAppended())
           .isTrue();
     }
   }
 
-  /** The rest of a stream is not to suffer for what one of its appends may not do. */
   @Test
-  void aStreamIsToldOfEachAppendThatItMayNotSend() throws Exception {
+  void deniedAppendDoesNotFailRestOfStream() throws Exception {
     for (String node : nodes()) {
       Stream<AppendStreamRequest, AppendStreamResponse> answers = new Stream<>();
       StreamObserver<AppendStreamRequest> requests = cluster.async(node).appendStream(answers);
@@ -149,7 +148,7 @@ class GatewayTokensClusterTest {
       requests.onNext(streamed(append("stream", "T")));
       requests.onCompleted();
       assertThat(answers.next().hasAppended()).isTrue();
-      denied("append.origin", answers.next().getError());
+      assertDenied("append.origin", answers.next().getError());
       assertThat(answers.next().hasAppended()).isTrue();
       assertThat(answers.end()).isEqualTo(Status.OK);
 

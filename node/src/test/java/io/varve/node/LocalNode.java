@@ -51,7 +51,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
-/** A whole node without Raft, served over loopback: the node's rooms in front of a local core. */
+/** A node without Raft: the API, router and pipeline over a local store, served on loopback. */
 public final class LocalNode implements AutoCloseable {
 
   /** Bounds a test may change before the node starts. */
@@ -65,7 +65,7 @@ public final class LocalNode implements AutoCloseable {
 
     public static Bounds defaults() {
       return new Bounds(
-          // Fixed, because tests that fill the pipe must know how much it takes.
+          // Fixed, because tests that fill the pipeline must know its capacity.
           PipelineOptions.defaults().withMaxInFlight(3),
           RoutingOptions.defaults(),
           ReadLimits.defaults(),
@@ -155,7 +155,7 @@ public final class LocalNode implements AutoCloseable {
     channel = connect("127.0.0.1:" + server.port());
   }
 
-  /** No cluster: changes of its members are accepted, and nothing comes of them. */
+  /** A stub cluster that accepts membership changes and ignores them. */
   private static final class Alone implements Administration, MembershipChanges {
     @Override
     public DescribeResponse describe() {
@@ -209,7 +209,7 @@ public final class LocalNode implements AutoCloseable {
     return channel;
   }
 
-  /** A stub whose calls have plenty of time. */
+  /** Returns a stub with a generous deadline. */
   public LogServiceGrpc.LogServiceBlockingStub stub() {
     return LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
   }

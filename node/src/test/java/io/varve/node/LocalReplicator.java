@@ -26,20 +26,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A Raft group of one, without Raft: a real core, applied by one thread. A test decides who leads,
- * holds entries back, and loses answers.
+ * A fake single-member Raft group that applies entries to a real core on one thread. Tests can set
+ * the leader, block entries and drop responses.
  */
 public final class LocalReplicator implements Replicator, AutoCloseable {
 
-  /** What becomes of an entry. */
+  /** The injected outcome of an entry. */
   public enum Fate {
-    /** It is applied, and answered. */
+    /** Applied and acknowledged. */
     APPLIED,
-    /** It is applied, but its answer is lost. */
+    /** Applied, but the response is lost. */
     APPLIED_UNANSWERED,
-    /** It is lost, and nobody is told for certain. */
+    /** Not applied, and the caller gets an unknown outcome. */
     LOST,
-    /** It is refused. */
+    /** Rejected. */
     REFUSED
   }
 
@@ -81,7 +81,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     headListeners.add(listener);
   }
 
-  /** Who leads from now on, as this node sees it. */
+  /** Sets this node's view of the leader. */
   public void setLeader(Optional<String> id) {
     leader = id;
     leads = id.filter("n1"::equals).isPresent();
@@ -92,19 +92,19 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     majority = reached;
   }
 
-  /** What becomes of the next entries, one after the other; those behind them are applied. */
+  /** Queues outcomes for the next entries. Later entries are applied normally. */
   public void nextFates(Fate... next) {
     synchronized (fates) {
       fates.addAll(List.of(next));
     }
   }
 
-  /** How many entries were handed over. */
+  /** Returns the number of entries submitted. */
   public int handedOver() {
     return handedOver.get();
   }
 
-  /** Holds back whatever is handed over from now on. */
+  /** Blocks entries submitted from now on. */
   public void hold() {
     gate.acquireUninterruptibly(Integer.MAX_VALUE / 2);
   }
@@ -167,7 +167,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     if (!majority) {
       return CompletableFuture.failedFuture(new NotAppendedException("no majority"));
     }
-    // Behind everything handed over before it.
+    // Runs after all entries submitted earlier.
     return CompletableFuture.runAsync(
         () -> {
           gate.acquireUninterruptibly();

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The calls that change the members, sent to whichever node. */
+/** Tests the membership RPCs on leaders and followers. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipApiTest {
 
-  private static final MemberConfig NOBODY = TestCluster.newMember("n4");
+  private static final MemberConfig UNSTARTED_MEMBER = TestCluster.newMember("n4");
 
   private NodeCluster cluster;
 
@@ -55,12 +55,12 @@ class MembershipApiTest {
         .withDeadlineAfter(30, TimeUnit.SECONDS);
   }
 
-  /** At addresses of this machine that nobody uses. */
+  /** Builds a request with unused local addresses. */
   private static AddMemberRequest.Builder add(String id) {
     return AddMemberRequest.newBuilder()
         .setId(id)
-        .setPeerAddress(NOBODY.peerAddress())
-        .setClientAddress(NOBODY.clientAddress());
+        .setPeerAddress(UNSTARTED_MEMBER.peerAddress())
+        .setClientAddress(UNSTARTED_MEMBER.clientAddress());
   }
 
   private static RemoveMemberRequest.Builder remove(String id) {
@@ -69,19 +69,19 @@ class MembershipApiTest {
 
   @Test
   @Order(1)
-  void aBadRequestIsToldWhichFieldIsWrong() {
+  void invalidRequestErrorNamesField() {
     String taken = cluster.address("node-2");
-    invalid("id", "an id must have 1 to 64 characters", add(""));
-    invalid("id", "is 'a b'", add("a b"));
-    invalid("peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
-    invalid("client_address", "the port must be", add("n4").setClientAddress("127.0.0.1:0"));
-    invalid(
+    assertInvalid("id", "an id must have 1 to 64 characters", add(""));
+    assertInvalid("id", "is 'a b'", add("a b"));
+    assertInvalid("peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
+    assertInvalid("client_address", "the port must be", add("n4").setClientAddress("127.0.0.1:0"));
+    assertInvalid(
         "client_address",
         "is the same as peer_address",
-        add("n4").setClientAddress(NOBODY.peerAddress()));
-    invalid("client_address", "already an address of node-2", add("n4").setClientAddress(taken));
-    invalid("peer_address", "n4 was never a member", add("n4").setPeerAddress(""));
-    invalid(
+        add("n4").setClientAddress(UNSTARTED_MEMBER.peerAddress()));
+    assertInvalid("client_address", "already an address of node-2", add("n4").setClientAddress(taken));
+    assertInvalid("peer_address", "n4 was never a member", add("n4").setPeerAddress(""));
+    assertInvalid(
         "expected_members[1]",
         "an id must have",
         add("n4").addExpectedMembers("node-1").addExpectedMembers(""));
@@ -98,7 +98,7 @@ class MembershipApiTest {
     }
   }
 
-  private void invalid(String field, String why, AddMemberRequest.Builder request) {
+  private void assertInvalid(String field, String why, AddMemberRequest.Builder request) {
     Error error = errorOf(() -> stub(cluster.follower()).addMember(request.build()));
     assertThat(error.getCode())
         .as(error.toString())
@@ -109,7 +109,7 @@ class MembershipApiTest {
 
   @Test
   @Order(2)
-  void whatTheClusterCannotDoIsRefusedWithTheReason() {
+  void expectedMembersMismatchFailsPrecondition() {
     for (String node : List.of(cluster.leader(), cluster.follower())) {
       Error error =
           errorOf(
@@ -124,14 +124,14 @@ class MembershipApiTest {
 
   @Test
   @Order(3)
-  void aFollowerHasLeadershipHandedOver() {
+  void leadershipTransferViaFollowerIsIdempotent() {
     String leader = cluster.leader();
     String next = cluster.follower();
     TransferLeadershipRequest away =
         TransferLeadershipRequest.newBuilder().setTo(next).setFrom(leader).build();
 
     assertThat(stub(next).transferLeadership(away).getLeaderId()).isEqualTo(next);
-    // Sent again, with no successor named, it moves nothing.
+    // A retry that names no successor is a no-op.
     assertThat(stub(leader).transferLeadership(away.toBuilder().clearTo().build()).getLeaderId())
         .isEqualTo(next);
     assertThat(cluster.leader()).isEqualTo(next);
@@ -139,7 +139,7 @@ class MembershipApiTest {
 
   @Test
   @Order(4)
-  void whoLeadsIsRemovedByOneCallAndBelongsAgainByAnother() {
+  void leaderCanBeRemovedAndAddedBack() {
     String leader = cluster.leader();
     String asked = cluster.follower();
     RemoveMemberRequest request =

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real node serves on its admin port, against what docs/metrics.md says of it. */
+/** Checks the metrics on a real node's admin port against docs/metrics.md. */
 @Timeout(120)
 @Tag("integration")
 class MetricsPageTest {
@@ -61,7 +61,7 @@ class MetricsPageTest {
 
   @BeforeAll
   @Timeout(120)
-  static void useANode() throws Exception {
+  static void runWorkloadAndScrape() throws Exception {
     cluster =
         TestCluster.whole(
                 directory, 1, config -> config.withAdmin(given -> AdminOptions.defaults()))
@@ -84,7 +84,7 @@ class MetricsPageTest {
         stub.subscribe(SubscribeRequest.getDefaultInstance());
     assertThat(subscription.next().getBatch().getEventsCount()).isEqualTo(3);
     assertThat(subscription.next().hasCaughtUp()).isTrue();
-    // An append is answered before it is counted, and its conditions are counted last.
+    // Metrics are updated after an append's response, and the condition counters last.
     do {
       HttpResponse<String> response = get("/metrics");
       assertThat(response.statusCode()).isEqualTo(200);
@@ -100,7 +100,7 @@ class MetricsPageTest {
   }
 
   @Test
-  void whatIsServedIsDocumentedAndWhatIsDocumentedIsServed() throws IOException {
+  void servedMetricsMatchDocumentation() throws IOException {
     Map<String, Documented> documented = new TreeMap<>();
     for (Matcher row = ROW.matcher(Files.readString(PAGE)); row.find(); ) {
       Set<String> labels = new TreeSet<>();
@@ -125,26 +125,26 @@ class MetricsPageTest {
   }
 
   @Test
-  void theTextIsWhatPrometheusReads() {
+  void outputIsValidPrometheusTextFormat() {
     assertThat(served.problems()).isEmpty();
   }
 
   /** Prometheus's own check. */
   @Tag("system")
   @Test
-  void promtoolFindsNoFault() throws Exception {
+  void outputPassesPromtoolCheck() throws Exception {
     Process promtool =
         new ProcessBuilder("promtool", "check", "metrics").redirectErrorStream(true).start();
     promtool.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     promtool.getOutputStream().close();
-    String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(promtool.waitFor()).as(said).isZero();
-    assertThat(said).isEmpty();
+    String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(promtool.waitFor()).as(output).isZero();
+    assertThat(output).isEmpty();
   }
 
-  /** Of every concern one figure that only the calls above explain. */
+  /** Checks, for each subsystem, a value that only the workload above explains. */
   @Test
-  void theFiguresAreThoseOfWhatWasDone() {
+  void metricValuesReflectWorkload() {
     assertThat(served.value("varve_appends_total{outcome=\"appended\"}")).isEqualTo(3);
     assertThat(served.value("varve_appends_total{outcome=\"conflict\"}")).isEqualTo(1);
     assertThat(served.value("varve_append_conditions_failed_total{kind=\"expected_version\"}"))
@@ -198,7 +198,7 @@ class MetricsPageTest {
   }
 
   @Test
-  void theAdminPortIsWhereTheNodeSays() {
+  void adminPortIsOnLoopbackAndEveryFamilyHasType() {
     assertThat(cluster.wholeNode("node-1").adminAddress().map(HostAndPort::host))
         .contains("127.0.0.1");
     assertThat(text.lines().filter(line -> line.startsWith("# TYPE")).collect(Collectors.toSet()))

@@ -20,7 +20,7 @@ final class NodeCluster implements AutoCloseable {
     this(directory, api -> api);
   }
 
-  /** Three nodes with another API than the default. */
+  /** Starts three nodes with custom API options. */
   NodeCluster(Path directory, UnaryOperator<ApiOptions> api) {
     cluster = TestCluster.whole(directory, 3, config -> config.withApi(api)).start().awaitReady();
   }

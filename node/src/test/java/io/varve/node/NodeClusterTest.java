@@ -109,7 +109,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void anyNodeTakesAppendsAndTellsWhoLeads() throws Exception {
+  void followerForwardsAppendsAndReportsLeader() throws Exception {
     String follower = cluster.follower();
     AtomicReference<Metadata> headers = new AtomicReference<>();
     AtomicReference<Metadata> trailers = new AtomicReference<>();
@@ -142,7 +142,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void whatWasWrittenIsReadAtOnceOnAnyNode() {
+  void acknowledgedAppendIsImmediatelyReadableOnEveryNode() {
     for (int round = 0; round < 20; round++) {
       for (String writer : cluster.cluster().ids()) {
         long position = append1(writer, append("a", "T")).getAppended().getLastPosition();
@@ -179,7 +179,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void aSubscriptionOnAFollowerHasNoGapAndNoDuplicateWhileTheLeaderStopsAndReturns()
+  void followerSubscriptionHasNoGapsOrDuplicatesAcrossLeaderRestart()
       throws Exception {
     String leader = cluster.leader();
     String follower = cluster.follower();
@@ -191,7 +191,7 @@ class NodeClusterTest {
     }
     cluster.cluster().stop(leader);
     for (int i = 0; i < 50; i++) {
-      // Within their deadlines callers wait for the new leader.
+      // Calls wait for the new leader, up to their deadlines.
       last = append1(follower, append("a", "T")).getAppended().getLastPosition();
     }
     cluster.cluster().start(leader);
@@ -212,7 +212,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void afterTheLeaderStopsUnderLoadEveryAppendIdTellsTheTruth() throws Exception {
+  void appendIdsDeduplicateRetriesAfterLeaderStopsUnderLoad() throws Exception {
     String leader = cluster.leader();
     String follower = cluster.follower();
     Stream<AppendStreamRequest, AppendStreamResponse> answers = new Stream<>();
@@ -245,14 +245,14 @@ class NodeClusterTest {
         }
       }
       certain += acknowledged ? 1 : 0;
-      boolean landed = acknowledged;
+      boolean committed = acknowledged;
       checks.add(
           () -> {
-            theIdTellsTheTruth(follower, append, landed);
+            assertLookupMatchesRetry(follower, append, committed);
             return null;
           });
     }
-    // Many at a time: one after the other, each with its own round of heartbeats, takes minutes.
+    // Run concurrently: each check needs a heartbeat round, so serial checks take minutes.
     ExecutorService checkers = Executors.newFixedThreadPool(32);
     try {
       for (Future<Void> check : checkers.invokeAll(checks)) {
@@ -266,22 +266,22 @@ class NodeClusterTest {
     assertThat(certain).isPositive();
   }
 
-  private void theIdTellsTheTruth(String node, Append append, boolean landed) {
-    GetAppendResponse truth =
+  private void assertLookupMatchesRetry(String node, Append append, boolean committed) {
+    GetAppendResponse lookup =
         cluster
             .stub(node)
             .getAppend(GetAppendRequest.newBuilder().setAppendId(append.getAppendId()).build());
-    if (landed) {
-      assertThat(truth.hasAppended()).isTrue();
+    if (committed) {
+      assertThat(lookup.hasAppended()).isTrue();
     }
     AppendResponse again = append1(node, append);
-    if (truth.hasAppended()) {
-      assertThat(again.getAppended()).isEqualTo(truth.getAppended());
+    if (lookup.hasAppended()) {
+      assertThat(again.getAppended()).isEqualTo(lookup.getAppended());
     }
   }
 
   @Test
-  void withoutAMajorityANodeSaysSoWithinTheDeadlineAndIsNotHealthy() throws Exception {
+  void nodeWithoutQuorumIsUnavailableButServesLocalReads() throws Exception {
     String survivor = cluster.follower();
     append1(survivor, append("a", "T"));
     HealthCheckRequest whole = HealthCheckRequest.getDefaultInstance();
@@ -289,10 +289,11 @@ class NodeClusterTest {
     Eventually.holds("health", () -> health.check(whole).getStatus() == ServingStatus.SERVING);
     cluster.cluster().awaitHead(survivor, 1);
     cluster.cluster().othersThan(survivor).forEach(cluster.cluster()::stop);
-    // Until then an append may go to one that led, be it the survivor: its outcome is unknown.
+    // Until then an append may reach a former leader, even the survivor, and have an unknown
+    // outcome.
     Eventually.holds(
         "no leader to be known", () -> cluster.cluster().node(survivor).leader().isEmpty());
-    // Without a deadline of their own the node's default is theirs, and they hear what it says.
+    // Without a client deadline, the node's default applies and its error reaches the caller.
     Stream<AppendRequest, AppendResponse> appended = new Stream<>();
     cluster.async(survivor).append(request(append("a", "T")), appended);
     Stream<GetHeadRequest, GetHeadResponse> head = new Stream<>();
@@ -301,7 +302,7 @@ class NodeClusterTest {
     assertThat(head.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     Eventually.holds(
         "no health", () -> health.check(whole).getStatus() == ServingStatus.NOT_SERVING);
-    // What it has, it still shows to those who ask for no more.
+    // Local reads still work.
     assertThat(
             events(
                 cluster

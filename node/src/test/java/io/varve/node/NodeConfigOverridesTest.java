@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Flags over the environment over the file. */
+/** Tests precedence: flags, then environment variables, then the file. */
 class NodeConfigOverridesTest {
 
   private static final String FILE =
@@ -48,7 +48,7 @@ class NodeConfigOverridesTest {
   }
 
   @Test
-  void aFlagWinsOverAVariableAndThatOverTheFile() {
+  void flagOverridesEnvironmentWhichOverridesFile() {
     assertThat(parse(Map.of()).reads().workers()).isEqualTo(3);
     Map<String, String> environment =
         Map.of("VARVE_TUNING_READ_WORKERS", "4", "VARVE_NODE_ID", "n2");
@@ -64,7 +64,7 @@ class NodeConfigOverridesTest {
   }
 
   @Test
-  void theWholeConfigurationMayComeFromElsewhere() {
+  void overridesAloneCanConfigureNode() {
     NodeConfig config =
         parse(
             "",
@@ -89,10 +89,10 @@ class NodeConfigOverridesTest {
     return NodeConfig.keys();
   }
 
-  /** A value no key takes shows that each is heard, from either side. */
+  /** The rejection of an invalid value proves that the key was read. */
   @ParameterizedTest
   @MethodSource("keys")
-  void everyKeyIsHeardFromBothSides(ConfigKey key) {
+  void everyKeyIsReadFromEnvironmentAndFlags(ConfigKey key) {
     String wrong =
         switch (key.path()) {
           case "nodeId" -> "nobody";
@@ -124,7 +124,7 @@ class NodeConfigOverridesTest {
           VARVE_NODEID                  | n1   | VARVE_NODEID: unknown environment variable; did you mean VARVE_NODE_ID?
           VARVE_COMPLETELY_ELSEWHERE    | 4    | VARVE_COMPLETELY_ELSEWHERE: unknown environment variable; docs/configuration.md
           """)
-  void whatAVariableSaysWronglyIsRefusedWithItsName(String name, String value, String message) {
+  void invalidVariableErrorNamesVariable(String name, String value, String message) {
     assertThatThrownBy(() -> parse(Map.of(name, value)))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(message);
@@ -142,7 +142,7 @@ class NodeConfigOverridesTest {
           =4                  | --set : must be KEY=VALUE
           tuning.drain=       | --set tuning.drain: 'tuning.drain' must be a duration
           """)
-  void whatAFlagSaysWronglyIsRefusedWithIt(String setting, String message) {
+  void invalidFlagErrorNamesFlag(String setting, String message) {
     assertThatThrownBy(() -> parse(Map.of(), setting))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(message);
@@ -171,17 +171,17 @@ class NodeConfigOverridesTest {
         "VARVE_PEERS_PORT_4521_TCP_PROTO",
         "OTHER_THING"
       })
-  void whatIsNotMeantForTheNodeIsPassedOver(String variable) {
+  void unrelatedVariablesAreIgnored(String variable) {
     assertThat(parse(Map.of(variable, "4")).reads().workers()).isEqualTo(3);
   }
 
   @Test
-  void anEmptyVariableSaysNothing() {
+  void blankVariableIsIgnored() {
     assertThat(parse(Map.of("VARVE_TUNING_READ_WORKERS", " ")).reads().workers()).isEqualTo(3);
   }
 
   @Test
-  void whatTheFileSaysWronglyKeepsItsLineAndWhatIsOverriddenIsNotReadAtAll() {
+  void fileErrorsReportLineAndOverriddenValuesAreNotValidated() {
     String file = FILE.replace("readWorkers: 3", "readWorkers: none");
     assertThatThrownBy(() -> parse(file, Map.of()))
         .hasMessageStartingWith("line 7: 'tuning.readWorkers' must be a whole number");

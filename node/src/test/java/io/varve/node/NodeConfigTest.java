@@ -49,7 +49,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void sizesFitTheMemoryUnlessSomebodyHasSetThem() {
+  void sizesDeriveFromMemoryBudgetUnlessConfigured() {
     MemoryBudget small = MemoryBudget.ofNode(512L << 20);
     Overrides none = new Overrides(List.of());
 
@@ -80,7 +80,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void everythingCanBeSaid() {
+  void fullConfigIsParsed() {
     NodeConfig config =
         NodeConfigFile.parse(
             """
@@ -195,14 +195,14 @@ class NodeConfigTest {
           nodeId: n1                       | line 7: 'nodeId' is set twice
           '"unclosed'                      | invalid YAML: while scanning a quoted scalar in
           """)
-  void whatCannotBeIsRefusedWithItsPlace(String line, String message) {
+  void invalidSettingIsRejectedWithLocation(String line, String message) {
     assertThatThrownBy(() -> NodeConfigFile.parse(MINIMAL + line + "\n"))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(message);
   }
 
   @Test
-  void theAdminPortIsOnLoopbackUnlessToldOtherwise() {
+  void adminPortDefaultsToLoopbackAndCanBeDisabled() {
     assertThat(NodeConfigFile.parse(MINIMAL).admin().listen())
         .contains(new HostAndPort("127.0.0.1", 0));
     assertThat(NodeConfigFile.parse(MINIMAL + "adminListen: none\n").admin().listen()).isEmpty();
@@ -210,7 +210,7 @@ class NodeConfigTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"[::1]:4520", "::1:4520"})
-  void anIpv6AddressToListenOnMayLackItsBrackets(String address) {
+  void ipv6ListenAddressMayOmitBrackets(String address) {
     NodeConfig config =
         NodeConfigFile.parse(
             MINIMAL
@@ -224,7 +224,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void anIpv6AddressThatOthersReadNeedsItsBrackets() {
+  void ipv6MemberAddressRequiresBrackets() {
     String member = MINIMAL + "  - {id: n2, peerAddress: '::1:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(member))
         .hasMessage(
@@ -233,7 +233,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void whatIsMissingIsNamed() {
+  void incompleteConfigErrorNamesMissingPart() {
     assertThatThrownBy(() -> NodeConfigFile.parse(""))
         .hasMessage("line 1: 'nodeId' is required; set it there, or with VARVE_NODE_ID or --set");
     assertThatThrownBy(() -> NodeConfigFile.parse("nodeId: n1\ndataDirectory: /d\n"))
@@ -245,14 +245,14 @@ class NodeConfigTest {
         .hasMessage("line 1: 'nodeId': 'n9' is not a member; the members are n1");
     assertThatThrownBy(() -> NodeConfigFile.parse("just text"))
         .hasMessage("line 1: expected keys, found a value");
-    // As text copied from a web page has them.
+    // Text copied from a web page often has no-break spaces.
     assertThatThrownBy(() -> NodeConfigFile.parse("nodeId:\u00a0n1"))
         .hasMessageContaining("expected keys")
         .hasMessageContaining("no-break space");
   }
 
   @Test
-  void aNodeThatIsNoneOfTheMembersJoinsThem() {
+  void joinConfigIsParsedAndValidated() {
     String own = "peerAddress: 10.0.0.4:4521\nclientAddress: 10.0.0.4:4520\n";
     String joins = "nodeId: n4\ndataDirectory: /d\njoin: 10.0.0.1:4520, 10.0.0.2:4520\n" + own;
 
@@ -267,7 +267,7 @@ class NodeConfigTest {
     assertThat(config.listen()).isEqualTo(new HostAndPort("10.0.0.4", 4520));
     assertThat(config.cluster().self().id()).isEqualTo("n4");
 
-    // One file for all: who is among the members is reached where they say.
+    // With a file shared by all nodes, a listed member uses its addresses from the list.
     String shared = MINIMAL + "join: 10.0.0.1:4520\n" + own;
     assertThat(NodeConfigFile.parse(shared).cluster().self().peerAddress())
         .isEqualTo("10.0.0.1:4521");
@@ -288,7 +288,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void membersAreChecked() {
+  void duplicateOrMalformedMembersAreRejected() {
     String twice = MINIMAL + "  - {id: n1, peerAddress: 'h:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(twice))
         .hasMessage("line 7: 'members[1].id': 'n1' occurs twice");
@@ -307,7 +307,7 @@ class NodeConfigTest {
     "h:3, n1:1, clientAddress, n1:1 is the peerAddress of 'n1' already",
     "h:3, h:3, clientAddress, h:3 is the peerAddress of 'n2' already"
   })
-  void anAddressServesOneMembersClientsOrItsPeers(
+  void duplicateAddressIsRejected(
       String peer, String client, String key, String message) {
     String members =
         "nodeId: n1\ndataDirectory: /d\nmembers:\n"
@@ -320,7 +320,7 @@ class NodeConfigTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"dataDir", "data_directory", "data-dir", "DataDirectory", "datadirectroy"})
-  void whatIsMissingMayBeThereUnderAnotherName(String key) {
+  void misspelledRequiredKeyGetsSuggestion(String key) {
     assertThatThrownBy(() -> NodeConfigFile.parse("nodeId: n1\n" + key + ": /d\n"))
         .hasMessage(
             "line 2: unknown key '"
@@ -328,10 +328,10 @@ class NodeConfigTest {
                 + "'; did you mean 'dataDirectory'? That key is required");
   }
 
-  /** As editors and shells on Windows save it. */
+  /** Editors and shells on Windows write one. */
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void aFileMayBeginWithAByteOrderMark(String encoding, @TempDir Path directory)
+  void fileMayStartWithByteOrderMark(String encoding, @TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("node.yaml");
     String text = "\uFEFF" + MINIMAL.replace("/data", "/data # Köln").replace("\n", "\r\n");
@@ -341,7 +341,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aFileInALegacyEncodingIsRefusedWithTheLine(@TempDir Path directory) throws IOException {
+  void legacyEncodingIsRejectedWithLineNumber(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("node.yaml");
     Files.write(file, MINIMAL.replace("/data", "/Köln").getBytes(StandardCharsets.ISO_8859_1));
 
@@ -350,7 +350,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aFileIsNamedInItsErrors(@TempDir Path directory) throws IOException {
+  void loadErrorsIncludeFilePath(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("node.yaml");
     assertThatThrownBy(() -> NodeConfig.load(file)).hasMessageStartingWith("cannot read " + file);
     Files.writeString(file, "nodeId: n1\n");

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 public class PackageCyclesTest {
   @Test
-  void thereIsNone() {
+  void packagesHaveNoCycles() {
     PackageCycles.assertNone("io.varve.statemachine", "io.varve.node");
   }
 
-  /** A rule that never convicted anybody proves nothing. */
+  /** Proves that the rule can fail. */
   @Test
-  void aCycleIsFound() {
+  void seededCycleIsDetected() {
     JavaClasses offenders =
         new ClassFileImporter().importClasses(Offender.class, OffendersFriend.class);
 

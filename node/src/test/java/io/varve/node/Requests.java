@@ -18,7 +18,7 @@ import io.varve.proto.v1.NewEvent;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Requests, shortly said. */
+/** Request builders for tests. */
 public final class Requests {
 
   private Requests() {}
@@ -71,7 +71,7 @@ public final class Requests {
     return Filter.newBuilder().addAnyOf(FilterItem.newBuilder().addTypes(type)).build();
   }
 
-  /** The error that a failed call's status holds. */
+  /** Extracts the error details from a failed call's status. */
   public static Error error(Throwable failure) {
     com.google.rpc.Status status = StatusProto.fromThrowable(failure);
     if (status == null || status.getDetailsCount() != 1) {
@@ -84,7 +84,7 @@ public final class Requests {
     }
   }
 
-  /** Makes a call that must fail, and answers its error. */
+  /** Makes a call that must fail, and returns its error. */
   public static Error errorOf(Runnable call) {
     try {
       call.run();

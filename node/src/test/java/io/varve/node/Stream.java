@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** What comes back on a stream, for a test to take one by one. */
+/** Queues a stream's responses for a test to consume. */
 public final class Stream<Q, A> implements ClientResponseObserver<Q, A> {
 
   private final BlockingQueue<A> answers = new LinkedBlockingQueue<>();
@@ -17,12 +17,12 @@ public final class Stream<Q, A> implements ClientResponseObserver<Q, A> {
   private final boolean manual;
   private ClientCallStreamObserver<Q> call;
 
-  /** A stream whose answers are taken as they come. */
+  /** Creates a stream with automatic flow control. */
   public Stream() {
     this(false);
   }
 
-  /** A stream; if manual, answers come only when {@link #request} asks for them. */
+  /** Creates a stream. If manual, responses arrive only after {@link #request}. */
   public Stream(boolean manual) {
     this.manual = manual;
   }
@@ -58,7 +58,7 @@ public final class Stream<Q, A> implements ClientResponseObserver<Q, A> {
     end.complete(Status.OK);
   }
 
-  /** The next answer; fails the test when none comes. */
+  /** Returns the next response, or fails the test on timeout. */
   public A next() throws InterruptedException {
     A answer = answers.poll(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (answer == null) {
@@ -67,12 +67,12 @@ public final class Stream<Q, A> implements ClientResponseObserver<Q, A> {
     return answer;
   }
 
-  /** How many answers wait to be taken. */
+  /** Returns the number of queued responses. */
   public int waiting() {
     return answers.size();
   }
 
-  /** How the stream ended. */
+  /** Waits for the stream's final status. */
   public Status end() throws Exception {
     return end.get(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }

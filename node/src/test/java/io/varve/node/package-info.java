@@ -1,4 +1,4 @@
-/** Tests of the node as a whole, and what they are built from. */
+/** Whole-node tests and their fixtures. */
 @NullMarked
 package io.varve.node;
 

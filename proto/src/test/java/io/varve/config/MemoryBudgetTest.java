@@ -10,7 +10,7 @@ class MemoryBudgetTest {
   private static final long GIB = 1L << 30;
 
   @Test
-  void allBoundsTogetherStayBelowEveryLimit() {
+  void totalBudgetStaysBelowMemoryLimit() {
     for (long limit = 256 * MIB; limit <= 128 * GIB; limit += limit / 64) {
       assertThat(MemoryBudget.ofNode(limit).most()).as("a node of %d", limit).isLessThan(limit);
       assertThat(MemoryBudget.ofGateway(limit).most()).as("a gateway").isLessThan(limit);
@@ -18,7 +18,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void nothingShrinksWhenThereIsMore() {
+  void budgetsGrowMonotonicallyWithLimit() {
     MemoryBudget less = MemoryBudget.ofNode(256 * MIB);
     for (long limit = 256 * MIB; limit <= 128 * GIB; limit += limit / 4) {
       MemoryBudget more = MemoryBudget.ofNode(limit);
@@ -31,7 +31,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void whatALargeMachineHasMoreGoesToTheBlockCacheUpToABound() {
+  void extraMemoryGoesToBlockCacheUpToCap() {
     MemoryBudget small = MemoryBudget.ofNode(4 * GIB);
     MemoryBudget large = MemoryBudget.ofNode(16 * GIB);
 
@@ -42,7 +42,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aHeapThatSomebodyHasChosenLeavesLessForTheStore() {
+  void largerExplicitHeapShrinksBlockCache() {
     MemoryBudget chosen = MemoryBudget.ofNode(8 * GIB, 4 * GIB, GIB);
 
     assertThat(chosen.heap()).isEqualTo(4 * GIB);
@@ -52,7 +52,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aBoundInTheHeapIsAPartOfItBetweenItsOwnBounds() {
+  void heapFractionIsClampedToMinAndMax() {
     MemoryBudget budget = MemoryBudget.ofGateway(GIB, 256 * MIB, 64 * MIB);
 
     assertThat(budget.ofHeap(4, 4 * MIB, 256 * MIB)).isEqualTo(64 * MIB);

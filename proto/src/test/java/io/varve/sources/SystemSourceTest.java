@@ -6,14 +6,14 @@ import org.junit.jupiter.api.Test;
 
 class SystemSourceTest {
   @Test
-  void aNameThatALaterReleaseMayUseIsForAdministratorsAndIsImported() {
+  void unknownSystemSourceIsAdminOnlyAndMovesWithItsLog() {
     assertThat(SystemSource.writerOf("_varve/later")).contains(SystemSource.Writer.ADMINISTRATOR);
     assertThat(SystemSource.writerOf("_varve")).isEmpty();
     assertThat(SystemSource.movesWithItsLog("_varve/later")).isTrue();
   }
 
   @Test
-  void whatAllowsAnythingNeitherExpiresNorComesFromAnotherCluster() {
+  void authorizationSourcesNeitherExpireNorMove() {
     assertThat(SystemSource.values())
         .filteredOn(SystemSource::mayExpire)
         .containsExactly(

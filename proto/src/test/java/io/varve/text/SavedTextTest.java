@@ -31,13 +31,13 @@ class SavedTextTest {
 
   @ParameterizedTest
   @MethodSource("everyWayToSaveIt")
-  void isTheSameTextHoweverItWasSaved(byte[] bytes, @TempDir Path directory) throws IOException {
+  void decodesUtf8AndUtf16ByByteOrderMark(byte[] bytes, @TempDir Path directory) throws IOException {
     assertThat(SavedText.read(Files.write(directory.resolve("file"), bytes))).isEqualTo(TEXT);
     assertThat(new String(utf8(bytes), StandardCharsets.UTF_8)).isEqualTo(TEXT);
   }
 
   @Test
-  void isReadByteByByteToo() throws IOException {
+  void supportsSingleByteReads() throws IOException {
     ByteArrayOutputStream read = new ByteArrayOutputStream();
     try (InputStream in =
         SavedText.utf8(new ByteArrayInputStream(saved("\ufeff", StandardCharsets.UTF_16LE)))) {
@@ -49,7 +49,7 @@ class SavedTextTest {
   }
 
   @Test
-  void shortFilesAreTextToo() throws IOException {
+  void decodesEmptyAndVeryShortInput() throws IOException {
     assertThat(SavedText.decode(new byte[0])).isEmpty();
     assertThat(SavedText.decode(bytes(0xef, 0xbb, 0xbf))).isEmpty();
     assertThat(utf8(bytes())).isEmpty();
@@ -59,7 +59,7 @@ class SavedTextTest {
   }
 
   @Test
-  void whatIsNoTextIsNamedByItsLine() {
+  void invalidEncodingErrorReportsLine() {
     assertThatThrownBy(() -> SavedText.decode(bytes('a', '\n', 'b', '\n', 'c', 0xe9, '\n')))
         .isInstanceOf(NotTextException.class)
         .hasMessage("line 3 is not UTF-8: save the file as UTF-8");
@@ -68,14 +68,14 @@ class SavedTextTest {
   }
 
   @Test
-  void whatIsNoTextStaysNone() throws IOException {
-    // Half a character, and half a unit at the end.
+  void invalidUtf16IsTranscodedToInvalidUtf8() throws IOException {
+    // An unpaired surrogate, and a truncated code unit at the end.
     assertThat(utf8(bytes(0xff, 0xfe, 'a', 0, 0x3d, 0xd8, 'b', 0, 'c')))
         .containsExactly('a', 0xff, 'b', 0xff);
   }
 
   @Test
-  void anEncodingCanBeSaid() throws IOException {
+  void explicitCharsetIsUsed() throws IOException {
     try (InputStream in =
         SavedText.utf8(
             new ByteArrayInputStream(bytes(0x80, 0xe9)), Charset.forName("windows-1252"))) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node that replays its Raft log passes through old format levels. */
 class ActiveLevelTest {
   @Test
-  void onlyANodeThatHasCaughtUpRefusesForGood(@TempDir Path directory) {
+  void formatLevelErrorsAreRetryableUntilNodeCatchesUp(@TempDir Path directory) {
     Append plain =
         Append.newBuilder().addEvents(NewEvent.newBuilder().setSource("s").setType("T")).build();
     Append.Builder reaction = plain.toBuilder();

@@ -84,7 +84,7 @@ class AppendApiTest {
   }
 
   @Test
-  void anAppendIsAnsweredWithItsPlace() {
+  void appendReturnsPositionsAndVersions() {
     AppendResponse first = append1(append("a", "Created"));
     assertThat(first.getLogIdentity()).isEqualTo(LocalReplicator.LOG_IDENTITY);
     assertThat(first.getAppended().getFirstPosition()).isEqualTo(1);
@@ -104,7 +104,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aConflictIsAnAnswerThatNamesEveryConditionThatFailed() {
+  void conflictListsEveryFailedCondition() {
     append1(append("a", "Created"));
     AppendResponse response =
         append1(
@@ -123,7 +123,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aRepeatedAppendIdIsAnsweredWithTheOriginal() {
+  void repeatedAppendIdReplaysResultUnlessEventsDiffer() {
     UUID uuid = UUID.randomUUID();
     Append append = append("a", "Created").toBuilder().setAppendId(id(uuid, 0)).build();
     AppendResponse first = append1(append);
@@ -135,7 +135,7 @@ class AppendApiTest {
   }
 
   @Test
-  void everyRefusalHasItsStatusAndNamesTheField() {
+  void invalidAppendsFailWithSpecificErrorCodes() {
     Error unset = refused(Append.getDefaultInstance());
     assertThat(unset.getCode()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
     Error noSource = refused(append("", "T"));
@@ -171,7 +171,7 @@ class AppendApiTest {
   }
 
   @Test
-  void anAppendOverALimitIsRefusedPreciselyAndALargerMessageByTheTransport() {
+  void oversizedAppendIsRejectedWithExceededLimit() {
     Append large =
         Append.newBuilder()
             .addEvents(
@@ -199,7 +199,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aStreamAnswersInOrderWhateverTheAnswers() throws Exception {
+  void streamKeepsResponseOrderAcrossErrorsAndConflicts() throws Exception {
     Appends appends = new Appends();
     appends.send(append("a", "T"));
     appends.send(append("", "T"));
@@ -214,7 +214,7 @@ class AppendApiTest {
   }
 
   @Test
-  void thousandsOfAppendsOnAStreamLandInOrder() throws Exception {
+  void thousandsOfStreamedAppendsCommitInOrder() throws Exception {
     Appends appends = new Appends();
     for (int i = 0; i < 5_000; i++) {
       appends.send(append("s" + i % 7, "T" + i));
@@ -228,14 +228,14 @@ class AppendApiTest {
   }
 
   @Test
-  void aStreamIsSlowedWhenTooManyOfItsAppendsWait() throws Exception {
+  void streamAppliesBackpressureWhenTooManyAppendsArePending() throws Exception {
     node.raft.hold();
     Appends appends = new Appends();
     for (int i = 0; i < 5_000; i++) {
       appends.send(append("a", "T"));
     }
     Eventually.holds("the stream's bound", () -> node.router.held() >= 1_024);
-    // What was not asked for stays with the sender.
+    // Flow control keeps the rest at the sender.
     TimeUnit.MILLISECONDS.sleep(100);
     assertThat(node.router.held()).isLessThanOrEqualTo(1_024 + 128);
     node.raft.release();
@@ -245,13 +245,13 @@ class AppendApiTest {
   }
 
   @Test
-  void anUnknownOutcomeEndsTheStreamAndWhatIsBehindItIsNotAppended() throws Exception {
+  void unknownOutcomeEndsStreamAndFailsQueuedAppends() throws Exception {
     node.raft.hold();
     node.raft.nextFates(Fate.LOST);
     Appends appends = new Appends();
     appends.send(append("a", "Lost"));
     Eventually.holds("the hand-over", () -> node.raft.handedOver() == 1);
-    // Fill the pipe from elsewhere, so that what this stream sends next stays queued.
+    // Fill the pipeline from another stream, so that this stream's next appends stay queued.
     Appends others = new Appends();
     for (int i = 0; i < 2; i++) {
       int entries = i + 2;
@@ -276,7 +276,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aUnaryAppendWithALostAnswerSaysSoAndItsIdTellsTheTruth() {
+  void lostResponseReturnsUnknownAndRetryIsDeduplicated() {
     Append append = append("a", "T").toBuilder().setAppendId(id(UUID.randomUUID(), 0)).build();
     node.raft.nextFates(Fate.APPLIED_UNANSWERED);
     assertThatThrownBy(() -> append1(append))
@@ -289,9 +289,8 @@ class AppendApiTest {
   }
 
   @Test
-  void aRefusedEntryIsTriedAgainInOrderWithinTheDeadline() throws Exception {
-    // As many as can be in flight: one that landed would keep those before it from being tried
-    // again.
+  void rejectedEntriesAreRetriedInOrder() throws Exception {
+    // Reject every entry in flight: if one committed, earlier ones could not be retried.
     node.raft.hold();
     node.raft.nextFates(Fate.REFUSED, Fate.REFUSED, Fate.REFUSED);
     Appends appends = new Appends();
@@ -310,11 +309,11 @@ class AppendApiTest {
   }
 
   @Test
-  void withoutALeaderCallersWaitAndAreThenToldThatNothingWasAppended() throws Exception {
+  void appendWaitsForLeaderThenFailsUnavailable() throws Exception {
     node.raft.setLeader(Optional.empty());
     assertThatThrownBy(
             () ->
-                // No deadline of its own, before which it would have to hear of the node's.
+                // No client deadline, which could expire before the node's error arrives.
                 LogServiceGrpc.newBlockingStub(node.channel()).append(request(append("a", "T"))))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
@@ -332,7 +331,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aQueuedAppendThatExpiresWasCertainlyNotAppended() throws Exception {
+  void appendThatTimesOutInQueueIsNotCommitted() throws Exception {
     node.raft.hold();
     Appends appends = new Appends();
     for (int i = 1; i <= 3; i++) {
@@ -351,10 +350,10 @@ class AppendApiTest {
   }
 
   @Test
-  void anAppendInFlightThatExpiresIsUnknown() throws Exception {
+  void appendThatTimesOutInFlightHasUnknownOutcome() throws Exception {
     node.raft.hold();
     Appends appends = new Appends();
-    // Enough for it to be handed over before.
+    // Long enough for the append to reach Raft first.
     appends.send(append("a", "T"), 2_000);
     assertThat(appends.answers.next().getError().getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
@@ -363,7 +362,7 @@ class AppendApiTest {
   }
 
   @Test
-  void pastTheBoundsCallersAreToldToBackOff() throws Exception {
+  void fullQueueRejectsAppendWithRetryAfter() throws Exception {
     node.close();
     node =
         new LocalNode(
@@ -396,7 +395,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aCancelledStreamTakesBackWhatIsQueued() throws Exception {
+  void cancellingStreamDiscardsQueuedAppends() throws Exception {
     node.raft.hold();
     Appends others = new Appends();
     for (int i = 1; i <= 3; i++) {
@@ -418,7 +417,7 @@ class AppendApiTest {
   }
 
   @Test
-  void whileTheLeaderIsNotReachedCallersWaitAndAreThenToldThatNothingWasAppended()
+  void appendFailsUnavailableWhenLeaderIsUnreachable()
       throws Exception {
     node.raft.setLeader(Optional.of("n2"));
     node.others.put("n2", "127.0.0.1:1");
@@ -429,7 +428,7 @@ class AppendApiTest {
   }
 
   @Test
-  void aForwardedAppendIsNotForwardedAgain() throws Exception {
+  void forwardedAppendIsNotForwardedAgain() throws Exception {
     node.raft.setLeader(Optional.of("n2"));
     node.others.put("n2", "127.0.0.1:1");
     Stream<AppendStreamRequest, AppendStreamResponse> answers = new Stream<>();
@@ -446,7 +445,7 @@ class AppendApiTest {
   }
 
   @Test
-  void stoppingEndsStreamsAfterTheirAnswers() throws Exception {
+  void shutdownEndsStreamsAfterResponding() throws Exception {
     Appends appends = new Appends();
     List<Long> positions = new ArrayList<>();
     appends.send(append("a", "T"));

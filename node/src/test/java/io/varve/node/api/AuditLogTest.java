@@ -22,7 +22,7 @@ class AuditLogTest {
 
   @ParameterizedTest
   @EnumSource(LocalReplicator.Fate.class)
-  void aRecordLandsOnceWhateverBecomesOfItsFirstAttempt(LocalReplicator.Fate fate) {
+  void recordCommitsOnceRegardlessOfFirstAttemptOutcome(LocalReplicator.Fate fate) {
     try (LocalNode node = new LocalNode(directory)) {
       node.raft.nextFates(fate);
       assertThat(audit(node, node.raft.reader()::head, Status.OK))
@@ -31,7 +31,7 @@ class AuditLogTest {
   }
 
   @Test
-  void anUncertainCallIsRecordedOnceTheStoreIsOpenAgain() {
+  void callWithUnknownOutcomeIsRecordedAfterStoreReopens() {
     AtomicBoolean closed = new AtomicBoolean(true);
     try (LocalNode node = new LocalNode(directory)) {
       LongSupplier head =

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Many appends or reads in one message are answered as each would be alone. */
+/** Batched appends and reads get the same results as individual ones. */
 @Tag("integration")
 class BatchesApiTest {
   @TempDir private Path directory;
@@ -114,7 +114,7 @@ class BatchesApiTest {
   }
 
   @Test
-  void aFrameThatIsTooLongEndsTheStreamBehindWhatCameBefore() throws Exception {
+  void oversizedFrameEndsStreamAfterEarlierAppendsComplete() throws Exception {
     StreamObserver<AppendStreamRequest> requests = framed();
     requests.onNext(streamed(append("a", "T")));
     requests.onNext(frame(Collections.nCopies(257, append("a", "T"))));
@@ -141,7 +141,7 @@ class BatchesApiTest {
   }
 
   @Test
-  void readsAreAnsweredAsByTheirOwnMethods() throws IOException {
+  void batchedReadsMatchIndividualReads() throws IOException {
     fill(300);
     ReadBatchRequest batch =
         batch(
@@ -181,7 +181,7 @@ class BatchesApiTest {
         "source {}",
         "source {source: 'a' log_identity: 'another identity'}"
       })
-  void whatCannotBeAnsweredAtOnceIsLeftOut(String read) throws IOException {
+  void unbatchableReadGetsEmptyResult(String read) throws IOException {
     fill(300);
     ReadBatchResponse response = node.stub().readBatch(batch(read, "source {source: 'a'}"));
 
@@ -190,7 +190,7 @@ class BatchesApiTest {
   }
 
   @Test
-  void longReadGetsItsFirstPageIfItAsksForThat() throws IOException {
+  void longReadReturnsFirstPageOnRequest() throws IOException {
     fill(300);
 
     ReadBatchResponse response =

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which addresses get the domain. */
+/** Tests which advertised addresses get the domain suffix. */
 class ClientAddressesTest {
   @ParameterizedTest
   @CsvSource(
@@ -21,7 +21,7 @@ class ClientAddressesTest {
           0 10.0.0.1:4520,[fd00::a:1]:45 | 0 10.0.0.1:4520,[fd00::a:1]:45
           ''                             | ''
           """)
-  void onlyLocalHostNamesGetItOnce(String configured, String told) {
+  void domainIsAppendedOnlyToUnqualifiedLocalHostNames(String configured, String told) {
     for (String own : List.of("a-1.nodes", "a-1.nodes.shop.svc")) {
       assertThat(new ClientAddresses("shop.svc", own, Optional.empty()).told(configured))
           .isEqualTo(told);

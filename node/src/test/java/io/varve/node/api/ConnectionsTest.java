@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of connections, and that their calls are counted. */
+/** Tests connection limits, keepalive and call metrics. */
 @Timeout(60)
 @Tag("integration")
 class ConnectionsTest {
@@ -89,7 +89,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void callsOverConnectionsPastTheBoundAreRefusedUntilOthersGo() throws Exception {
+  void connectionsOverLimitAreRejectedUntilOthersClose() throws Exception {
     LocalNode node = start(connections -> connections.withMaxConnections(1));
     ManagedChannel first = LocalNode.connect(node.address());
     ManagedChannel second = LocalNode.connect(node.address());
@@ -106,7 +106,7 @@ class ConnectionsTest {
       assertThat(error(refused).getMessage()).isEqualTo("this node serves at most 1 connections");
       stub(first).getHead(GetHeadRequest.getDefaultInstance());
 
-      // Whoever was refused, however often, gets in over the connection it has.
+      // A rejected client is later admitted on its existing connection.
       first.shutdownNow();
       await(node, "varve_grpc_connections_open", 1);
       stub(second).getHead(GetHeadRequest.getDefaultInstance());
@@ -124,7 +124,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aConnectionThatNobodyUsesIsClosedAndOneWithACallIsNot() throws Exception {
+  void idleConnectionIsClosedAndActiveOneStaysOpen() throws Exception {
     LocalNode node = start(connections -> connections.withConnectionIdle(Duration.ofSeconds(4)));
     ManagedChannel busy = LocalNode.connect(node.address());
     try {
@@ -143,31 +143,31 @@ class ConnectionsTest {
   }
 
   @Test
-  void aClientThatPingsTooOftenIsSentAway() throws Exception {
+  void excessivePingsTriggerGoaway() throws Exception {
     LocalNode node = start(UnaryOperator.identity());
     try (Socket socket = connect(node)) {
       OutputStream out = socket.getOutputStream();
-      greet(out);
+      sendPreface(out);
       try {
         for (int i = 0; i < 10; i++) {
           out.write(frame(PING, new byte[8]));
         }
       } catch (SocketException e) {
-        // Sent away already.
+        // The server has already closed the connection.
       }
       assertThat(untilGoaway(socket)).contains(ENHANCE_YOUR_CALM);
     }
   }
 
   @Test
-  void aClientThatDoesNotAnswerIsGivenUp() throws Exception {
+  void unresponsiveClientIsDisconnected() throws Exception {
     LocalNode node =
         start(
             connections ->
                 connections.withKeepAlive(Duration.ofMillis(200), Duration.ofMillis(200)));
     try (Socket socket = connect(node)) {
-      greet(socket.getOutputStream());
-      // Reads all there is and answers nothing.
+      sendPreface(socket.getOutputStream());
+      // Read everything, and never respond.
       Optional<Integer> unused = untilGoaway(socket);
       await(node, "varve_grpc_connections_open", 0);
     }
@@ -208,7 +208,7 @@ class ConnectionsTest {
     return socket;
   }
 
-  private static void greet(OutputStream out) throws IOException {
+  private static void sendPreface(OutputStream out) throws IOException {
     out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     out.write(frame(SETTINGS, new byte[0]));
   }

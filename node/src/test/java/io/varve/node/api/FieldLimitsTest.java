@@ -91,9 +91,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every field of every request: what it refuses, it refuses precisely; what it does not, {@code
- * docs/limits.md} says to be free. A field that is added without a rule here, or without a row
- * there, fails this test.
+ * Checks the validation of every request field. Invalid values must get precise errors, and {@code
+ * docs/limits.md} must list unrestricted fields too. A new field without a rule here, or without a
+ * row there, fails this test.
  */
 @Timeout(120)
 @Tag("integration")
@@ -102,15 +102,15 @@ class FieldLimitsTest {
   private static final Path PAGE = Path.of("..", "docs", "limits.md");
   private static final String LONG = "x".repeat(513);
 
-  /** What a field refuses; nothing = it takes whatever its type can say. */
+  /** The values that a field rejects; empty if it accepts any value of its type. */
   private record Rule(List<Bad> bad) {}
 
   /**
-   * A value that is refused.
+   * An invalid value.
    *
-   * @param value null = not set
-   * @param at what follows the field's own path in the error
-   * @param says what the message must say: the limit and the value
+   * @param value the value; {@code UNSET} clears the field
+   * @param at the suffix of the field's path in the error
+   * @param says required parts of the message: the limit and the value
    */
   private record Bad(Object value, ErrorCode code, String at, List<String> says) {
     Bad at(String suffix) {
@@ -128,7 +128,7 @@ class FieldLimitsTest {
     return new Bad(value, ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "", List.of(says));
   }
 
-  private static Rule free() {
+  private static Rule unrestricted() {
     return new Rule(List.of());
   }
 
@@ -166,9 +166,9 @@ class FieldLimitsTest {
     return names;
   }
 
-  private static Rule listOfNames(int most) {
+  private static Rule listOfNames(int max) {
     return refuses(
-        bad(names(most + 1), "" + most, "" + (most + 1)),
+        bad(names(max + 1), "" + max, "" + (max + 1)),
         bad(List.of("a", ""), "empty").at("[1]"),
         bad(List.of(LONG), "512", "513").at("[0]"));
   }
@@ -259,8 +259,8 @@ class FieldLimitsTest {
         refuses(
             bad(Collections.nCopies(65, Requests.version("s", 0)), "64", "65"),
             bad(List.of(Condition.getDefaultInstance())).at("[0]")));
-    RULES.put("Append.append_id", free());
-    RULES.put("Append.origin", free());
+    RULES.put("Append.append_id", unrestricted());
+    RULES.put("Append.origin", unrestricted());
     RULES.put(
         "Append.recorded",
         refuses(
@@ -284,8 +284,8 @@ class FieldLimitsTest {
             bad(List.of(2L, 2L), "ascending").at("[1]"),
             bad(List.of(9L), "9").at("[0]"),
             bad(Collections.nCopies(4_097, 1L), "4096")));
-    RULES.put("Condition.expected_version", free());
-    RULES.put("Condition.concurrency_scope", free());
+    RULES.put("Condition.expected_version", unrestricted());
+    RULES.put("Condition.concurrency_scope", unrestricted());
     RULES.put("ExpectedVersion.source", requiredName());
     RULES.put("ExpectedVersion.exactly", number());
     RULES.put(
@@ -313,13 +313,13 @@ class FieldLimitsTest {
             bad(List.of(), "at least one"),
             bad(List.of("a", ""), "empty").at("[1]"),
             bad(Collections.nCopies(17, "a"), "16", "17")));
-    RULES.put("PrefixFilter.of", free());
+    RULES.put("PrefixFilter.of", unrestricted());
     RULES.put("FilterItem.types", listOfNames(64));
     RULES.put("FilterItem.tags", listOfNames(32));
     for (String label : List.of("source", "source_type", "stream_type", "stream_id")) {
       RULES.put("FilterItem." + label, name());
     }
-    RULES.put("ReadConsistency.local", free());
+    RULES.put("ReadConsistency.local", unrestricted());
     RULES.put("ReadConsistency.at_least", number());
 
     RULES.put("*.log", refuses(bad("other", "other").as(ErrorCode.ERROR_CODE_LOG_NOT_FOUND)));
@@ -329,10 +329,10 @@ class FieldLimitsTest {
             bad(ByteString.copyFrom(new byte[3]), "16", "3"),
             bad(ByteString.copyFrom(new byte[16]), "00000000")
                 .as(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH)));
-    RULES.put("*.consistency", free());
+    RULES.put("*.consistency", unrestricted());
     RULES.put("AppendRequest.append", refuses(bad(UNSET)));
     RULES.put("AppendStreamRequest.append", refuses(bad(UNSET)));
-    RULES.put("AppendStreamRequest.timeout_millis", free());
+    RULES.put("AppendStreamRequest.timeout_millis", unrestricted());
     RULES.put(
         "AppendStreamRequest.further",
         refuses(bad(List.of(FurtherAppend.getDefaultInstance()), "varve-features")));
@@ -344,7 +344,7 @@ class FieldLimitsTest {
     RULES.put("ReadRequest.filter", refuses(bad(Filter.getDefaultInstance()).at(".any_of")));
     RULES.put("ReadRequest.from_position", number());
     RULES.put("ReadRequest.from_version", number());
-    RULES.put("ReadRequest.backward", free());
+    RULES.put("ReadRequest.backward", unrestricted());
     RULES.put("ReadRequest.limit", number());
     RULES.put("SubscribeRequest.source", requiredName());
     RULES.put("SubscribeRequest.filter", refuses(bad(Filter.getDefaultInstance()).at(".any_of")));
@@ -423,7 +423,7 @@ class FieldLimitsTest {
             "EraseRequest.includes_shares",
             "SetRuleRequest.remove",
             "Rule.newest_per_key")) {
-      RULES.put(flag, free());
+      RULES.put(flag, unrestricted());
     }
     RULES.put("SetRuleRequest.rule", refuses(bad(UNSET, "required")));
     RULES.put(
@@ -442,9 +442,9 @@ class FieldLimitsTest {
     for (String address : List.of("peer_address", "client_address")) {
       RULES.put("AddMemberRequest." + address, refuses(bad("here", "HOST:PORT", "'here'")));
     }
-    RULES.put("AddMemberRequest.listener", free());
-    RULES.put("AddMemberRequest.standby", free());
-    RULES.put("RemoveMemberRequest.even_without_majority", free());
+    RULES.put("AddMemberRequest.listener", unrestricted());
+    RULES.put("AddMemberRequest.standby", unrestricted());
+    RULES.put("RemoveMemberRequest.even_without_majority", unrestricted());
     RULES.put("TransferLeadershipRequest.to", refuses(noId));
     RULES.put("TransferLeadershipRequest.from", refuses(noId));
   }
@@ -462,7 +462,7 @@ class FieldLimitsTest {
             "GroupStart.after_position",
             "Answer.delivery",
             "Answer.error")) {
-      RULES.put(field, free());
+      RULES.put(field, unrestricted());
     }
     RULES.put(
         "Append.reaction",
@@ -504,8 +504,8 @@ class FieldLimitsTest {
     RULES.put(
         "Group.retry_parked",
         refuses(overADay, bad(Duration.newBuilder().setNanos(1).build(), "1000 ms")));
-    RULES.put("Join.resumable", free());
-    RULES.put("Claim.delivery", free());
+    RULES.put("Join.resumable", unrestricted());
+    RULES.put("Claim.delivery", unrestricted());
     RULES.put("Claim.log", refuses(bad("a b", "128")));
     RULES.put(
         "Join.claims",
@@ -530,7 +530,7 @@ class FieldLimitsTest {
 
   static {
     List.of("*.scope", "SetSchemaModeRequest.mode", "CheckSchemasRequest.schema")
-        .forEach(field -> RULES.put(field, free()));
+        .forEach(field -> RULES.put(field, unrestricted()));
     RULES.put("SchemaScope.log", RULES.get("*.log"));
     RULES.put(
         "SchemaScope.log_prefix",
@@ -547,7 +547,7 @@ class FieldLimitsTest {
 
   static {
     List.of("CreateIndexRequest.definition", "IndexDefinition.ignore_case", "FilterItem.fields")
-        .forEach(field -> RULES.put(field, free()));
+        .forEach(field -> RULES.put(field, unrestricted()));
     List.of("IndexDefinition.name", "DropIndexRequest.name", "FieldMatch.index")
         .forEach(
             field ->
@@ -590,7 +590,7 @@ class FieldLimitsTest {
     return Filter.newBuilder().addAnyOf(item()).build();
   }
 
-  /** One in which the field can be reached. */
+  /** Returns a filter that contains the field's parent. */
   private static Filter filter(List<FieldDescriptor> path) {
     return switch (path.size() > 2 ? path.get(1).getName() : "") {
       case "broad" ->
@@ -609,7 +609,7 @@ class FieldLimitsTest {
         .build();
   }
 
-  /** A request that is accepted, and in which the field can be reached. */
+  /** Returns a valid request that contains the field's parent. */
   private static Message template(Message empty, List<FieldDescriptor> path) {
     Set<String> on = path.stream().map(FieldDescriptor::getName).collect(Collectors.toSet());
     if (empty.getDescriptorForType().getFile().equals(GroupName.getDescriptor().getFile())) {
@@ -790,7 +790,7 @@ class FieldLimitsTest {
     for (FieldDescriptor field : message.getFields()) {
       if (Set.of("broad", "prefixed").contains(field.getName())
           && path.stream().anyMatch(on -> on.getName().equals("conditions"))) {
-        continue; // never taken there: see below
+        continue; // Conditions reject these; see below.
       }
       List<FieldDescriptor> at = new ArrayList<>(path);
       at.add(field);
@@ -799,7 +799,7 @@ class FieldLimitsTest {
           .contains(ruleName(field))) {
         continue; // IndexesApiTest covers the wrapper; any event can be matched.
       }
-      // These hold other requests, and refuse each by itself: BatchesApiTest.
+      // These contain requests that are validated individually; see BatchesApiTest.
       if (!Set.of("further", "reads").contains(field.getName())
           && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
           && field.getMessageType().getFile().getPackage().startsWith("varve.")) {
@@ -830,12 +830,12 @@ class FieldLimitsTest {
         : name;
   }
 
-  private static void spoil(Message.Builder in, List<FieldDescriptor> path, Object value) {
+  private static void setInvalidValue(Message.Builder in, List<FieldDescriptor> path, Object value) {
     FieldDescriptor field = path.get(0);
     if (path.size() > 1) {
       Message.Builder inner =
           field.isRepeated() ? in.getRepeatedFieldBuilder(field, 0) : in.getFieldBuilder(field);
-      spoil(inner, path.subList(1, path.size()), value);
+      setInvalidValue(inner, path.subList(1, path.size()), value);
     } else if (value == UNSET) {
       in.clearField(field);
     } else {
@@ -854,7 +854,7 @@ class FieldLimitsTest {
   }
 
   @Test
-  void everyFieldRefusesWhatItMustAndSaysSoPrecisely() throws Exception {
+  void invalidValuesAreRejectedWithFieldPathAndLimit() throws Exception {
     List<String> problems = new ArrayList<>();
     int tried = 0;
     try (LocalNode node = new LocalNode(directory)) {
@@ -872,7 +872,7 @@ class FieldLimitsTest {
           }
           for (Bad bad : rule.bad()) {
             Message.Builder request = template(empty, path).toBuilder();
-            spoil(request, path, bad.value());
+            setInvalidValue(request, path, bad.value());
             Error error =
                 Rpcs.call(node.channel(), method, request.build(), 30_000)
                     .get(30, TimeUnit.SECONDS)
@@ -904,7 +904,7 @@ class FieldLimitsTest {
   }
 
   @Test
-  void noConditionTakesABroadFilterOrPrefixes() throws Exception {
+  void conditionsRejectBroadAndPrefixFilters() throws Exception {
     Filter broad = Filter.newBuilder().setBroad(BroadFilter.getDefaultInstance()).build();
     for (Filter filter : List.of(broad, broad.toBuilder().addAnyOf(item()).build(), under("s"))) {
       Append append = Append.newBuilder().addConditions(Requests.scope(filter, 0)).build();
@@ -928,7 +928,7 @@ class FieldLimitsTest {
   }
 
   @Test
-  void theTemplatesThemselvesAreAccepted() throws Exception {
+  void unmodifiedRequestTemplatesAreAccepted() throws Exception {
     try (LocalNode node = new LocalNode(directory)) {
       node.raft.activate();
       var unused =
@@ -948,7 +948,7 @@ class FieldLimitsTest {
   }
 
   @Test
-  void thePageHasARowForEveryField() throws IOException {
+  void limitsPageDocumentsEveryField() throws IOException {
     Set<String> walked = new TreeSet<>();
     for (MethodDescriptor<?, ?> method : Rpcs.all()) {
       fields(method).forEach(path -> walked.add(ruleName(last(path))));

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node that follows, in front of one that leads. Each has its own log: that shows who appended.
+ * Tests forwarding from follower to leader. Each has its own log, which shows where an append ran.
  */
 @Timeout(60)
 @Tag("integration")
@@ -74,7 +74,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aFollowerForwardsAndPassesEveryAnswerOn() throws Exception {
+  void followerForwardsAppendsAndRelaysResponses() throws Exception {
     AppendResponse first = follower.stub().append(request(append("a", "T")));
     assertThat(first.getAppended().getFirstPosition()).isEqualTo(1);
     assertThat(leader.raft.reader().head()).isEqualTo(1);
@@ -119,7 +119,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aChannelThatAnUncaughtErrorHasBrokenIsReplaced() throws Exception {
+  void channelBrokenByUncaughtErrorIsReplaced() throws Exception {
     Object wrapper = follower.router.channelTo(follower.router.leader().orElseThrow());
     Object channel = field(wrapper, wrapper.getClass().getSuperclass(), "delegate");
     ((Executor) field(channel, channel.getClass(), "syncContext"))
@@ -139,7 +139,7 @@ class ForwardingTest {
   }
 
   @Test
-  void anAppendWhoseTimeIsOverIsNotForwarded() throws Exception {
+  void expiredAppendIsNotForwarded() throws Exception {
     AtomicReference<AppendStreamResponse> answered = new AtomicReference<>();
     AppendSession session =
         follower.router.open(
@@ -162,14 +162,14 @@ class ForwardingTest {
     assertThat(answered.get().getError().getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED);
     session.finish();
-    // Had it been sent, it would stand before this one.
+    // If the expired append had been sent, it would precede this one.
     AppendResponse next = follower.stub().append(request(append("next", "T")));
     assertThat(next.getAppended().getFirstPosition()).isEqualTo(1);
     assertThat(leader.raft.reader().version("late")).isZero();
   }
 
   @Test
-  void whenTheLeaderChangesAppendsGoOnInOrderAndNoneTwice() throws Exception {
+  void appendsContinueInOrderWithoutDuplicatesAfterLeaderChange() throws Exception {
     for (int i = 0; i < 100; i++) {
       send(append("a", "T"));
     }
@@ -190,7 +190,7 @@ class ForwardingTest {
   }
 
   @Test
-  void whatWasSentOverAConnectionThatBreaksIsUnknownAndWhatComesBehindIsNotSent() throws Exception {
+  void brokenLeaderConnectionEndsStreamWithUnknownOutcome() throws Exception {
     leader.raft.hold();
     send(append("a", "T"));
     Eventually.holds("the hand-over", () -> leader.router.held() == 1);
@@ -203,7 +203,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aLeaderThatVanishedDoesNotHoldItsCallersOnceAnotherLeads() throws Exception {
+  void appendToUnresponsiveLeaderFailsUnknownAfterLeaderChange() throws Exception {
     try (SilentProxy proxy = new SilentProxy(leader.server.port())) {
       follower.others.put("n2", proxy.address());
       leader.raft.hold();
@@ -222,7 +222,7 @@ class ForwardingTest {
   }
 
   @Test
-  void anUnknownOutcomeAtTheLeaderEndsTheCallersStream() throws Exception {
+  void unknownOutcomeOnLeaderEndsClientStream() throws Exception {
     leader.raft.nextFates(Fate.APPLIED_UNANSWERED);
     send(append("a", "T"));
     assertThat(answers.next().getError().getCode()).isEqualTo(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
@@ -230,7 +230,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aLeaderThatStopsInGoodOrderHandsItsCallersOn() throws Exception {
+  void appendsMoveToNewLeaderAfterGracefulShutdown() throws Exception {
     send(append("a", "T"));
     assertThat(answers.next().hasAppended()).isTrue();
     leader.pipeline.close();
@@ -243,7 +243,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aLeaderThatWasNotReachedIsTriedAgain() throws Exception {
+  void unreachableLeaderIsRetried() throws Exception {
     follower.others.put("n2", "127.0.0.1:1");
     send(append("a", "T"));
     Eventually.holds("arrival", () -> follower.router.held() == 1);
@@ -252,8 +252,8 @@ class ForwardingTest {
   }
 
   @Test
-  void aLeaderWithAnotherLogIsNotAppendedTo() throws Exception {
-    // The forwarding node names its own log's identity: the leader's is the same here, so say it.
+  void appendWithWrongLogIdentityIsRejected() throws Exception {
+    // Both nodes have the same log identity here, so set a different one explicitly.
     requests.onNext(
         streamed(append("a", "T")).toBuilder()
             .setLogIdentity(ByteString.copyFromUtf8("another-identity"))

@@ -64,7 +64,7 @@ class IndexesApiTest {
   }
 
   @Test
-  void anIndexIsRefusedUntilTheJobHasBuiltIt() {
+  void indexQueriesAreRejectedUntilBuildCompletes() {
     append(List.of("{\"a\":7}", "not JSON"));
     for (int i = 0; i < 10; i++) {
       append(Collections.nCopies(4_000, "{}"));
@@ -98,7 +98,7 @@ class IndexesApiTest {
   }
 
   @Test
-  void nothingReadThroughADroppedIndexCountsForItsSuccessor() {
+  void recreatingIndexInvalidatesCachedReadsAndOldScopes() {
     append(List.of("{\"a\":7}", "{\"b\":7}"));
     assertThat(create("c", "/a").getCreated()).isTrue();
     assertThat(create("c", "/a").getCreated()).isFalse();
@@ -118,7 +118,7 @@ class IndexesApiTest {
   }
 
   @Test
-  void theGroupingOfTypesDoesNotMatter() {
+  void definitionComparisonIgnoresTypeGrouping() {
     CreateIndexRequest.Builder request = CreateIndexRequest.newBuilder().setLog(LOG);
     IndexDefinition.Builder index = request.getDefinitionBuilder().setName("c");
     index.addFieldsBuilder().setData("/a").addTypes("B").addTypes("A");
@@ -130,7 +130,7 @@ class IndexesApiTest {
   }
 
   @Test
-  void aLogHasAtMostSixteenIndexes() {
+  void logHasAtMostSixteenIndexes() {
     for (int i = 0; i < 16; i++) {
       create("c" + i, "/a");
     }
@@ -139,7 +139,7 @@ class IndexesApiTest {
   }
 
   @Test
-  void fieldsNeedTheWrapperAndAFiniteRead() {
+  void fieldFiltersRequireWrapperAndAreRejectedInSubscriptions() {
     create("c", "/a");
     Filter bare = filter("7").getWithFields();
     assertThat(errorOf(() -> read(bare)).getMessage()).contains("must be sent in with_fields");

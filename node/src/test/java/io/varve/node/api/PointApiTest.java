@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The calls with one answer: newest events per key, sources, times, origins, chain hashes. */
+/** Tests the unary reads: latest event per key, sources, times, origins and chain hashes. */
 @Timeout(60)
 @Tag("integration")
 class PointApiTest {
@@ -67,7 +67,7 @@ class PointApiTest {
     node.close();
   }
 
-  private Appended land(Append append) {
+  private Appended commit(Append append) {
     return node.stub().append(request(append)).getAppended();
   }
 
@@ -86,48 +86,48 @@ class PointApiTest {
     return ReadLatestRequest.newBuilder().setSource("board");
   }
 
-  private static List<String> told(ReadLatestResponse response) {
+  private static List<String> keyValues(ReadLatestResponse response) {
     return response.getEventsList().stream()
         .map(event -> event.getKey() + "=" + event.getData().toStringUtf8())
         .toList();
   }
 
   @Test
-  void tellsTheNewestEventOfEachKey() {
-    land(of(keyed("b", "1"), keyed("a", "2"), keyed("b", "3"), keyed("c", "4")));
-    land(of(keyed("c", "").toBuilder().setTombstone(true).build(), event("board", "Unkeyed")));
-    land(append("another", "T"));
+  void readLatestReturnsNewestEventPerKey() {
+    commit(of(keyed("b", "1"), keyed("a", "2"), keyed("b", "3"), keyed("c", "4")));
+    commit(of(keyed("c", "").toBuilder().setTombstone(true).build(), event("board", "Unkeyed")));
+    commit(append("another", "T"));
     ReadLatestResponse all = node.stub().readLatest(latest().build());
-    assertThat(told(all)).containsExactly("a=2", "b=3");
+    assertThat(keyValues(all)).containsExactly("a=2", "b=3");
     assertThat(all.getAsOf()).isEqualTo(7);
     assertThat(all.getMore()).isFalse();
     assertThat(all.getLogIdentity()).isEqualTo(LocalReplicator.LOG_IDENTITY);
-    assertThat(told(node.stub().readLatest(latest().setKeyPrefix("b").build())))
+    assertThat(keyValues(node.stub().readLatest(latest().setKeyPrefix("b").build())))
         .containsExactly("b=3");
     assertThat(node.stub().readLatest(latest().setSource("nobody").build()).getEventsCount())
         .isZero();
   }
 
   @Test
-  void laterPagesWaitForTheFirstAndMissNothing() throws Exception {
-    land(of(keyed("a", "1"), keyed("b", "2"), keyed("c", "3")));
+  void laterPagesKeepAsOfPositionAndWaitForIt() throws Exception {
+    commit(of(keyed("a", "1"), keyed("b", "2"), keyed("c", "3")));
     ReadLatestResponse first = node.stub().readLatest(latest().setLimit(2).build());
-    assertThat(told(first)).containsExactly("a=1", "b=2");
+    assertThat(keyValues(first)).containsExactly("a=1", "b=2");
     assertThat(first.getMore()).isTrue();
     assertThat(first.getLastKey()).isEqualTo("b");
-    land(of(keyed("c", "4"), keyed("a", "5")));
+    commit(of(keyed("c", "4"), keyed("a", "5")));
     ReadLatestRequest.Builder next =
         latest().setAfterKey(first.getLastKey()).setLimit(2).setAsOf(first.getAsOf());
     ReadLatestResponse second = node.stub().readLatest(next.build());
-    // The change of "c" is shown early, that of "a" will be followed from as_of on.
-    assertThat(told(second)).containsExactly("c=4");
+    // The change to "c" appears early. A subscription from as_of delivers the change to "a".
+    assertThat(keyValues(second)).containsExactly("c=4");
     assertThat(second.getAsOf()).isEqualTo(3);
     assertThat(second.getMore()).isFalse();
-    // A page of a state that this node does not have yet is not answered before it has.
+    // The read waits until this node reaches as_of.
     Stream<ReadLatestRequest, ReadLatestResponse> early = new Stream<>();
     node.async().readLatest(latest().setAsOf(6).build(), early);
     Eventually.holds("the call", () -> node.reads.openCalls() == 1);
-    land(append("x", "T"));
+    commit(append("x", "T"));
     assertThat(early.next().getAsOf()).isEqualTo(6);
     Eventually.holds("its end", () -> node.reads.openCalls() == 0);
   }
@@ -136,7 +136,7 @@ class PointApiTest {
   void pagesAreBoundedByBytesToo() {
     byte[] large = new byte[400 << 10];
     for (int i = 0; i < 7; i++) {
-      land(of(keyed("k" + i, "").toBuilder().setData(ByteString.copyFrom(large)).build()));
+      commit(of(keyed("k" + i, "").toBuilder().setData(ByteString.copyFrom(large)).build()));
     }
     List<Integer> pages = new ArrayList<>();
     List<String> keys = new ArrayList<>();
@@ -155,7 +155,7 @@ class PointApiTest {
   @Test
   void listsSourcesByPrefixInPages() {
     for (String source : List.of("b/2", "a", "b/1", "c", "b/1", "b/3")) {
-      land(append(source, "T"));
+      commit(append(source, "T"));
     }
     ListSourcesRequest.Builder request = ListSourcesRequest.newBuilder().setPrefix("b/");
     ListSourcesResponse all = node.stub().listSources(request.build());
@@ -182,8 +182,8 @@ class PointApiTest {
 
   @Test
   void findsThePositionAtATime() {
-    Timestamp first = land(append("a", "T")).getRecorded();
-    Timestamp second = land(append("a", "T")).getRecorded();
+    Timestamp first = commit(append("a", "T")).getRecorded();
+    Timestamp second = commit(append("a", "T")).getRecorded();
     assertThat(positionAt(second)).isEqualTo(2);
     assertThat(positionAt(earlier(first))).isZero();
     // The two may have been recorded in the same microsecond.
@@ -213,11 +213,11 @@ class PointApiTest {
   }
 
   @Test
-  void tellsHowFarABufferHasLanded() {
-    land(append("a", "T"));
+  void getOriginReturnsLastCommittedSequence() {
+    commit(append("a", "T"));
     assertThat(origin().getLastSequence()).isZero();
     assertThat(origin().getHead()).isEqualTo(1);
-    land(run(1, "x", "y"));
+    commit(run(1, "x", "y"));
     assertThat(origin().getLastSequence()).isEqualTo(2);
     assertThat(origin().getHead()).isEqualTo(3);
   }
@@ -243,19 +243,19 @@ class PointApiTest {
   }
 
   @Test
-  void aRunOfAnOriginLandsOnceAndItsErrorsArePrecise() {
-    assertThat(land(run(1, "x", "y")).getOriginPositionsList()).containsExactly(1L, 2L);
-    Appended longer = land(run(2, "y", "z"));
+  void originAppendsAreDeduplicatedAndRejectGapsAndDivergence() {
+    assertThat(commit(run(1, "x", "y")).getOriginPositionsList()).containsExactly(1L, 2L);
+    Appended longer = commit(run(2, "y", "z"));
     assertThat(longer.getOriginPositionsList()).containsExactly(2L, 3L);
     assertThat(longer.getFirstPosition()).isEqualTo(3);
-    assertThat(land(run(1, "x", "y", "z")).getReplayed()).isTrue();
+    assertThat(commit(run(1, "x", "y", "z")).getReplayed()).isTrue();
     StatusRuntimeException gap =
-        catchThrowableOfType(StatusRuntimeException.class, () -> land(run(9, "?")));
+        catchThrowableOfType(StatusRuntimeException.class, () -> commit(run(9, "?")));
     assertThat(gap.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
     assertThat(error(gap).getCode()).isEqualTo(ErrorCode.ERROR_CODE_SEQUENCE_GAP);
     assertThat(error(gap).getExpectedSequence()).isEqualTo(4);
     StatusRuntimeException diverged =
-        catchThrowableOfType(StatusRuntimeException.class, () -> land(run(1, "x", "?")));
+        catchThrowableOfType(StatusRuntimeException.class, () -> commit(run(1, "x", "?")));
     assertThat(diverged.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
     assertThat(error(diverged).getCode()).isEqualTo(ErrorCode.ERROR_CODE_ORIGIN_DIVERGED);
     assertThat(error(diverged).getField()).isEqualTo("append.events[1]");
@@ -263,11 +263,11 @@ class PointApiTest {
   }
 
   @Test
-  void tellsTheChainHash() throws Exception {
+  void getChainHashReturnsStoredHashAndWaitsForPosition() throws Exception {
     ByteString founding = chainHash(0).getChainHash();
     assertThat(founding.size()).isEqualTo(32);
-    land(append("a", "T"));
-    land(append("a", "T"));
+    commit(append("a", "T"));
+    commit(append("a", "T"));
     GetChainHashResponse head = chainHash(0);
     assertThat(head.getPosition()).isEqualTo(2);
     assertThat(head.getNodeId()).isEqualTo("n1");
@@ -279,9 +279,9 @@ class PointApiTest {
     Stream<GetChainHashRequest, GetChainHashResponse> early = new Stream<>();
     node.async().getChainHash(GetChainHashRequest.newBuilder().setPosition(3).build(), early);
     Eventually.holds("the call", () -> node.reads.openCalls() == 1);
-    land(append("a", "T"));
+    commit(append("a", "T"));
     assertThat(early.next().getPosition()).isEqualTo(3);
-    // Not over the wire, where a caller may give up before it hears that the node did.
+    // Call directly: a gRPC client could time out before the node's error arrives.
     CompletableFuture<GetChainHashResponse> late =
         node.reads.chainHash(
             GetChainHashRequest.newBuilder().setPosition(4).build(),
@@ -296,7 +296,7 @@ class PointApiTest {
   }
 
   @Test
-  void aCallThatIsGivenUpLeavesNothingBehind() {
+  void cancelledCallReleasesResources() {
     Stream<GetHeadRequest, GetHeadResponse> waiting = new Stream<>();
     node.async()
         .getHead(
@@ -311,7 +311,7 @@ class PointApiTest {
   }
 
   @Test
-  void everyRequestMayExpectALogIdentity() {
+  void unaryReadsRejectWrongLogIdentity() {
     ByteString other = ByteString.copyFrom(new byte[16]);
     for (Runnable call :
         List.<Runnable>of(

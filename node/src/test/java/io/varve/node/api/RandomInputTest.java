@@ -34,18 +34,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever comes in at any method: the node goes on serving, and nothing of it stays behind. */
+/** Fuzzes every RPC. The node must keep serving and leak nothing. */
 @Timeout(120)
 @Tag("integration")
 class RandomInputTest {
 
   private static final int CALLS_PER_METHOD = 200;
-  private static final int AT_A_TIME = 40;
+  private static final int CONCURRENCY = 40;
 
-  /** Calls that wait for what never comes end with this. */
+  /** Ends calls that would otherwise wait forever. */
   private static final long DEADLINE_MILLIS = 300;
 
-  /** Appends wait for nothing like that; one that is given up has an unknown outcome. */
+  /** Appends never wait forever, and one that timed out would have an unknown outcome. */
   private static final long APPEND_DEADLINE_MILLIS = 30_000;
 
   @TempDir private Path directory;
@@ -62,13 +62,13 @@ class RandomInputTest {
     node.close();
   }
 
-  /** Makes many calls, some at a time, and counts how they ended. */
+  /** Makes calls in concurrent batches, and counts their status codes. */
   private static Map<Status.Code, Integer> many(IntFunction<CompletableFuture<Rpcs.Outcome>> call)
       throws Exception {
     Map<Status.Code, Integer> ends = new EnumMap<>(Status.Code.class);
-    for (int i = 0; i < CALLS_PER_METHOD; i += AT_A_TIME) {
+    for (int i = 0; i < CALLS_PER_METHOD; i += CONCURRENCY) {
       List<CompletableFuture<Rpcs.Outcome>> calls = new ArrayList<>();
-      for (int j = i; j < i + AT_A_TIME; j++) {
+      for (int j = i; j < i + CONCURRENCY; j++) {
         calls.add(call.apply(j));
       }
       for (CompletableFuture<Rpcs.Outcome> made : calls) {
@@ -87,7 +87,7 @@ class RandomInputTest {
         : DEADLINE_MILLIS;
   }
 
-  private void assertNothingIsLeft() {
+  private void assertNoLeaks() {
     Eventually.holds("no streams", () -> node.reads.openStreams() == 0);
     Eventually.holds("no calls", () -> node.reads.openCalls() == 0);
     Eventually.holds("nobody waiting", () -> node.reads.waiting() == 0);
@@ -106,7 +106,7 @@ class RandomInputTest {
   }
 
   @Test
-  void randomMessagesAreAnsweredOrRefusedAndLeaveNothingBehind() throws Exception {
+  void randomMessagesCauseNoInternalErrorsOrLeaks() throws Exception {
     RandomMessages random = new RandomMessages(20_261_122);
     int answered = 0;
     for (MethodDescriptor<?, ?> method : Rpcs.all()) {
@@ -118,18 +118,18 @@ class RandomInputTest {
                       method,
                       random.like(Rpcs.request(method)),
                       deadlineMillis(method)));
-      // Each of these says something; none says that the node did not know what it was doing.
+      // No status may indicate an unhandled error.
       assertThat(ends.keySet())
           .as("%s: %s", method.getBareMethodName(), ends)
           .doesNotContain(Status.Code.INTERNAL, Status.Code.UNKNOWN, Status.Code.UNIMPLEMENTED);
       answered += ends.getOrDefault(Status.Code.OK, 0);
     }
     assertThat(answered).isGreaterThan(CALLS_PER_METHOD);
-    assertNothingIsLeft();
+    assertNoLeaks();
   }
 
   @Test
-  void randomBytesAreRefusedAndLeaveNothingBehind() throws Exception {
+  void randomBytesAreRejectedWithoutLeaks() throws Exception {
     RandomMessages random = new RandomMessages(3);
     for (MethodDescriptor<?, ?> method : Rpcs.all()) {
       MethodDescriptor<byte[], byte[]> raw = method.toBuilder(BYTES, BYTES).build();
@@ -139,11 +139,11 @@ class RandomInputTest {
           .as("%s: %s", method.getBareMethodName(), ends)
           .isGreaterThan(CALLS_PER_METHOD / 2);
     }
-    assertNothingIsLeft();
+    assertNoLeaks();
   }
 
   @Test
-  void aMalformedMessageEndsItsStreamAndTakesBackWhatIsQueuedOnIt() throws Exception {
+  void malformedMessageEndsStreamAndDiscardsQueuedAppends() throws Exception {
     node.raft.hold();
     MethodDescriptor<byte[], byte[]> raw =
         LogServiceGrpc.getAppendStreamMethod().toBuilder(BYTES, BYTES).build();
@@ -159,7 +159,7 @@ class RandomInputTest {
         new Metadata());
     byte[] good = streamed(append("b", "T")).toByteArray();
     int before = node.raft.handedOver();
-    // Three entries fill the pipe; what comes behind them waits in the queue.
+    // Three entries fill the pipeline; later appends wait in the queue.
     for (int i = 0; i < 10; i++) {
       int held = i + 1;
       call.sendMessage(good);
@@ -171,7 +171,7 @@ class RandomInputTest {
     call.sendMessage(new byte[] {-1, -1, -1});
     assertThat(end.get(20, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     node.raft.release();
-    assertNothingIsLeft();
+    assertNoLeaks();
     assertThat(version("b")).isEqualTo(3);
   }
 

@@ -8,7 +8,7 @@ import io.varve.node.LocalReplicator;
 import java.util.List;
 import java.util.Random;
 
-/** Random messages of any type: well-formed for Protocol Buffers, and whatever else for Varve. */
+/** Generates well-formed protobuf messages of any type, with arbitrary field values. */
 final class RandomMessages {
 
   private static final List<String> TEXTS =
@@ -26,7 +26,7 @@ final class RandomMessages {
     Message.Builder message = type.newBuilderForType();
     for (FieldDescriptor field : type.getDescriptorForType().getFields()) {
       if (field.getName().equals("log") || field.getName().equals("log_identity")) {
-        // Otherwise hardly one would come any further.
+        // Usually valid, or few requests would get past the log check.
         if (random.nextInt(10) == 0) {
           message.setField(field, value(message, field));
         } else if (field.getName().equals("log_identity") && random.nextBoolean()) {

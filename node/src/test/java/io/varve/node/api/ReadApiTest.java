@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That every call of the log but appends arrives where it should, over gRPC. */
+/** Tests the log service's read RPCs over gRPC. */
 @Timeout(60)
 @Tag("integration")
 class ReadApiTest {
@@ -76,14 +76,14 @@ class ReadApiTest {
     node.close();
   }
 
-  /** The store holds more than one block, so that what comes before the damage can be read. */
+  /** The store spans several blocks, so events before the corruption are readable. */
   @Test
-  void damageIsAnErrorAndNotTheEndOfTheLog() throws IOException {
+  void corruptionFailsReadInsteadOfTruncatingIt() throws IOException {
     int events = 100;
     for (int i = 0; i < events; i++) {
       byte[] data = new byte[1_000];
       new Random(i).nextBytes(data);
-      land(
+      commit(
           Append.newBuilder()
               .addEvents(event("a", "T").toBuilder().setData(ByteString.copyFrom(data)))
               .build());
@@ -114,18 +114,18 @@ class ReadApiTest {
     try {
       node.close();
     } catch (CorruptStoreException alsoFound) {
-      // A compaction may have met the damage too; the last flush tells of that.
+      // A compaction may also have hit the corruption, which the final flush reports.
     }
   }
 
-  private void land(Append append) {
+  private void commit(Append append) {
     assertThat(node.stub().append(request(append)).hasAppended()).isTrue();
   }
 
   @Test
-  void pointReadsAreAnswered() {
+  void pointReadsReflectCommittedAppend() {
     UUID uuid = UUID.randomUUID();
-    land(append("a", "T").toBuilder().setAppendId(id(uuid, 0)).build());
+    commit(append("a", "T").toBuilder().setAppendId(id(uuid, 0)).build());
     assertThat(node.stub().getHead(GetHeadRequest.getDefaultInstance()).getHead()).isEqualTo(1);
     assertThat(
             node.stub()
@@ -141,8 +141,8 @@ class ReadApiTest {
   }
 
   @Test
-  void eventsAreReadAsTheyWereHandedIn() {
-    land(
+  void eventFieldsRoundTrip() {
+    commit(
         Append.newBuilder()
             .addEvents(
                 event("a", "T").toBuilder()
@@ -215,7 +215,7 @@ class ReadApiTest {
   }
 
   @Test
-  void errorsComeAsStatusesWithDetails() {
+  void errorsCarryStatusCodeAndField() {
     List<StatusRuntimeException> failures = new ArrayList<>();
     for (Runnable call :
         List.<Runnable>of(
@@ -250,16 +250,16 @@ class ReadApiTest {
   }
 
   @Test
-  void aSlowReaderIsSlowedAndNothingIsBufferedForIt() throws Exception {
+  void slowReaderGetsAllEventsUnderBackpressure() throws Exception {
     ByteString large = ByteString.copyFrom(new byte[512 << 10]);
     for (int i = 0; i < 40; i++) {
-      land(Append.newBuilder().addEvents(event("a", "T").toBuilder().setData(large)).build());
+      commit(Append.newBuilder().addEvents(event("a", "T").toBuilder().setData(large)).build());
     }
     Stream<ReadRequest, ReadResponse> slow = new Stream<>(true);
     node.async().read(ReadRequest.getDefaultInstance(), slow);
     slow.request(1);
     assertThat(slow.next().getEventsCount()).isPositive();
-    // 20 MiB do not fit into what lies between: the read is still going on.
+    // 20 MiB exceed the transport's buffers, so the read is still open.
     Eventually.holds("the read", () -> node.reads.openStreams() == 1);
     int events = 1;
     for (int i = 1; i < 40; i++) {
@@ -273,11 +273,11 @@ class ReadApiTest {
   }
 
   @Test
-  void aSubscriptionEndsWithItsCaller() throws Exception {
+  void cancellingSubscriptionClosesServerStream() throws Exception {
     Stream<SubscribeRequest, SubscribeResponse> subscription = new Stream<>();
     node.async().subscribe(SubscribeRequest.getDefaultInstance(), subscription);
     assertThat(subscription.next().hasCaughtUp()).isTrue();
-    land(append("a", "T"));
+    commit(append("a", "T"));
     assertThat(subscription.next().getBatch().getEvents(0).getPosition()).isEqualTo(1);
     assertThat(node.reads.openStreams()).isEqualTo(1);
     subscription.cancel();
@@ -285,7 +285,7 @@ class ReadApiTest {
   }
 
   @Test
-  void pastTheBoundsOfReadingCallersAreToldWhenToComeBack() throws Exception {
+  void readsOverConcurrencyLimitAreRejectedWithRetryAfter() throws Exception {
     try (LocalNode small =
         new LocalNode(
             directory.resolve("small"),
@@ -315,7 +315,7 @@ class ReadApiTest {
       small.async().subscribe(SubscribeRequest.getDefaultInstance(), next);
       assertThat(next.next().hasCaughtUp()).isTrue();
 
-      // Calls with one answer have a bound of their own.
+      // Unary calls have a separate limit.
       GetHeadRequest later =
           GetHeadRequest.newBuilder()
               .setConsistency(ReadConsistency.newBuilder().setLocal(true).setAtLeast(9))
@@ -337,7 +337,7 @@ class ReadApiTest {
   }
 
   @Test
-  void answersTellWhoLeads() {
+  void responseMetadataNamesLeader() {
     AtomicReference<Metadata> headers = new AtomicReference<>();
     AtomicReference<Metadata> trailers = new AtomicReference<>();
     var stub =
@@ -345,7 +345,7 @@ class ReadApiTest {
             .withInterceptors(MetadataUtils.newCaptureMetadataInterceptor(headers, trailers));
     assertThat(stub.getHead(GetHeadRequest.getDefaultInstance()).getHead()).isZero();
     assertThat(headers.get().get(ClusterHeaders.LEADER)).isEqualTo(node.address());
-    // An error comes without headers: its trailers tell.
+    // An error response has only trailers.
     errorOf(() -> stub.getSource(GetSourceRequest.getDefaultInstance()));
     assertThat(trailers.get().get(ClusterHeaders.LEADER)).isEqualTo(node.address());
   }

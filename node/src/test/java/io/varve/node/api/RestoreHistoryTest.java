@@ -24,19 +24,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restored log still answers for the appends that it took over. */
+/** A restored log still deduplicates the appends from its backup. */
 @Timeout(60)
 class RestoreHistoryTest {
 
   private static final ByteString FORMER = ByteString.fromHex("00112233445566778899aabbccddeeff");
-  private static final ByteString STRANGE = ByteString.fromHex("10112233445566778899aabbccddeeff");
+  private static final ByteString UNRELATED = ByteString.fromHex("10112233445566778899aabbccddeeff");
   private static final ByteString KEPT = ByteString.fromHex("20112233445566778899aabbccddeeff");
   private static final ByteString NEW = ByteString.fromHex("30112233445566778899aabbccddeeff");
 
   @TempDir private Path directory;
   private LocalNode node;
 
-  /** Four events were taken over; the append ids of the first three had been forgotten by then. */
+  /** Simulates a restore of four events, of which the first three had left the dedup window. */
   @BeforeEach
   void start() {
     node = new LocalNode(directory);
@@ -54,7 +54,7 @@ class RestoreHistoryTest {
                 """)
             .toBuilder()
             .setType("LogRestored"));
-    // As a restore does: nobody may append there.
+    // Bypass the API, as a restore does: clients cannot append to this source.
     AppendBatch batch =
         AppendBatch.newBuilder()
             .addAppends(begin)
@@ -92,7 +92,7 @@ class RestoreHistoryTest {
   }
 
   @Test
-  void anAppendThatItHasIsAnsweredUnderTheFormerIdentityToo() {
+  void formerLogIdentityIsAcceptedOnlyForKnownAppendIds() {
     assertThat(append(FORMER, KEPT, 3).getAppended().getReplayed()).isTrue();
     GetAppendRequest.Builder lookup =
         GetAppendRequest.newBuilder()
@@ -101,15 +101,15 @@ class RestoreHistoryTest {
 
     assertThat(errorOf(() -> append(FORMER, NEW, 3)).getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
-    assertThat(errorOf(() -> append(STRANGE, KEPT, 3)).getCode())
+    assertThat(errorOf(() -> append(UNRELATED, KEPT, 3)).getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
     assertThat(
-            errorOf(() -> node.stub().getAppend(lookup.setLogIdentity(STRANGE).build())).getCode())
+            errorOf(() -> node.stub().getAppend(lookup.setLogIdentity(UNRELATED).build())).getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
   }
 
   @Test
-  void whatItMayHaveForgottenIsNotAppendedAgain() {
+  void unknownAppendIdOlderThanRestoredWindowIsRejected() {
     ByteString identity = LocalReplicator.LOG_IDENTITY;
 
     Error refused = errorOf(() -> append(identity, NEW, 2));

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Every method that callers of a node can use, called alike whatever its kind. */
+/** Calls any of a node's client RPCs in the same way, whether unary or streaming. */
 final class Rpcs {
 
   private Rpcs() {}
 
-  /** How a call went: an error, or the default one if it was accepted. */
+  /** A call's result. The error is the default instance if the call succeeded. */
   record Outcome(Status status, Error error) {}
 
   static List<MethodDescriptor<?, ?>> all() {
@@ -46,14 +46,14 @@ final class Rpcs {
             .getMessagePrototype();
   }
 
-  /** Sends one request, and takes one answer. */
+  /** Sends one request and reads one response. */
   @SuppressWarnings("unchecked")
   static CompletableFuture<Outcome> call(
       Channel channel, MethodDescriptor<?, ?> method, Message request, long deadlineMillis) {
     return start(channel, (MethodDescriptor<Message, Message>) method, request, deadlineMillis);
   }
 
-  /** The same, with whatever type of request. */
+  /** Like {@link #call}, for any request type. */
   static <Q, A> CompletableFuture<Outcome> start(
       Channel channel, MethodDescriptor<Q, A> method, Q request, long deadlineMillis) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -85,7 +85,7 @@ final class Rpcs {
         new Metadata());
     call.sendMessage(request);
     call.halfClose();
-    // Only now: an answer cancels the call, which must not be sent on after that.
+    // Request last: a response cancels the call, and a cancelled call cannot send.
     call.request(1);
     return outcome;
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a cluster goes on to a format level that an older release does not know. */
+/** Tests activation of a format level that an older release does not support. */
 @Timeout(120)
 @Tag("integration")
 class ActivationTest {
@@ -54,7 +54,7 @@ class ActivationTest {
   }
 
   @Test
-  void aNewClusterBeginsAtTheHighestLevelThatAllMembersKnow() {
+  void newClusterStartsAtNewestFormatLevel() {
     try (TestCluster cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY)) {
       cluster.start().awaitReady();
       DescribeResponse described = cluster.node("n1").describe();
@@ -66,14 +66,14 @@ class ActivationTest {
   }
 
   @Test
-  void theNewLevelWaitsForEveryMemberAndShutsOutOlderReleases() {
+  void activationRequiresAllMembersUpgradedAndBlocksDowngrade() {
     try (TestCluster cluster = TestCluster.raftOnly(directory, 3, OLDER)) {
       install(cluster, "n1", TestCluster.STEADY);
       cluster.start().awaitReady();
       assertThat(cluster.node("n1").describe().getFormatLevel()).isEqualTo(Capability.FIRST_LEVEL);
       upgrade(cluster, "n2");
 
-      // Only nodes of the new release know how to ask for it.
+      // Only the new release can activate the level.
       if (cluster.awaitLeader().equals("n3")) {
         cluster.node("n3").membership().transfer("n1", "");
       }
@@ -101,7 +101,7 @@ class ActivationTest {
               "the store has format "
                   + Capability.NEWEST_LEVEL
                   + "; this version of Varve reads 1");
-      // With an empty disk it would be sent what it cannot read.
+      // With an empty disk it would receive data that it cannot read.
       cluster.wipe("n2");
       cluster.start("n2");
       Eventually.holds(

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** With heartbeats and elections so rare that nothing can come of them. */
+/** Uses long timeouts, so that heartbeats and elections cannot cause the observed progress. */
 @Timeout(180)
 @StartsFirst
 @Tag("integration")
 class BetweenHeartbeatsTest extends WithOwnCluster {
-  /** Heartbeats every 15 s: what happens sooner has another reason. */
+  /** Heartbeats every 15 s, so faster progress must have another cause. */
   private static final RaftTuning RARE_HEARTBEATS =
       TestCluster.STEADY
           .withElectionTimeout(Duration.ofSeconds(30), Duration.ofSeconds(31))
@@ -30,8 +30,8 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
   private static final Duration BEFORE_A_HEARTBEAT = Duration.ofSeconds(12);
 
   @Test
-  void aLeaderThatIsCutOffServesNoReadsAlthoughItStillTakesItselfForTheLeader() {
-    // Elections so rare that it keeps its role; an index it had confirmed before must not do.
+  void isolatedLeaderRejectsReadsBeforeSteppingDown() {
+    // The long timeout keeps it leader. It must not reuse a read index confirmed earlier.
     cluster =
         TestCluster.raftOnly(
                 directory,
@@ -53,31 +53,31 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
   }
 
   @Test
-  void announcingACommitTellsFollowersBeforeTheNextHeartbeat() {
+  void announcedCommitReachesFollowersBeforeNextHeartbeat() {
     cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();
     String leader = cluster.awaitLeader();
     for (int i = 0; i < 20; i++) {
-      assertAllHearOf(cluster.append("s", 1).lastPosition(), leader);
+      assertAllApplyPromptly(cluster.append("s", 1).lastPosition(), leader);
     }
   }
 
-  /** The leader holds such a commit back for the next entry, and none comes. */
+  /** The leader delays such a commit to piggyback it on the next entry, which never comes. */
   @Test
-  void followersHearOfTheLastCommitOfACrowdBeforeTheNextHeartbeat() {
+  void lastCommitOfBurstReachesFollowersBeforeNextHeartbeat() {
     cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();
     String leader = cluster.awaitLeader();
-    Append[] crowd = new Append[64];
-    Arrays.fill(crowd, Append.newBuilder().addEvents(TestCluster.event("s", 10)).build());
+    Append[] batch = new Append[64];
+    Arrays.fill(batch, Append.newBuilder().addEvents(TestCluster.event("s", 10)).build());
 
     for (int round = 1; round <= 10; round++) {
       for (int entry = 0; entry < 3; entry++) {
-        cluster.node(leader).replicate(TestCluster.command(crowd)).join();
+        cluster.node(leader).replicate(TestCluster.command(batch)).join();
       }
-      assertAllHearOf(3L * round * crowd.length, leader);
+      assertAllApplyPromptly(3L * round * batch.length, leader);
     }
   }
 
-  private void assertAllHearOf(long position, String leader) {
+  private void assertAllApplyPromptly(long position, String leader) {
     long started = System.nanoTime();
     cluster.node(leader).announceCommit();
     for (String id : cluster.ids()) {
@@ -86,7 +86,7 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
     assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
   }
 
-  /** What comes while the leader's sender is busy must not wait until the sender looks again. */
+  /** Work that arrives while the leader's sender is busy must not wait for its next poll. */
   @Test
   void noReadAndNoAppendWaitsForTheNextHeartbeat() throws Exception {
     cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();

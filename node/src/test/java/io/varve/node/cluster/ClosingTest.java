@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What is left of a node after it was closed. */
+/** Checks that a closed node leaks nothing. */
 @Isolated("looks at all threads of the process")
 @Timeout(180)
 class ClosingTest extends WithOwnCluster {
 
   @Test
-  void closingEndsWhatWaitsAndLeavesNoThread() {
-    // Those of another test's nodes may still sleep, where heartbeats were rare.
+  void closeFailsPendingRequestsAndLeaksNoThreads() {
+    // Threads of earlier tests with long heartbeat intervals may still be sleeping.
     Set<Thread> ofOtherTests = Thread.getAllStackTraces().keySet();
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     String leader = cluster.awaitLeader();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which time a leader stamps with, when its own clock or another is wrong. */
+/** Tests the leader's timestamps when its own clock or a peer's is wrong. */
 class ClusterClockTest {
   private static final Instant BEGIN = Instant.parse("2026-12-01T00:00:00Z");
   private static final Duration YEAR = Duration.ofDays(365);
@@ -38,7 +38,7 @@ class ClusterClockTest {
   }
 
   @Test
-  void aClockIsFollowedUpToAMinuteAheadOfAMajority() {
+  void localClockIsTrustedUpToOneMinuteAheadOfMajority() {
     peers(Duration.ZERO, Duration.ZERO);
 
     ownAhead = Duration.ofSeconds(60);
@@ -51,7 +51,7 @@ class ClusterClockTest {
   }
 
   @Test
-  void aMinorityThatIsAheadOrBehindChangesNothing() {
+  void skewedMinorityIsIgnored() {
     peers(YEAR, Duration.ZERO, Duration.ZERO, YEAR.negated());
     assertThat(clock.instant()).isEqualTo(now());
 
@@ -60,7 +60,7 @@ class ClusterClockTest {
   }
 
   @Test
-  void aLoneNodeDoesNotFollowALeapOfMoreThanADay() {
+  void singleNodeIgnoresClockJumpOverOneDay() {
     passed = Duration.ofDays(30);
     assertThat(clock.instant()).as("time that has really passed").isEqualTo(now());
 

@@ -15,19 +15,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * When an addition fails, Ratis stops sending to every member that came as a listener under the
- * same leader. Those must go on getting entries all the same.
+ * When adding a member fails, Ratis stops replicating to every member that joined as a listener
+ * under the same leader. Those members must keep receiving entries.
  */
 @Timeout(180)
 @Tag("integration")
 class CutOffMemberTest extends WithOwnCluster {
 
-  /**
-   * Ratis gives an addition up when a peer is silent for three of the longest election timeouts.
-   */
-  private static final Duration GIVEN_UP = TestCluster.QUICK.electionTimeoutMax().multipliedBy(3);
+  /** Ratis aborts an addition when a peer is silent for three maximum election timeouts. */
+  private static final Duration STAGING_TIMEOUT = TestCluster.QUICK.electionTimeoutMax().multipliedBy(3);
 
-  /** Under one leader, which a hand-over would make forget how they came. */
+  /** Grows the cluster under one leader; a new leader would not know how the members joined. */
   @BeforeEach
   void growFromOneToThree() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
@@ -51,9 +49,9 @@ class CutOffMemberTest extends WithOwnCluster {
 
   @Elections
   @Test
-  void aVoterThatIsAwayWhileAnotherJoinsComesBack() {
+  void voterThatWasDownDuringJoinCatchesUp() {
     cluster.stop("n3");
-    awaitSilenceOf("n3", GIVEN_UP);
+    awaitSilenceOf("n3", STAGING_TIMEOUT);
     cluster.addJoining("n4", "n1");
     cluster.start("n4");
     cluster.awaitReady();
@@ -66,7 +64,7 @@ class CutOffMemberTest extends WithOwnCluster {
 
   @Elections
   @Test
-  void aNewcomerWhoseRaftPortDoesNotAnswerCutsNobodyOff() {
+  void unreachableNewMemberDoesNotStopReplication() {
     cluster.addJoining("n4", "n1");
     cluster.reconfigure(
         "n4",
@@ -80,7 +78,7 @@ class CutOffMemberTest extends WithOwnCluster {
                 config.founding(),
                 config.tuning()));
     cluster.start("n4");
-    awaitSilenceOf("n4", GIVEN_UP.multipliedBy(2));
+    awaitSilenceOf("n4", STAGING_TIMEOUT.multipliedBy(2));
 
     long head = cluster.append("s", 10).lastPosition();
 

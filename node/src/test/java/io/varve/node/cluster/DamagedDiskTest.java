@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is damaged on one node's disk comes back from its peers, whenever it is noticed. */
+/** Corruption on one node is repaired from its peers, whenever it is detected. */
 @Timeout(180)
 @Tag("integration")
 class DamagedDiskTest extends WithOwnCluster {
@@ -34,7 +34,7 @@ class DamagedDiskTest extends WithOwnCluster {
   }
 
   @Test
-  void damageThatIsFoundWhileANodeServesIsMendedInTheSameProcess() {
+  void corruptionDetectedWhileServingIsRepairedWithoutRestart() {
     startWithEvents();
     for (String id : List.of(cluster.othersThan(cluster.awaitLeader()).get(0), leader())) {
       ClusterNode node = cluster.node(id);
@@ -52,7 +52,7 @@ class DamagedDiskTest extends WithOwnCluster {
   }
 
   @Test
-  void damageThatKeepsEntriesFromBeingAppliedIsMended() {
+  void corruptionThatBlocksApplyIsRepaired() {
     startWithEvents();
     String id = leader();
     ClusterNode node = cluster.node(id);
@@ -66,7 +66,7 @@ class DamagedDiskTest extends WithOwnCluster {
   }
 
   @Test
-  void aStoreThatCannotBeOpenedIsPutAsideUntilThereIsANewOne() throws IOException {
+  void unopenableStoreIsRebuiltAndCorruptCopyDeleted() throws IOException {
     startWithEvents();
     String id = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.stop(id);
@@ -81,7 +81,7 @@ class DamagedDiskTest extends WithOwnCluster {
   }
 
   @Test
-  void aClosedFileOfTheRaftLogThatIsDamagedIsALostDisk() throws IOException {
+  void nodeRecoversFromCorruptClosedRaftSegment() throws IOException {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     cluster.appendBytes(4 << 20, 10_000);
     long head = cluster.append("s", 1).lastPosition();

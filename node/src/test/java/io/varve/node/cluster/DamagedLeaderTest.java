@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A leader that has to send a follower what is damaged on its own disk. */
+/** Tests a follower that needs data which is corrupt on the leader's disk. */
 @Timeout(180)
 @Elections
 @Tag("integration")
@@ -76,10 +76,10 @@ class DamagedLeaderTest extends WithOwnCluster {
   }
 
   @Test
-  void damagedEntriesComeFromAnotherNodeAndTheLeaderIsGivenACopy() throws IOException {
+  void followerCatchesUpAndLeaderIsRepairedAfterLeaderLogCorruption() throws IOException {
     start(Long.MAX_VALUE);
     cluster.appendBytes(2L << 20, 4 * KIB);
-    // Ratis keeps closed files in memory as it likes, but after a start only the last two.
+    // Ratis may cache any closed segment, but after a restart only the last two.
     List<String> running = cluster.othersThan(lagging);
     running.forEach(cluster::stop);
     running.forEach(cluster::start);
@@ -103,7 +103,7 @@ class DamagedLeaderTest extends WithOwnCluster {
   }
 
   @Test
-  void aDamagedSnapshotIsReplacedAndNeverReachesAFollower() throws IOException {
+  void corruptSnapshotIsReplacedBeforeFollowerInstallsIt() throws IOException {
     start(Long.MAX_VALUE);
     takeSnapshot();
     takeSnapshot();
@@ -123,7 +123,7 @@ class DamagedLeaderTest extends WithOwnCluster {
 
     cluster.start(lagging);
 
-    // A leader that finds the damage takes another snapshot at the next entry, not after so many.
+    // After detecting corruption, the leader snapshots at the next entry, ignoring the threshold.
     Eventually.holds(
         "another snapshot",
         () -> {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A cluster is founded once, whatever is cut or late. */
+/** A cluster bootstraps exactly once, despite crashes and late members. */
 @Timeout(180)
 @StartsFirst
 @Elections
@@ -38,7 +38,7 @@ class FoundingTest extends WithOwnCluster {
   private static final ByteString LOG = NodeIdentity.bytes(new UUID(0x9abc, 0xdef0));
 
   @Test
-  void theFounderWaitsForEveryConfiguredMember() {
+  void bootstrapWaitsForEveryConfiguredMember() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     cluster.start("n1");
     cluster.start("n2");
@@ -60,10 +60,10 @@ class FoundingTest extends WithOwnCluster {
   }
 
   @Test
-  void theFounderWaitsUntilAllAgreeOnTheMembers() {
+  void bootstrapWaitsForMatchingMemberLists() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     ClusterConfig right = cluster.config("n2");
-    cluster.reconfigure("n2", config -> knowing(config, "n1", "n2", "n4"));
+    cluster.reconfigure("n2", config -> withMembers(config, "n1", "n2", "n4"));
     cluster.start();
     Eventually.holds(
         "n1 to name the difference",
@@ -85,8 +85,8 @@ class FoundingTest extends WithOwnCluster {
     assertThat(cluster.append("s", 1).firstPosition()).isEqualTo(1);
   }
 
-  /** The same, but with these members: those it knew, and strangers. */
-  private static ClusterConfig knowing(ClusterConfig config, String... ids) {
+  /** Copies the config with these members, generating addresses for unknown ids. */
+  private static ClusterConfig withMembers(ClusterConfig config, String... ids) {
     List<MemberConfig> members =
         Stream.of(ids)
             .map(id -> config.member(id).orElseGet(() -> TestCluster.newMember(id)))
@@ -96,28 +96,28 @@ class FoundingTest extends WithOwnCluster {
   }
 
   @Test
-  void theFounderWasKilledBeforeItToldAnyone() {
+  void bootstrapResumesAfterCrashBeforeNotifyingPeers() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     identity("n1", Stage.FOUNDING);
 
     cluster.start().awaitReady();
 
-    assertFoundedAsDecided();
+    assertBootstrappedWithOriginalIds();
   }
 
   @Test
-  void theFounderWasKilledWhenItHadToldOne() {
+  void bootstrapResumesAfterCrashWithOnePeerNotified() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     identity("n1", Stage.FOUNDING);
     identity("n3", Stage.FOUNDING);
 
     cluster.start().awaitReady();
 
-    assertFoundedAsDecided();
+    assertBootstrappedWithOriginalIds();
   }
 
   @Test
-  void theFounderWasKilledWhenItHadToldAllAndTheOthersWentOn() {
+  void notifiedPeersFinishBootstrapWithoutFounder() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     cluster.ids().forEach(id -> identity(id, Stage.FOUNDING));
     cluster.start("n2");
@@ -129,34 +129,34 @@ class FoundingTest extends WithOwnCluster {
     cluster.awaitReady();
     cluster.awaitHead("n1", 1);
 
-    assertFoundedAsDecided();
+    assertBootstrappedWithOriginalIds();
   }
 
   @Test
-  void aNodeWasKilledBetweenFormattingItsStorageAndItsRightToVote() {
+  void bootstrapResumesAfterCrashBetweenFormattingAndVoting() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     cluster.ids().forEach(id -> identity(id, Stage.FOUNDING));
     new RaftStorageFiles(cluster.config("n2").raftDirectory(), CLUSTER).format();
 
     cluster.start().awaitReady();
 
-    assertFoundedAsDecided();
+    assertBootstrappedWithOriginalIds();
   }
 
   @Test
-  void theFounderLostItsDiskRightAfterItToldAll() {
+  void bootstrapSurvivesFounderDiskLossAfterNotifyingPeers() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     identity("n2", Stage.FOUNDING);
     identity("n3", Stage.FOUNDING);
 
     cluster.start().awaitReady();
 
-    assertFoundedAsDecided();
+    assertBootstrappedWithOriginalIds();
     Eventually.holds("n1 to vote", () -> stage("n1") == Stage.VOTER);
   }
 
   @Test
-  void oneNodeAloneIsACluster() {
+  void singleNodeBootstrapsAndSurvivesRestart() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
 
     assertThat(cluster.append("s", 1).firstPosition()).isEqualTo(1);
@@ -166,7 +166,7 @@ class FoundingTest extends WithOwnCluster {
   }
 
   @Test
-  void theSettingsAreTheFounders() {
+  void bootstrapSettingsApplyOnEveryNode() {
     cluster =
         TestCluster.raftOnly(
             directory, 3, TestCluster.QUICK, new FoundingSettings("default", 17, 1_000));
@@ -198,7 +198,7 @@ class FoundingTest extends WithOwnCluster {
     return NodeIdentity.load(cluster.config(id).identityFile()).orElseThrow().stage();
   }
 
-  private void assertFoundedAsDecided() {
+  private void assertBootstrappedWithOriginalIds() {
     long before = cluster.maxHead();
     assertThat(cluster.append("s", 1).firstPosition()).isEqualTo(before + 1);
     for (String id : cluster.ids()) {
@@ -217,7 +217,7 @@ class FoundingTest extends WithOwnCluster {
   }
 
   @Test
-  void aRestartedMemberSpeaksOfALeaderAndNotOfFounding() {
+  void restartedMemberReportsMissingLeaderInsteadOfBootstrap() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     cluster.stop();
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An empty directory never votes outside the founding, and its node finds its way back. */
+/** A node with an empty data directory rejoins, and never votes while empty except at bootstrap. */
 @Timeout(240)
 @StartsFirst
 @Elections
@@ -46,7 +46,7 @@ class LostDiskTest {
   }
 
   @Test
-  void aWipedNodeComesBackAsAListenerAndThenVotes() {
+  void wipedFollowerCatchesUpAndBecomesVoter() {
     cluster =
         TestCluster.raftOnly(directory, 3, TestCluster.QUICK.withSnapshotLogBytes(256 * KIB))
             .start()
@@ -73,7 +73,7 @@ class LostDiskTest {
   }
 
   @Test
-  void aWipedLeaderComesBackToo() {
+  void wipedLeaderCatchesUpAndBecomesVoter() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String wiped = cluster.awaitLeader();
@@ -88,13 +88,13 @@ class LostDiskTest {
   }
 
   @Test
-  void aWipedNodeAndALaggingOneElectNoLeaderThatLacksAcknowledgedEvents() {
+  void wipedAndLaggingNodesCannotElectStaleLeader() {
     Lag lag = leaderDownOneLaggingOneWiped();
 
     cluster.start(lag.wiped);
     cluster.start(lag.lagging);
 
-    // The lagging node asks for votes again and again, and gets none.
+    // The lagging node keeps requesting votes, and gets none.
     awaitCandidacies(lag.lagging, 5);
     assertThat(cluster.node(lag.lagging).leads()).isFalse();
     assertThat(cluster.node(lag.wiped).leads()).isFalse();
@@ -111,8 +111,8 @@ class LostDiskTest {
   }
 
   @Test
-  void wereTheEmptyDirectoryToVoteAcknowledgedEventsWouldBeLost() {
-    // The same, with the mistake made on purpose: it shows that the scenario above can go wrong.
+  void forcingWipedNodeToVoteLosesAcknowledgedEvents() {
+    // Negative control: seeds the bug, to show that the scenario above can lose data.
     Lag lag = leaderDownOneLaggingOneWiped();
     NodeIdentity known =
         NodeIdentity.load(cluster.config(lag.lagging).identityFile()).orElseThrow();
@@ -157,7 +157,7 @@ class LostDiskTest {
   }
 
   @Test
-  void aMissingRaftDirectoryIsALostDisk() {
+  void missingRaftDirectoryIsTreatedAsLostDisk() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String lost = cluster.othersThan(cluster.awaitLeader()).get(0);
@@ -167,13 +167,13 @@ class LostDiskTest {
 
     cluster.start(lost);
 
-    Eventually.holds("it to be forgotten", () -> wasForgotten(lost));
+    Eventually.holds("it to be forgotten", () -> hasRejoined(lost));
     awaitVoter(lost);
     cluster.awaitHead(lost, 2);
   }
 
   @Test
-  void anEmptiedRaftLogIsALostDisk() throws Exception {
+  void emptiedRaftLogIsTreatedAsLostDisk() throws Exception {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String lost = cluster.othersThan(cluster.awaitLeader()).get(0);
@@ -193,13 +193,13 @@ class LostDiskTest {
 
     cluster.start(lost);
 
-    Eventually.holds("it to take itself for lost", () -> wasForgotten(lost));
+    Eventually.holds("it to take itself for lost", () -> hasRejoined(lost));
     awaitVoter(lost);
     cluster.awaitHead(lost, 2);
   }
 
   @Test
-  void aLostStoreIsRebuiltFromSnapshotAndLogWithoutAskingAnyone() {
+  void deletedStoreIsRebuiltOnRestart() {
     cluster =
         TestCluster.raftOnly(directory, 3, TestCluster.QUICK.withSnapshotLogBytes(256 * KIB))
             .start()
@@ -218,7 +218,7 @@ class LostDiskTest {
   }
 
   @Test
-  void aHistoryWithoutAnIdentityIsRefused() throws Exception {
+  void startupRejectsDataWithoutIdentityFile() throws Exception {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     cluster.stop("n1");
@@ -230,7 +230,7 @@ class LostDiskTest {
   }
 
   @Test
-  void anotherNodesDirectoryIsRefused() {
+  void startupRejectsDataDirectoryOfAnotherNode() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     cluster.stop("n1");
     ClusterConfig config = cluster.config("n1");
@@ -251,53 +251,53 @@ class LostDiskTest {
   }
 
   @Test
-  void aNodeOfAnotherClusterRefusesLoudly() {
-    String stranger = stranger();
+  void nodeFromAnotherClusterHalts() {
+    String foreignNode = foreignNode();
 
-    cluster.start(stranger);
+    cluster.start(foreignNode);
 
-    awaitRefusal(stranger);
+    awaitRefusal(foreignNode);
   }
 
   @Test
-  void aNodeOfAnotherClusterRefusesAlsoWhenItsPeersAnswerLater() {
-    String stranger = stranger();
+  void nodeFromAnotherClusterHaltsWhenPeersStartLater() {
+    String foreignNode = foreignNode();
     List<String> peers = cluster.running();
     peers.forEach(cluster::stop);
 
-    cluster.start(stranger);
-    awaitCandidacies(stranger, 1);
+    cluster.start(foreignNode);
+    awaitCandidacies(foreignNode, 1);
     peers.forEach(cluster::start);
 
-    awaitRefusal(stranger);
+    awaitRefusal(foreignNode);
   }
 
-  /** A stopped node whose disk is of another cluster than its peers. */
-  private String stranger() {
+  /** Returns a stopped node whose data belongs to another cluster. */
+  private String foreignNode() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
-    String stranger = cluster.othersThan(cluster.awaitLeader()).get(0);
-    cluster.stop(stranger);
-    cluster.wipe(stranger);
-    Path data = cluster.config(stranger).dataDirectory();
+    String foreignNode = cluster.othersThan(cluster.awaitLeader()).get(0);
+    cluster.stop(foreignNode);
+    cluster.wipe(foreignNode);
+    Path data = cluster.config(foreignNode).dataDirectory();
     assertThat(data.toFile().mkdirs()).isTrue();
     UUID foreign = UUID.randomUUID();
     new NodeIdentity(
-            stranger, foreign, Stage.VOTER, cluster.config(stranger).memberIds(), Optional.empty())
-        .store(cluster.config(stranger).identityFile());
-    new RaftStorageFiles(cluster.config(stranger).raftDirectory(), foreign).format();
-    return stranger;
+            foreignNode, foreign, Stage.VOTER, cluster.config(foreignNode).memberIds(), Optional.empty())
+        .store(cluster.config(foreignNode).identityFile());
+    new RaftStorageFiles(cluster.config(foreignNode).raftDirectory(), foreign).format();
+    return foreignNode;
   }
 
-  private void awaitRefusal(String stranger) {
+  private void awaitRefusal(String foreignNode) {
     Eventually.holds("the stranger to be halted", () -> !cluster.halts().isEmpty());
-    assertThat(cluster.halts().get(0)).startsWith(stranger).contains("most of its peers");
-    expectedHalts = List.of(stranger);
+    assertThat(cluster.halts().get(0)).startsWith(foreignNode).contains("most of its peers");
+    expectedHalts = List.of(foreignNode);
     assertThat(cluster.append("s", 10).firstPosition()).isEqualTo(2);
   }
 
   @Test
-  void aNewMemberConfiguredEverywhereJoinsTheSameWay() {
+  void memberAddedToEveryConfigJoinsAsVoter() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     cluster.ids().forEach(cluster::stop);
@@ -317,7 +317,7 @@ class LostDiskTest {
     Eventually.holds(id + " to be ready", () -> cluster.node(id).ready());
   }
 
-  /** Waits until a node has stood in so many elections, and sees nobody lead meanwhile. */
+  /** Waits until a node has started this many elections, asserting that no leader emerges. */
   private void awaitCandidacies(String id, int times) {
     Eventually.holds(
         () -> id + " to stand " + times + " times; it stood " + elections(id),
@@ -349,8 +349,8 @@ class LostDiskTest {
     return NodeIdentity.load(cluster.config(id).identityFile()).orElseThrow();
   }
 
-  /** Whether it has joined again: from then on it knows of no founding. */
-  private boolean wasForgotten(String id) {
+  /** Returns whether the node has rejoined, which clears its bootstrap record. */
+  private boolean hasRejoined(String id) {
     return identity(id).founding().isEmpty();
   }
 

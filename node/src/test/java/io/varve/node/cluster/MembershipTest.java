@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members come and go while the cluster serves. */
+/** Tests membership changes in a running cluster. */
 @Timeout(240)
 @StartsFirst
 @Tag("integration")
@@ -49,7 +49,7 @@ class MembershipTest extends WithOwnCluster {
             leading().remove(id, List.of(), false);
             return true;
           } catch (io.grpc.StatusRuntimeException e) {
-            // It led, or the leader changes just now.
+            // The member was the leader, or an election is in progress.
             assertThat(e.getStatus().getCode()).isEqualTo(io.grpc.Status.Code.UNAVAILABLE);
             return false;
           }
@@ -57,7 +57,7 @@ class MembershipTest extends WithOwnCluster {
   }
 
   @Test
-  void aNodeJoinsByOneAddressVotesAndLeavesForGood() {
+  void nodeJoinsViaOneContactAndStaysRemovedUntilAddedBack() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     cluster.append("s", 10);
     cluster.addJoining("n4", "n2");
@@ -72,7 +72,7 @@ class MembershipTest extends WithOwnCluster {
     }
     assertThat(cluster.append("s", 10).lastPosition()).isGreaterThan(1);
 
-    // It knows its cluster also when the member it joined by is gone.
+    // It restarts even if its contact node is down.
     cluster.stop("n4");
     cluster.stop("n2");
     cluster.start("n4");
@@ -92,7 +92,7 @@ class MembershipTest extends WithOwnCluster {
                 .isPresent());
     assertThat(membersSeenBy("n1")).containsExactlyInAnyOrder("n1", "n2", "n3");
 
-    // With an empty disk, too, it is refused by name.
+    // Its id is rejected even with an empty disk.
     cluster.stop("n4");
     cluster.wipe("n4");
     cluster.start("n4");
@@ -112,9 +112,9 @@ class MembershipTest extends WithOwnCluster {
     cluster.awaitHead("n4", head);
   }
 
-  /** One configuration for all pods names both the founders and where others join. */
+  /** A config shared by all pods lists both the initial members and the join addresses. */
   @Test
-  void foundersMayBeToldWhereToJoin() {
+  void bootstrapSucceedsWithJoinAddressesConfigured() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY);
     List<String> contacts =
         cluster.config("n1").members().stream().map(MemberConfig::clientAddress).toList();
@@ -138,7 +138,7 @@ class MembershipTest extends WithOwnCluster {
   }
 
   @Test
-  void aRemovedNodeThatIsTakenBackBeginsAnew() {
+  void removedNodeCatchesUpWhenAddedBack() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String gone = cluster.othersThan(cluster.awaitLeader()).get(0);
     remove(gone);
@@ -152,7 +152,7 @@ class MembershipTest extends WithOwnCluster {
   }
 
   @Test
-  void aListenerFollowsAndVotesOnceItIsPromoted() {
+  void listenerReplicatesAndBecomesVoterWhenPromoted() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.STEADY).start().awaitReady();
     cluster.append("s", 10);
     cluster.addJoining("n2", "n1");
@@ -168,7 +168,7 @@ class MembershipTest extends WithOwnCluster {
   }
 
   @Test
-  void whatWouldCostTheMajorityIsRefused() {
+  void removalThatWouldLoseQuorumIsRejected() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> others = cluster.othersThan(leader);
@@ -187,9 +187,9 @@ class MembershipTest extends WithOwnCluster {
     assertThat(cluster.append("s", 10).lastPosition()).isPositive();
   }
 
-  /** Of four voters three must agree, and one is dead: the change needs the vote it takes away. */
+  /** The quorum is three of four and one is down, so the change needs the removed member's vote. */
   @Test
-  void oneOfFourLeavesThoughAnotherIsDead() {
+  void oneOfFourVotersCanBeRemovedWhileAnotherIsDown() {
     cluster = TestCluster.raftOnly(directory, 4, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> others = cluster.othersThan(leader);
@@ -202,9 +202,9 @@ class MembershipTest extends WithOwnCluster {
     assertThat(cluster.append("s", 10).lastPosition()).isPositive();
   }
 
-  /** The caller said so in words: nothing is appended until another voter is back, then all is. */
+  /** After a forced removal, appends resume once another voter is back. */
   @Test
-  void theMajorityIsGivenUpOnlyIfToldSo() {
+  void forcedRemovalSkipsQuorumCheck() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> others = cluster.othersThan(leader);
@@ -220,7 +220,7 @@ class MembershipTest extends WithOwnCluster {
   }
 
   @Test
-  void leadershipIsHandedOver() {
+  void leadershipTransfersOnlyToRunningVoter() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     String next = cluster.othersThan(leader).get(1);

@@ -23,21 +23,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every entry gets its own outcome, or the exact kind of failure; reads see what was answered. */
+/** Every entry gets its own outcome or a precise failure, and reads see acknowledged writes. */
 @Timeout(180)
 @StartsFirst
 @Elections
 @Tag("integration")
 class OutcomesTest extends WithOwnCluster {
-  /** For barriers that are to be passed, however long it takes. */
-  private static final RaftTuning PATIENT = TestCluster.QUICK.withReadTimeout(Eventually.TIMEOUT);
+  /** For read barriers that must succeed, however slowly. */
+  private static final RaftTuning LONG_READ_TIMEOUT = TestCluster.QUICK.withReadTimeout(Eventually.TIMEOUT);
 
   private static Append append(String source) {
     return Append.newBuilder().addEvents(TestCluster.event(source, 10)).build();
   }
 
   @Test
-  void aNodeRestartedWithinTheRetryCachesTimeAnswersEveryAppendWithItsOwnOutcome() {
+  void restartWithinRetryCacheExpiryReturnsNoStaleOutcomes() {
     cluster =
         TestCluster.raftOnly(
                 directory, 3, TestCluster.STEADY.withRetryCacheExpiry(Eventually.TIMEOUT))
@@ -65,7 +65,7 @@ class OutcomesTest extends WithOwnCluster {
   }
 
   @Test
-  void aFollowerRefusesAnEntryWithoutDoubt() {
+  void followerRejectsEntryAsNotAppended() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
 
@@ -78,7 +78,7 @@ class OutcomesTest extends WithOwnCluster {
   }
 
   @Test
-  void anEntryThatIsTooLargeIsRefusedWithoutDoubtAndTheNextOneLands() {
+  void oversizedEntryIsRejectedAndNextOneCommits() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     Append large = Append.newBuilder().addEvents(TestCluster.event("s", 8 << 20)).build();
 
@@ -89,35 +89,35 @@ class OutcomesTest extends WithOwnCluster {
   }
 
   @Test
-  void moreEntriesThanMayWaitAreRefusedWithoutDoubt() {
+  void entriesOverPendingLimitAreRejectedAsNotAppended() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.STEADY).start().awaitReady();
     List<CompletableFuture<List<AppendOutcome>>> answers = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       answers.add(cluster.node("n1").replicate(TestCluster.command(append("s"))));
     }
-    int landed = 0;
+    int committed = 0;
     for (CompletableFuture<List<AppendOutcome>> answer : answers) {
       Throwable e = catchThrowable(answer::join);
       if (e == null) {
-        landed++;
+        committed++;
       } else {
         assertThat(e).hasCauseInstanceOf(NotAppendedException.class);
       }
     }
-    assertThat(cluster.node("n1").reader().head()).isEqualTo(landed);
-    assertThat(landed).isBetween(1, 1_999);
+    assertThat(cluster.node("n1").reader().head()).isEqualTo(committed);
+    assertThat(committed).isBetween(1, 1_999);
   }
 
   @Test
-  void whenTheMajorityGoesAwayEveryAnswerIsTrue() {
-    cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
+  void outcomesReportedDuringQuorumLossMatchLog() {
+    cluster = TestCluster.raftOnly(directory, 3, LONG_READ_TIMEOUT).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.othersThan(leader);
     List<CompletableFuture<List<AppendOutcome>>> answers = new ArrayList<>();
     Thread stopper = new Thread(() -> followers.forEach(cluster::stop));
     stopper.start();
 
-    // One after the other until the node has noticed; what it then refuses is surely not logged.
+    // Append until the node notices the quorum loss. Entries it then rejects are never logged.
     boolean refused = false;
     for (int i = 0; !refused; i++) {
       CompletableFuture<List<AppendOutcome>> answer =
@@ -159,8 +159,8 @@ class OutcomesTest extends WithOwnCluster {
   }
 
   @Test
-  void aReadBarrierOnAnyNodeSeesWhatWasAcknowledgedAnywhere() {
-    cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
+  void readBarrierOnAnyNodeSeesAcknowledgedAppends() {
+    cluster = TestCluster.raftOnly(directory, 3, LONG_READ_TIMEOUT).start().awaitReady();
     for (int i = 1; i <= 100; i++) {
       long position = cluster.append("s", 1).lastPosition();
       for (String id : cluster.ids()) {
@@ -171,8 +171,8 @@ class OutcomesTest extends WithOwnCluster {
   }
 
   @Test
-  void manyReadBarriersShareRounds() {
-    cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
+  void manyConcurrentReadBarriersComplete() {
+    cluster = TestCluster.raftOnly(directory, 3, LONG_READ_TIMEOUT).start().awaitReady();
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
     List<CompletableFuture<Void>> barriers = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
@@ -182,7 +182,7 @@ class OutcomesTest extends WithOwnCluster {
   }
 
   @Test
-  void aReadBarrierWithoutAMajorityFailsInItsTime() {
+  void readBarrierFailsWithoutQuorum() {
     cluster =
         TestCluster.raftOnly(
                 directory, 3, TestCluster.QUICK.withReadTimeout(Duration.ofMillis(700)))

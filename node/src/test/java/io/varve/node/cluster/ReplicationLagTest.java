@@ -41,7 +41,7 @@ class ReplicationLagTest {
   }
 
   @Test
-  void droppedProbesOverstateItUntilTheNodeCatchesUp() {
+  void droppedProbesOverstateLagUntilNodeCatchesUp() {
     int newest = ReplicationLag.MAX_PENDING + 100;
     for (int i = 1; i <= newest; i++) {
       probe(OptionalLong.of(i), 0);

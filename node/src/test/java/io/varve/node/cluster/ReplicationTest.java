@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Entries in, outcomes out, leaders lost and all nodes restarted. */
+/** Tests basic replication, failover and full restarts. */
 @Timeout(180)
 @Elections
 @Tag("integration")
 class ReplicationTest extends WithOwnCluster {
 
   @Test
-  void threeNodesFoundALogAndEveryNodeAppliesWhatWasAppended() {
+  void appendsReplicateToEveryNode() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
 
     AppendOutcome.Appended first = cluster.append("orders/1", 100);
@@ -34,7 +34,7 @@ class ReplicationTest extends WithOwnCluster {
   }
 
   @Test
-  void aNewLeaderGoesOnWhereTheStoppedOneEnded() {
+  void newLeaderContinuesLogAfterFailover() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String old = cluster.awaitLeader();
@@ -53,7 +53,7 @@ class ReplicationTest extends WithOwnCluster {
   }
 
   @Test
-  void aRestartOfAllNodesFindsTheData() {
+  void dataSurvivesFullClusterRestart() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     for (int i = 0; i < 20; i++) {
       cluster.append("s" + i % 3, 50);

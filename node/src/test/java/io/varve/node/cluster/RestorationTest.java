@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A copy of a store founds a new cluster that has everything. */
+/** Tests bootstrapping a new cluster from a backup. */
 @Timeout(120)
 @Tag("integration")
 class RestorationTest extends WithOwnCluster {
 
-  /** Writes some events and stops; answers with a copy of the store. */
+  /** Writes events to a temporary cluster, stops it, and returns its store directory. */
   private Path backup(int events) throws IOException {
     TestCluster old =
         TestCluster.raftOnly(directory.resolve("old"), 1, TestCluster.STEADY).start().awaitReady();
@@ -54,7 +54,7 @@ class RestorationTest extends WithOwnCluster {
   }
 
   @Test
-  void oneNodeHasItAndTheOthersJoin() throws Exception {
+  void restoredNodeWaitsForQuorumAndReplicatesToJoiningPeers() throws Exception {
     Path backup = backup(20);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
 
@@ -94,7 +94,7 @@ class RestorationTest extends WithOwnCluster {
               new RestoreRecords.Restored(NodeIdentity.uuid(result.taken().logIdentity()), 15, 0));
     }
 
-    // It outlives restarts, and the loss of the disk that it began on.
+    // The log survives a restart and the loss of the restored node's disk.
     cluster.ids().forEach(cluster::stop);
     cluster.wipe("n2");
     cluster.start().awaitReady();
@@ -102,7 +102,7 @@ class RestorationTest extends WithOwnCluster {
   }
 
   @Test
-  void aRestartedFirstNodeGoesOnWaiting() throws Exception {
+  void restoredNodeStillWaitsForQuorumAfterRestart() throws Exception {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
     Restoration.run(
@@ -124,7 +124,7 @@ class RestorationTest extends WithOwnCluster {
   }
 
   @Test
-  void refusesAndLeavesNothingBehind() throws Exception {
+  void rejectedRestoreLeavesDirectoryUnchanged() throws Exception {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
@@ -158,13 +158,13 @@ class RestorationTest extends WithOwnCluster {
   }
 
   @Test
-  void aKilledRestoreIsRunAgain() throws Exception {
+  void interruptedRestoreBlocksStartupAndCanBeRerun() throws Exception {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
     Restoration.run(
         config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of(), false);
-    // As if it had been killed just before it said whose this is.
+    // Simulate a crash just before the identity file is written.
     Files.createFile(config.restoringFile());
     Files.delete(config.identityFile());
 
@@ -181,7 +181,7 @@ class RestorationTest extends WithOwnCluster {
   }
 
   @Test
-  void whatWasFetchedStaysForTheNextTry() throws Exception {
+  void retriedRestoreReusesDownloadedFiles() throws Exception {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");

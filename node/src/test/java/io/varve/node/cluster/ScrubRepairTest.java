@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Bits that flip where nobody reads are found, and mended, whatever they are part of. */
+/** Scrubbing detects and repairs bit flips in files that are not otherwise read. */
 @Timeout(180)
 @Tag("integration")
 class ScrubRepairTest extends WithOwnCluster {
@@ -47,7 +47,7 @@ class ScrubRepairTest extends WithOwnCluster {
     cluster.ids().forEach(this::takeSnapshot);
   }
 
-  /** Also writes the store to files. */
+  /** Takes a snapshot, which also flushes the store. */
   private void takeSnapshot(String id) {
     ClusterNode node = cluster.node(id);
     long taken = node.snapshotStatus().taken();
@@ -67,12 +67,12 @@ class ScrubRepairTest extends WithOwnCluster {
   private static void damage(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length / 2] ^= 1;
-    // In place: links to the file see it, too.
+    // Write in place, so that hard links are corrupted too.
     Files.write(file, bytes);
   }
 
   @Test
-  void aFollowersAndThenTheLeadersStoreAreMended() throws IOException {
+  void scrubRepairsCorruptStoreOnFollowerAndLeader() throws IOException {
     String leader = cluster.awaitLeader();
     for (String id : new String[] {cluster.othersThan(leader).get(0), cluster.awaitLeader()}) {
       ClusterNode node = cluster.node(id);
@@ -105,7 +105,7 @@ class ScrubRepairTest extends WithOwnCluster {
   }
 
   @Test
-  void aDamagedFileOfTheRaftLogGoesWithTheNextSnapshots() throws IOException {
+  void scrubPurgesCorruptRaftSegmentByTakingSnapshot() throws IOException {
     String id = cluster.othersThan(cluster.awaitLeader()).get(0);
     ClusterNode node = cluster.node(id);
     NodeIdentity identity = NodeIdentity.load(cluster.config(id).identityFile()).orElseThrow();

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A loopback TCP proxy whose connections can go dead: they stay open, and nothing comes through any
- * more. So does a connection whose other end lost its power, or came back elsewhere. Thread-safe.
+ * A loopback TCP proxy that can blackhole connections: they stay open but drop all data, as when a
+ * peer loses power or moves to another host. Thread-safe.
  */
 public final class SilentProxy implements AutoCloseable {
 
@@ -24,7 +24,7 @@ public final class SilentProxy implements AutoCloseable {
   private volatile boolean down;
   private final Set<Line> lines = ConcurrentHashMap.newKeySet();
 
-  /** Listens at any free port, and forwards to this one. */
+  /** Listens on a free port, and forwards to {@code targetPort}. */
   public SilentProxy(int targetPort) {
     this.targetPort = targetPort;
     try {
@@ -35,17 +35,17 @@ public final class SilentProxy implements AutoCloseable {
     daemon(this::accept);
   }
 
-  /** Where it listens. */
+  /** Returns the proxy's listen address. */
   public String address() {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  /** How many connections something comes through. */
+  /** Returns the number of connections that still forward data. */
   public int alive() {
     return (int) lines.stream().filter(line -> !line.dead && !line.client.isClosed()).count();
   }
 
-  /** All connections there are go dead, for good; new ones are forwarded. Answers how many. */
+  /** Blackholes all existing connections and returns their number. New ones are forwarded. */
   public int silence() {
     int silenced = alive();
     lines.forEach(line -> line.dead = true);
@@ -58,12 +58,12 @@ public final class SilentProxy implements AutoCloseable {
     lines.stream().filter(line -> !line.equals(busiest)).forEach(line -> line.dead = true);
   }
 
-  /** From now on what the listener's clients say arrives, and what they are answered does not. */
+  /** Drops responses on existing connections, but still forwards requests. */
   public void muteAnswers() {
     lines.forEach(line -> line.mute = true);
   }
 
-  /** Closes all connections there are; new ones are forwarded. */
+  /** Closes all existing connections. New ones are forwarded. */
   public void cut() {
     lines.forEach(Line::close);
   }
@@ -94,7 +94,7 @@ public final class SilentProxy implements AutoCloseable {
           daemon(() -> line.copy(line.client, line.server));
           daemon(() -> line.copy(line.server, line.client));
         } catch (IOException e) {
-          // Nobody listens there now.
+          // The target is not listening.
           closeQuietly(client);
         }
       } catch (IOException e) {
@@ -113,7 +113,7 @@ public final class SilentProxy implements AutoCloseable {
     try {
       socket.close();
     } catch (Exception e) {
-      // Closed is closed.
+      // Best effort.
     }
   }
 
@@ -139,14 +139,14 @@ public final class SilentProxy implements AutoCloseable {
         int count = in.read(buffer);
         while (count >= 0) {
           sent.addAndGet(from == client ? count : 0);
-          // What is said into a dead line is lost, its end too.
+          // A blackholed connection drops data, and does not propagate a close.
           if (!dead && !(mute && from == server)) {
             out.write(buffer, 0, count);
           }
           count = in.read(buffer);
         }
       } catch (IOException e) {
-        // Broken at one end, and so at the other.
+        // One side failed; close the other below.
       }
       if (!dead) {
         close();

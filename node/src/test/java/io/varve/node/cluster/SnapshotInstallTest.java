@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Snapshots are taken by bytes of log, the log is purged, and a node that lags is sent one. */
+/** Tests size-triggered snapshots, log purging and snapshot transfer to lagging nodes. */
 @Timeout(240)
 @Tag("integration")
 class SnapshotInstallTest extends WithOwnCluster {
@@ -25,7 +25,7 @@ class SnapshotInstallTest extends WithOwnCluster {
   private static final int MIB = 1 << 20;
 
   @Test
-  void aLaggingNodeIsSentASnapshotAndGoesOnFromThere() {
+  void laggingNodeInstallsSnapshotAndResumesReplication() {
     cluster =
         TestCluster.raftOnly(
                 directory,
@@ -51,15 +51,15 @@ class SnapshotInstallTest extends WithOwnCluster {
 
     ClusterNode node = cluster.start(lagging);
     LogReader reader = node.reader();
-    AtomicLong heard = new AtomicLong();
-    node.onApplied(heard::set);
+    AtomicLong notifiedHead = new AtomicLong();
+    node.onApplied(notifiedHead::set);
     EventCursor cursor = reader.log(1, Direction.FORWARD);
     long before = cursor.head();
 
-    // Something that it cannot have applied before it was listened to.
+    // This entry cannot have been applied before the listener was registered.
     long head = cluster.append("while it returns", 10).lastPosition();
     cluster.awaitHead(lagging, head);
-    Eventually.holds("the listener to hear of it", () -> heard.get() >= head);
+    Eventually.holds("the listener to hear of it", () -> notifiedHead.get() >= head);
 
     assertThat(node.reader()).isSameAs(reader);
     assertThat(node.snapshotStatus().installed()).isPositive();
@@ -74,7 +74,7 @@ class SnapshotInstallTest extends WithOwnCluster {
       assertThat(reader.event(position)).isEqualTo(cluster.node(leader).reader().event(position));
     }
     cluster.awaitReady();
-    // And it carries on, also across a restart.
+    // Replication continues, also after a restart.
     assertThat(cluster.append("then", 10).firstPosition()).isEqualTo(head + 1);
     cluster.stop(lagging);
     cluster.start(lagging);
@@ -82,7 +82,7 @@ class SnapshotInstallTest extends WithOwnCluster {
   }
 
   @Test
-  void snapshotsOfALogGrowWithItsBytesAndOldOnesAreDeleted() {
+  void logSizeTriggersSnapshotsAndOldOnesAreDeleted() {
     cluster =
         TestCluster.raftOnly(
                 directory,
@@ -112,7 +112,7 @@ class SnapshotInstallTest extends WithOwnCluster {
   }
 
   @Test
-  void aSnapshotOfFiftyMegabytesIsInstalledQuickly() {
+  void wipedNodeCatchesUpOnFiftyMegabyteStore() {
     cluster =
         TestCluster.raftOnly(
                 directory,

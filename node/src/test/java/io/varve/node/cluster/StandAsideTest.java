@@ -17,27 +17,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node whose disk fails or is full takes part in nothing, and comes back in the same process. */
+/** A node whose disk fails or fills up leaves Raft, and rejoins without a restart. */
 @Timeout(180)
 @Elections
 @Tag("integration")
 class StandAsideTest extends WithOwnCluster {
 
   @Test
-  void aFollowerWhoseDiskFailsLeavesAndComesBack() throws IOException {
+  void followerLeavesOnDiskFailureAndRejoinsOnRecovery() throws IOException {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("a", 1);
-    leavesAndComesBack(cluster.othersThan(cluster.awaitLeader()).get(0));
+    assertLeavesAndRejoins(cluster.othersThan(cluster.awaitLeader()).get(0));
   }
 
   @Test
-  void aLeaderWhoseDiskFailsLeavesAndComesBack() throws IOException {
+  void leaderLeavesOnDiskFailureAndRejoinsOnRecovery() throws IOException {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("a", 1);
-    leavesAndComesBack(cluster.awaitLeader());
+    assertLeavesAndRejoins(cluster.awaitLeader());
   }
 
-  private void leavesAndComesBack(String id) throws IOException {
+  private void assertLeavesAndRejoins(String id) throws IOException {
     ClusterNode node = cluster.node(id);
     LogReader reader = node.reader();
     cluster.awaitHead(id, cluster.maxHead());
@@ -62,7 +62,7 @@ class StandAsideTest extends WithOwnCluster {
     assertThat(cluster.append("a", 1).lastPosition()).isEqualTo(head + 1);
   }
 
-  /** Makes the file that a node tries its disk with impossible to write. */
+  /** Makes the node's disk probe file unwritable. */
   private Path failingDisk(String id) throws IOException {
     Path obstacle = cluster.config(id).dataDirectory().resolve("raft-meta.probe");
     Files.createDirectories(obstacle);
@@ -71,7 +71,7 @@ class StandAsideTest extends WithOwnCluster {
   }
 
   @Test
-  void aLeaderWithoutRoomHandsOver() {
+  void leaderLowOnDiskSpaceTransfersLeadership() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     String full = cluster.awaitLeader();
     cluster.stop(full);
@@ -89,7 +89,7 @@ class StandAsideTest extends WithOwnCluster {
   }
 
   @Test
-  void aFollowerThatIsAboutToRunOutStandsAsideWhileTheOthersGoOn() {
+  void followerWithFullDiskLeavesWhileOthersAcceptAppends() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     reserve("n3", free -> free * 8);
     cluster.start();
@@ -102,7 +102,7 @@ class StandAsideTest extends WithOwnCluster {
   }
 
   @Test
-  void withoutAMajorityThatHasRoomAppendsAreRefusedAndReadsGoOn() {
+  void leaderReportsFullButServesReadsWhenAllDisksAreFull() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     long head = cluster.append("a", 1).lastPosition();
     for (String id : cluster.ids()) {

@@ -48,7 +48,7 @@ class VanishedPeerTest {
 
   @TempDir private Path directory;
 
-  /** Where the others reach each node; it listens elsewhere. */
+  /** The proxy at each node's advertised peer address. */
   private final Map<String, SilentProxy> proxies = new LinkedHashMap<>();
 
   private TestCluster cluster;
@@ -111,7 +111,7 @@ class VanishedPeerTest {
   }
 
   @Test
-  void entriesWhoseConfirmationWasLostAreConfirmedWithoutNewOnes() {
+  void entryCommitsAfterLostAckWithoutFurtherAppends() {
     start(TestCluster.STEADY);
     String leader = cluster.awaitLeader();
     String follower = cluster.othersThan(leader).get(0);
@@ -150,7 +150,7 @@ class VanishedPeerTest {
   }
 
   @Test
-  void aFollowerThatCameBackIsFoundAgain() {
+  void deadReplicationConnectionIsReplaced() {
     start(TestCluster.QUICK);
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.awaitHead(follower, cluster.append("a", 100).lastPosition());
@@ -161,7 +161,7 @@ class VanishedPeerTest {
   }
 
   @Test
-  void votesAreAskedForOverConnectionsThatWork() {
+  void electionSucceedsDespiteDeadConnections() {
     start(TestCluster.QUICK);
     String leader = cluster.awaitLeader();
     for (String follower : cluster.othersThan(leader)) {
@@ -176,7 +176,7 @@ class VanishedPeerTest {
     assertThat(cluster.append("a", 100).lastPosition()).isPositive();
   }
 
-  /** How n1 asks one other member. */
+  /** Returns n1's client for one other member. */
   private Peers peers(MemberConfig other) {
     ClusterConfig known = cluster.config("n1");
     ClusterConfig config =
@@ -191,7 +191,7 @@ class VanishedPeerTest {
   }
 
   @Test
-  void whoDidNotAnswerIsWaitedForOnceAndCountsAgainWhenItDoes() throws Exception {
+  void probeReconnectsAfterTimeoutOnDeadConnection() throws Exception {
     start(TestCluster.QUICK);
     String peer = cluster.othersThan("n1").get(0);
     Server server =
@@ -213,7 +213,7 @@ class VanishedPeerTest {
       assertThat(proxy.silence()).isOne();
       assertThat(peers.probe(Duration.ofMillis(500))).isEmpty();
 
-      // The connection that is dead is not used again.
+      // The dead connection is not reused.
       Eventually.holds("an answer", () -> peers.probe(Duration.ofSeconds(5)).containsKey(peer));
     } finally {
       server.shutdownNow();

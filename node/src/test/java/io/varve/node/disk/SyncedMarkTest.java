@@ -14,7 +14,7 @@ class SyncedMarkTest {
   @TempDir Path directory;
 
   @Test
-  void itIsFoundAgain() throws IOException {
+  void markSurvivesReopen() throws IOException {
     assertThat(stored()).isEqualTo(SyncedMark.NONE);
     for (long index : new long[] {3, 4, 1_000_000}) {
       try (SyncedMark mark = SyncedMark.open(file())) {
@@ -25,7 +25,7 @@ class SyncedMarkTest {
   }
 
   @Test
-  void aTornWriteLeavesTheOneBefore() throws IOException {
+  void tornWriteLeavesOldOrNewValue() throws IOException {
     try (SyncedMark mark = SyncedMark.open(file())) {
       mark.follow(() -> 7);
       byte[] seven = Files.readAllBytes(file());
@@ -47,13 +47,13 @@ class SyncedMarkTest {
   }
 
   @Test
-  void itIsLowBeforeEntriesGoAndRisesOnlyWhenTheyAreGone() throws IOException {
+  void loweredMarkRisesOnlyAfterTruncationCompletes() throws IOException {
     try (SyncedMark mark = SyncedMark.open(file())) {
       mark.follow(() -> 100);
       mark.lowerBelow(91);
       assertThat(stored()).isEqualTo(90);
 
-      // Ratis has not come to it: what it says of itself counts for the entries that go.
+      // Ratis has not truncated yet, so its synced index still covers the old entries.
       mark.follow(() -> 100);
       assertThat(stored()).isEqualTo(90);
 
@@ -64,7 +64,7 @@ class SyncedMarkTest {
   }
 
   @Test
-  void anotherLogBeginsWithoutOne() throws IOException {
+  void resetClearsMark() throws IOException {
     try (SyncedMark mark = SyncedMark.open(file())) {
       mark.follow(() -> 100);
       mark.reset();

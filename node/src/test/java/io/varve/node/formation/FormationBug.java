@@ -1,16 +1,16 @@
 package io.varve.node.formation;
 
-/** Mistakes that the judge must notice. */
+/** Seeded bugs that the checker must detect. */
 enum FormationBug {
   NONE,
-  /** A node takes an empty Raft log for its own, and votes with it. */
+  /** A node accepts an empty Raft log as its own, and votes with it. */
   AN_EMPTY_DISK_VOTES,
-  /** The founder takes members that do not answer for empty ones. */
+  /** The founder assumes that unresponsive members are empty. */
   A_MAJORITY_FOUNDS,
-  /** A leader goes on counting on what a lost disk has confirmed. */
+  /** A leader keeps counting acknowledgements from a lost disk. */
   A_LOST_DISK_IS_NOT_FORGOTTEN,
-  /** An identity is on the disk only some time after the steps that it allows. */
+  /** The identity is persisted only after the steps that depend on it. */
   THE_IDENTITY_IS_KEPT_LATE,
-  /** A leader leaves it to Ratis whom it sends entries to. */
+  /** A leader does not restart senders that Ratis has stopped. */
   A_STOPPED_SENDER_STAYS_STOPPED
 }

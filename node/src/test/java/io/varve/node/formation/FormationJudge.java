@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sees each step of a simulated cluster, and notes what may never happen. */
+/** Observes each step of a simulated cluster, and records invariant violations. */
 final class FormationJudge {
 
   private static final Logger LOG = LoggerFactory.getLogger(FormationJudge.class);
@@ -31,17 +31,17 @@ final class FormationJudge {
   private final Set<UUID> clusters = new HashSet<>();
   private final Map<String, String> votes = new HashMap<>();
 
-  /** What a majority has had on its disks. */
+  /** Entries that a majority has persisted. */
   private final List<Entry> committed = new ArrayList<>();
 
   private ModelState state = ModelState.EMPTY;
   private Configuration group;
 
-  /** Nodes that lost what they had confirmed, with how much was committed then. */
+  /** Nodes that lost acknowledged entries, with the number of entries committed at the time. */
   private final Map<String, Integer> lost = new HashMap<>();
 
   /**
-   * Judges a cluster that these nodes are to found.
+   * Creates a checker for a cluster with these initial members.
    *
    * @param disks the disks of all nodes, by id
    */
@@ -52,7 +52,7 @@ final class FormationJudge {
     group = new Configuration(founders, List.of(), List.of());
   }
 
-  /** Something happened. */
+  /** Adds a line to the trace. */
   void notes(String what) {
     String line = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - began) + " ms: " + what;
     trace.add(line);
@@ -64,7 +64,7 @@ final class FormationJudge {
     return trace;
   }
 
-  /** Something happened that may not. */
+  /** Records a violation. */
   void finds(String what) {
     if (!findings.contains(what)) {
       notes(what);
@@ -76,12 +76,12 @@ final class FormationJudge {
     return findings;
   }
 
-  /** What applying everything gives that was committed. */
+  /** Returns the state after applying all committed entries. */
   ModelState state() {
     return state;
   }
 
-  /** Who takes part in the Raft group, as far as that is committed. */
+  /** Returns the committed Raft configuration. */
   Configuration group() {
     return group;
   }
@@ -93,7 +93,7 @@ final class FormationJudge {
     return before != null && (log == null || log.last() < before - 1);
   }
 
-  /** A disk has lost what its node had confirmed, or never had anything. */
+  /** Records that a node's disk lost acknowledged entries, or is new. */
   void losesDisk(String id) {
     lost.put(id, committed.size());
   }
@@ -134,18 +134,18 @@ final class FormationJudge {
     state = state.apply(index, entry.command()).next();
     Configuration next = entry.configuration();
     if (next != null) {
-      meets(next);
+      onConfigurationCommitted(next);
     }
   }
 
-  /** A leader lets a node vote. */
+  /** Checks a node's promotion to voter. */
   void promotes(String id) {
     if (isLost(id)) {
       finds("early vote: " + id + " may vote before it has caught up");
     }
   }
 
-  private void meets(Configuration next) {
+  private void onConfigurationCommitted(Configuration next) {
     next.voters().stream()
         .filter(voter -> !group.voters().contains(voter) && !group.oldVoters().contains(voter))
         .filter(voter -> state.belonging(voter) == Belonging.BELONGING_REMOVED)

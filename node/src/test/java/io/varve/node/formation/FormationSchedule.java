@@ -19,12 +19,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One run of a cluster that is founded, changed and repaired while things break, all of it decided
- * by a seed; and the judgement of it.
+ * Runs and checks one seeded simulation of bootstrap, membership changes and repair under faults.
  */
 final class FormationSchedule {
 
-  private static final Duration STORM = Duration.ofSeconds(20);
+  private static final Duration FAULT_PHASE = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int MACHINES = 6;
 
@@ -39,7 +38,7 @@ final class FormationSchedule {
   private final VirtualTime time;
   private final SimulatedCluster cluster;
 
-  /** A new leader forgets much, and so would hide what goes wrong under one that stays. */
+  /** A leader change resets state, which would hide bugs that need a long-lived leader. */
   private final boolean sparesLeader;
 
   private boolean calm;
@@ -58,21 +57,21 @@ final class FormationSchedule {
   }
 
   /**
-   * Whether it ended in a cluster that Ratis 3.3 leaves without a leader for good. There, a node
-   * that is new in the group does not vote before it has heard that the group is committed, and
-   * nobody votes for a node that is new to it. If the leader that would tell them is lost in this
-   * very moment, and there is no other node to spare, nobody is elected.
+   * Returns whether the run ended in a state where Ratis 3.3 never elects a leader. A new member
+   * does not vote until it learns that the configuration is committed, and no node votes for a
+   * member it does not know. If the leader fails at that moment and there is no spare voter, no
+   * election succeeds.
    */
   boolean standsStill() {
     return standsStill;
   }
 
-  /** Plays it to the end; returns what was wrong, empty = nothing. */
+  /** Runs the simulation and returns the violations found. */
   List<String> play() {
     cluster.ids().forEach(cluster::startLater);
     appendNow();
-    breakSomething();
-    time.pass(STORM);
+    injectFaults();
+    time.pass(FAULT_PHASE);
     note("calm");
     calm = true;
     cluster.calm();
@@ -90,7 +89,7 @@ final class FormationSchedule {
     cluster.judge().notes(what);
   }
 
-  // ---- what happens ----
+  // ---- workload and faults ----
 
   private void appendNow() {
     cluster
@@ -103,21 +102,21 @@ final class FormationSchedule {
     time.in(millis(400), this::appendNow);
   }
 
-  private void breakSomething() {
+  private void injectFaults() {
     if (calm) {
       return;
     }
     List<String> ids = cluster.ids();
     String id = ids.get(time.random().nextInt(ids.size()));
     if (sparesLeader) {
-      troubleFollower(id);
+      injectFollowerFault(id);
     } else {
-      trouble(id, ids);
+      injectFault(id, ids);
     }
-    time.in(millis(1_500), this::breakSomething);
+    time.in(millis(1_500), this::injectFaults);
   }
 
-  private void troubleFollower(String id) {
+  private void injectFollowerFault(String id) {
     if (cluster.group().leader().filter(leader -> !leader.id().equals(id)).isEmpty()) {
       return;
     }
@@ -130,7 +129,7 @@ final class FormationSchedule {
     }
   }
 
-  private void trouble(String id, List<String> ids) {
+  private void injectFault(String id, List<String> ids) {
     int what = time.random().nextInt(16);
     note(id + " " + what);
     switch (what) {
@@ -167,10 +166,10 @@ final class FormationSchedule {
   }
 
   /**
-   * Only as many disks are lost at once as the cluster promises to bear, and none while its group
-   * changes: the new group may need the very node that is lost.
+   * Returns whether the cluster must tolerate losing this disk. It need not during a
+   * reconfiguration, because the new configuration may need that node.
    */
-  private boolean maySpare(String id) {
+  private boolean toleratesDiskLoss(String id) {
     FormationJudge judge = cluster.judge();
     List<String> voters = judge.group().voters();
     long whole =
@@ -192,16 +191,16 @@ final class FormationSchedule {
         && judge.group().isStable()
         && whole > voters.size() / 2
         && whole > members / 2
-        // Before anybody was elected, nobody can take it back in; there is nothing to lose either.
+        // Before the first election no leader can readmit it, and there is no data to lose.
         && judge.state().index() >= 0;
   }
 
-  /** It may be giving its disk up just now, on the word of the node that is to be lost. */
+  /** Such a node may be discarding its data, relying on the disk that is about to be lost. */
   private boolean knowsOfDamage(String id) {
     return cluster.process(id).flatMap(process -> process.damage().found()).isPresent();
   }
 
-  /** Its request for a vote may be on its way, and the change has begun with that. */
+  /** Its promotion request may be in flight, which starts a reconfiguration. */
   private boolean isAboutToVote(String id) {
     return belonging(id) == Belonging.BELONGING_VOTER
         && cluster
@@ -214,7 +213,7 @@ final class FormationSchedule {
   }
 
   private void loseDisk(String id) {
-    if (!maySpare(id)) {
+    if (!toleratesDiskLoss(id)) {
       return;
     }
     Optional<SimulatedProcess> running = cluster.process(id);
@@ -293,9 +292,9 @@ final class FormationSchedule {
     return cluster.group().millis(1, bound);
   }
 
-  // ---- how it must end ----
+  // ---- convergence ----
 
-  /** Who is not yet what it is to be. */
+  /** Describes the nodes that have not converged. */
   private List<String> unsettled() {
     Optional<ModelRaftServer> leader = cluster.group().leader();
     if (leader.isEmpty()) {

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clusters are founded, changed and repaired by the real formation, over models of disks, Raft and
- * the network, in virtual time.
+ * Runs the real bootstrap, membership and repair code on models of disks, Raft and the network, in
+ * virtual time.
  */
 @Isolated("switches logging off")
 class FormationSchedulesTest {
@@ -29,19 +29,19 @@ class FormationSchedulesTest {
   private static final Level LEVEL = LOG.getLevel();
 
   @BeforeAll
-  static void beQuiet() {
+  static void disableLogging() {
     if (!SEEDS.isReplay()) {
       LOG.setLevel(Level.OFF);
     }
   }
 
   @AfterAll
-  static void speakAgain() {
+  static void restoreLogging() {
     LOG.setLevel(LEVEL);
   }
 
   @Test
-  void oneClusterComesOutWholeWhateverBreaks() {
+  void oneCompleteClusterFormsUnderRandomFaults() {
     check(SEEDS.quick());
   }
 
@@ -68,7 +68,7 @@ class FormationSchedulesTest {
   }
 
   @Test
-  void aSeedRepeatsARunExactly() {
+  void sameSeedProducesSameTrace() {
     FormationSchedule one = new FormationSchedule(7, FormationBug.NONE);
     FormationSchedule other = new FormationSchedule(7, FormationBug.NONE);
     one.play();
@@ -80,7 +80,7 @@ class FormationSchedulesTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"NONE", "A_STOPPED_SENDER_STAYS_STOPPED"})
-  void aSeededBugIsConvicted(FormationBug bug) {
+  void seededBugIsDetected(FormationBug bug) {
     List<String> findings = new ArrayList<>();
     for (int seed = 1; findings.isEmpty() && seed <= 200; seed++) {
       findings.addAll(new FormationSchedule(seed, bug).play());
@@ -92,6 +92,6 @@ class FormationSchedulesTest {
   @Test
   @Tag("integration")
   void senderThatStaysStoppedIsDetected() {
-    aSeededBugIsConvicted(FormationBug.A_STOPPED_SENDER_STAYS_STOPPED);
+    seededBugIsDetected(FormationBug.A_STOPPED_SENDER_STAYS_STOPPED);
   }
 }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What lies on a node's disk, and outlives its process. */
+/** A node's persistent state, which survives restarts. */
 final class ModelDisk {
 
   /**
-   * Who takes part in a Raft group. While it changes, both the old and the new voters decide.
+   * A Raft configuration. During a change, it uses joint consensus of the old and new voters.
    *
-   * @param oldVoters those before a change that is under way; empty = there is none
+   * @param oldVoters the voters before the change in progress; empty if there is none
    */
   record Configuration(List<String> voters, List<String> listeners, List<String> oldVoters) {
 
@@ -27,7 +27,7 @@ final class ModelDisk {
       return isMajority(voters, agreed) && (isStable() || isMajority(oldVoters, agreed));
     }
 
-    /** Whether a single node is taking in the second one, and need not ask it. */
+    /** Whether a single node is adding a second one, whose vote it does not need. */
     boolean isFirstOfTwo(String id) {
       return voters.size() == 2 && voters.contains(id) && oldVoters.equals(List.of(id));
     }
@@ -40,12 +40,12 @@ final class ModelDisk {
   /**
    * An entry of the Raft log.
    *
-   * @param configuration who takes part from here on; null = as before
-   * @param command what the state machine applies; empty = nothing
+   * @param configuration the new configuration; null if unchanged
+   * @param command the state machine command; empty for none
    */
   record Entry(long index, long term, @Nullable Configuration configuration, ByteString command) {}
 
-  /** What was applied at one index. */
+  /** The applied state at an index. */
   record Snapshot(long index, long term, Entry configuration, ModelState state) {}
 
   /** The directory of one Raft group. */
@@ -54,12 +54,12 @@ final class ModelDisk {
     long term;
     @Nullable String votedFor;
 
-    /** Up to which index entries survive a power cut. */
+    /** The last index that survives a power cut. */
     long synced = -1;
 
     @Nullable Snapshot snapshot;
 
-    /** Why this counts as a lost disk; null = it does not. */
+    /** Why this counts as a lost disk; null if it does not. */
     @Nullable String lost;
 
     private final List<Entry> entries = new ArrayList<>();
@@ -97,22 +97,22 @@ final class ModelDisk {
       return entries.get((int) (index - first()));
     }
 
-    List<Entry> from(long index, int most) {
+    List<Entry> from(long index, int max) {
       int begin = (int) (index - first());
-      return List.copyOf(entries.subList(begin, Math.min(begin + most, entries.size())));
+      return List.copyOf(entries.subList(begin, Math.min(begin + max, entries.size())));
     }
 
     void add(Entry entry) {
       entries.add(entry);
     }
 
-    /** Drops what comes after an index. */
+    /** Truncates the entries after an index. */
     void cutAfter(long index) {
       entries.subList((int) (index + 1 - first()), entries.size()).clear();
       synced = Math.min(synced, index);
     }
 
-    /** Replaces what a snapshot holds; all, if the log does not go on from there. */
+    /** Drops the entries that a snapshot covers, or all if the log does not contain its index. */
     void adopt(Snapshot newer) {
       if (newer.index <= last() && newer.index >= first()) {
         entries.subList(0, (int) (newer.index + 1 - first())).clear();
@@ -123,7 +123,7 @@ final class ModelDisk {
       synced = Math.max(synced, newer.index);
     }
 
-    /** The newest configuration up to an index, with the index that says so. */
+    /** Returns the newest configuration entry up to an index. */
     Optional<Entry> configuration(long upTo) {
       for (long index = Math.min(upTo, last()); index >= first(); index--) {
         if (entry(index).configuration != null) {
@@ -138,10 +138,10 @@ final class ModelDisk {
   @Nullable RaftLog raft;
   ModelState store = ModelState.EMPTY;
 
-  /** Up to where the Raft log is known to have been synced, kept outside of it. */
+  /** The Raft log's last known synced index, stored outside the log. */
   long syncedMark = -1;
 
-  /** Whether it takes no writes. */
+  /** Whether writes fail. */
   boolean fails;
 
   /** Whether a closed file of the Raft log cannot be read. */
@@ -155,7 +155,7 @@ final class ModelDisk {
     return raft;
   }
 
-  /** Whether a Raft server can go on with what it holds. */
+  /** Whether the Raft log is intact. */
   boolean isWhole() {
     return raft != null && raft.lost == null && !logIsDamaged;
   }
@@ -170,7 +170,7 @@ final class ModelDisk {
     logIsDamaged = false;
   }
 
-  /** Loses what was not synced. */
+  /** Discards unsynced entries. */
   void cutPower() {
     if (raft != null && raft.last() > raft.synced) {
       raft.cutAfter(Math.max(raft.synced, raft.snapshotIndex()));

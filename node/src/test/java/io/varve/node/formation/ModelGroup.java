@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The Raft servers that run, and how they reach each other. */
+/** The running Raft servers and their connectivity. */
 final class ModelGroup {
 
   final VirtualTime time;
@@ -32,17 +32,17 @@ final class ModelGroup {
     servers.remove(server.id(), server);
   }
 
-  /** From now on no answer is lost. */
+  /** Stops dropping responses. */
   void calm() {
     calm = true;
   }
 
-  /** Whether what is answered just now does not arrive. */
+  /** Decides at random whether to drop the current response. */
   boolean losesAnswer() {
     return !calm && time.random().nextInt(12) == 0;
   }
 
-  /** The server of a group on another node, if it hears this one. */
+  /** Returns the same group's server on another node, if it is reachable. */
   Optional<ModelRaftServer> reach(ModelRaftServer from, String to) {
     return Optional.ofNullable(servers.get(to))
         .filter(server -> server.isAlive() && server.group().equals(from.group()))
@@ -56,14 +56,14 @@ final class ModelGroup {
         .max((a, b) -> Long.compare(a.term(), b.term()));
   }
 
-  /** Whether not all logs name the same group yet. */
+  /** Whether the servers have yet to agree on a stable configuration. */
   boolean isChanging() {
     return servers.values().stream().anyMatch(server -> !server.conf().isStable())
         || servers.values().stream().map(ModelRaftServer::conf).distinct().count() > 1;
   }
 
-  long millis(int least, int more) {
-    return TimeUnit.MILLISECONDS.toNanos(least)
-        + (long) (time.random().nextDouble() * TimeUnit.MILLISECONDS.toNanos(more));
+  long millis(int min, int jitter) {
+    return TimeUnit.MILLISECONDS.toNanos(min)
+        + (long) (time.random().nextDouble() * TimeUnit.MILLISECONDS.toNanos(jitter));
   }
 }

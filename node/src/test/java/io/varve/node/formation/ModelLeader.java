@@ -15,14 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a Raft server does while it leads: spreads its log, commits, changes the configuration. */
+/** The leader role of a model Raft server: replication, commit and reconfiguration. */
 final class ModelLeader {
 
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final int ENTRIES_AT_A_TIME = 5;
+  private static final int MAX_BATCH_ENTRIES = 5;
 
-  /** How a leader that asks a node to take over gets it to stand. */
+  /** The maximum random delay before the target of a leadership transfer campaigns. */
   private static final int HAND_OVER_MILLIS = 20;
 
   private final ModelRaftServer server;
@@ -30,10 +30,10 @@ final class ModelLeader {
   private final RaftLog log;
   private final long readyIndex;
   private final Map<String, Follower> followers = new LinkedHashMap<>();
-  private boolean spreading;
+  private boolean replicationScheduled;
   private boolean over;
 
-  /** The configuration that begins once those that are new in it have caught up. */
+  /** The configuration to apply once its new members have caught up. */
   private @Nullable Configuration staged;
 
   private @Nullable CompletableFuture<Void> changing;
@@ -42,34 +42,34 @@ final class ModelLeader {
     final String id;
     long next;
     long synced = -1;
-    long heardNanos;
+    long lastResponseNanos;
     boolean wasOfferedSnapshot;
 
-    /** Ratis says so of those that a leader began with, and of those that came as voters. */
+    /** Ratis sets this for a leader's initial followers, and for members added as voters. */
     boolean isCaughtUp;
 
-    boolean isSentNothing;
+    boolean senderStopped;
 
-    Follower(String id, long next, long heardNanos) {
+    Follower(String id, long next, long lastResponseNanos) {
       this.id = id;
       this.next = next;
-      this.heardNanos = heardNanos;
+      this.lastResponseNanos = lastResponseNanos;
     }
   }
 
-  /** Begins with an entry of its own, without which it could not tell what is committed. */
+  /** Appends an entry in the new term, which the leader needs to learn the commit index. */
   ModelLeader(ModelRaftServer server, ModelGroup group) {
     this.server = server;
     this.group = group;
     this.log = server.log();
-    meet(server.conf(), log.last() + 1);
+    addFollowers(server.conf(), log.last() + 1);
     followers.values().forEach(follower -> follower.wasOfferedSnapshot = true);
     followers.values().forEach(follower -> follower.isCaughtUp = true);
     this.readyIndex = server.append(server.conf(), ByteString.EMPTY).index();
-    spreadSoon();
+    scheduleReplication();
   }
 
-  private void meet(Configuration configuration, long next) {
+  private void addFollowers(Configuration configuration, long next) {
     TreeSet<String> ids = new TreeSet<>(configuration.voters());
     ids.addAll(configuration.listeners());
     ids.addAll(configuration.oldVoters());
@@ -81,38 +81,38 @@ final class ModelLeader {
     return server.appliedIndex() >= readyIndex;
   }
 
-  /** Whether a node is being sent the log, so that it can take part. */
-  boolean takesIn(String id) {
+  /** Whether a node is catching up for a staged configuration. */
+  boolean isAdding(String id) {
     return staged != null && followers.containsKey(id);
   }
 
-  /** Whether a majority has answered lately. */
-  boolean isFollowed() {
+  /** Whether a majority has responded recently. */
+  boolean hasQuorum() {
     long now = group.time.nanoTime();
-    List<String> heard = new ArrayList<>(List.of(server.id()));
+    List<String> responsive = new ArrayList<>(List.of(server.id()));
     followers.values().stream()
-        .filter(follower -> now - follower.heardNanos < TIMEOUT_NANOS)
-        .forEach(follower -> heard.add(follower.id));
-    return server.conf().isMajority(heard);
+        .filter(follower -> now - follower.lastResponseNanos < TIMEOUT_NANOS)
+        .forEach(follower -> responsive.add(follower.id));
+    return server.conf().isMajority(responsive);
   }
 
   void tick() {
-    if (isFollowed()) {
-      spread();
+    if (hasQuorum()) {
+      replicate();
     } else {
       server.follow(log.term, null);
     }
   }
 
-  void spreadSoon() {
-    if (!spreading) {
-      spreading = true;
-      group.time.in(group.millis(1, 6), this::spread);
+  void scheduleReplication() {
+    if (!replicationScheduled) {
+      replicationScheduled = true;
+      group.time.in(group.millis(1, 6), this::replicate);
     }
   }
 
-  private void spread() {
-    spreading = false;
+  private void replicate() {
+    replicationScheduled = false;
     for (Follower follower : List.copyOf(followers.values())) {
       if (!over) {
         send(follower);
@@ -124,27 +124,27 @@ final class ModelLeader {
     }
   }
 
-  /** Sends a follower what it lacks; whether it has confirmed that this node leads. */
+  /** Sends a follower its missing entries, and returns whether it confirmed the leadership. */
   private boolean send(Follower follower) {
     Optional<ModelRaftServer> there = group.reach(server, follower.id);
-    if (there.isEmpty() || follower.isSentNothing) {
+    if (there.isEmpty() || follower.senderStopped) {
       return false;
     }
     Snapshot snapshot = log.snapshot;
     boolean sendsSnapshot =
         snapshot != null && (follower.next < log.first() || !follower.wasOfferedSnapshot);
-    // Whoever is new begins with the newest snapshot.
+    // A new follower starts from the newest snapshot.
     follower.wasOfferedSnapshot = true;
     Optional<ModelRaftServer.Answer> answer =
         sendsSnapshot
             ? there.get().install(server, snapshot)
             : there
                 .get()
-                .take(
+                .appendEntries(
                     server,
                     follower.next - 1,
                     log.termAt(follower.next - 1),
-                    log.from(follower.next, ENTRIES_AT_A_TIME),
+                    log.from(follower.next, MAX_BATCH_ENTRIES),
                     server.commit());
     if (answer.isEmpty() || group.losesAnswer()) {
       return false;
@@ -153,28 +153,28 @@ final class ModelLeader {
       server.follow(answer.get().term(), null);
       return false;
     }
-    follower.heardNanos = group.time.nanoTime();
+    follower.lastResponseNanos = group.time.nanoTime();
     follower.synced = Math.max(follower.synced, answer.get().synced());
-    // What it has once confirmed is never sent again: it is held against it.
+    // Acknowledged entries are never resent, even if the follower has lost them.
     follower.next = Math.max(answer.get().next(), follower.synced + 1);
     if (follower.next <= log.last()) {
-      spreadSoon();
+      scheduleReplication();
     }
     return true;
   }
 
   private void commit() {
     long index = log.last();
-    while (index > server.commit() && !isSpread(index)) {
+    while (index > server.commit() && !isReplicatedToMajority(index)) {
       index--;
     }
     if (index > server.commit() && log.termAt(index) == log.term) {
       server.commitTo(index);
-      goOnChanging();
+      advanceReconfiguration();
     }
   }
 
-  private boolean isSpread(long index) {
+  private boolean isReplicatedToMajority(long index) {
     List<String> having = new ArrayList<>(List.of(server.id()));
     followers.values().stream()
         .filter(follower -> follower.synced >= index)
@@ -182,7 +182,7 @@ final class ModelLeader {
     return server.conf().isMajority(having);
   }
 
-  // ---- changes of the configuration ----
+  // ---- reconfiguration ----
 
   CompletableFuture<Void> change(Configuration to) {
     if (changing != null) {
@@ -191,8 +191,8 @@ final class ModelLeader {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     changing = answer;
     staged = to;
-    meet(to, 0);
-    spreadSoon();
+    addFollowers(to, 0);
+    scheduleReplication();
     return answer;
   }
 
@@ -213,9 +213,9 @@ final class ModelLeader {
             ? List.of()
             : followers.values().stream().filter(follower -> !follower.isCaughtUp).toList();
     for (Follower follower : awaited) {
-      if (group.time.nanoTime() - follower.heardNanos > 2 * TIMEOUT_NANOS) {
+      if (group.time.nanoTime() - follower.lastResponseNanos > 2 * TIMEOUT_NANOS) {
         staged = null;
-        awaited.forEach(stopped -> stopped.isSentNothing = true);
+        awaited.forEach(stopped -> stopped.senderStopped = true);
         followers.keySet().removeIf(id -> !isIn(now, id));
         finishChange(new IllegalStateException(follower.id + " makes no progress"));
         return;
@@ -227,7 +227,7 @@ final class ModelLeader {
     awaited.forEach(follower -> follower.isCaughtUp = to.voters().contains(follower.id));
     staged = null;
     server.append(new Configuration(to.voters(), to.listeners(), now.voters()), ByteString.EMPTY);
-    spreadSoon();
+    scheduleReplication();
   }
 
   private static boolean isIn(Configuration configuration, String id) {
@@ -236,7 +236,7 @@ final class ModelLeader {
         || configuration.oldVoters().contains(id);
   }
 
-  private void goOnChanging() {
+  private void advanceReconfiguration() {
     Entry newest = log.configuration(Long.MAX_VALUE).orElseThrow();
     if (newest.index() > server.commit()) {
       return;
@@ -245,7 +245,7 @@ final class ModelLeader {
     if (!now.isStable()) {
       server.append(new Configuration(now.voters(), now.listeners(), List.of()), ByteString.EMPTY);
       followers.keySet().removeIf(id -> !isIn(server.conf(), id));
-      spreadSoon();
+      scheduleReplication();
       return;
     }
     if (staged == null) {
@@ -272,13 +272,13 @@ final class ModelLeader {
     }
   }
 
-  // ---- what else is asked of a leader ----
+  // ---- other leader requests ----
 
   void keepSending() {
     for (Follower follower : followers.values()) {
       if (isIn(server.conf(), follower.id)) {
         follower.isCaughtUp = true;
-        follower.isSentNothing = false;
+        follower.senderStopped = false;
       }
     }
   }
@@ -315,7 +315,7 @@ final class ModelLeader {
         });
   }
 
-  /** It leads no more; what it was asked is not answered. */
+  /** Steps down, and fails any pending reconfiguration. */
   void end() {
     over = true;
     finishChange(new IllegalStateException("the leader has changed"));

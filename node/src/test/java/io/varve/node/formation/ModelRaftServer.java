@@ -30,9 +30,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft server as Ratis has them, without its messages: what one asks of another happens at one
- * moment, or not at all, and the answer may be lost. Terms, votes, logs and configurations are
- * those of Raft, and lie on the disk.
+ * A model of a Ratis server without messages: an RPC runs instantly or not at all, and its response
+ * may be lost. Terms, votes, logs and configurations follow Raft, and are persisted.
  */
 final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
 
@@ -57,13 +56,13 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
   private @Nullable DiskFailure failure;
   private long commit;
   private ModelState applied;
-  private long heardNanos;
+  private long lastContactNanos;
   private long timeoutNanos;
 
   /**
-   * Starts it.
+   * Starts the server.
    *
-   * @param initial who takes part, unless the log says
+   * @param initial the configuration to use if the log has none
    */
   ModelRaftServer(
       String id, ModelGroup group, ModelDisk disk, Configuration initial, Runnable onDiskFailure) {
@@ -79,7 +78,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     if (disk.store.index() < applied.index()) {
       disk.store = applied;
     }
-    // What is left of the log was made durable before.
+    // Entries that survived the restart are durable.
     log.synced = log.last();
     this.role = startRole();
     waitForLeader();
@@ -92,13 +91,13 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     if (now.voters().contains(id) && (now.isStable() || now.oldVoters().contains(id))) {
       return MemberRole.MEMBER_ROLE_FOLLOWER;
     }
-    // One that is in neither list waits until a leader sends it something.
+    // A node in neither list waits until a leader contacts it.
     return now.listeners().contains(id)
         ? MemberRole.MEMBER_ROLE_LISTENER
         : MemberRole.MEMBER_ROLE_WAITING;
   }
 
-  // ---- what it is ----
+  // ---- state ----
 
   String id() {
     return id;
@@ -136,7 +135,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
   // ---- time ----
 
   private void waitForLeader() {
-    heardNanos = group.time.nanoTime();
+    lastContactNanos = group.time.nanoTime();
     timeoutNanos = group.millis(ELECTION_MILLIS, ELECTION_MILLIS);
   }
 
@@ -144,7 +143,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     if (!alive) {
       return;
     }
-    long silence = group.time.nanoTime() - heardNanos;
+    long silence = group.time.nanoTime() - lastContactNanos;
     if (leading != null) {
       leading.tick();
     } else if (silence > timeoutNanos
@@ -161,7 +160,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
 
   // ---- elections ----
 
-  /** Stands for election; at once and whoever leads, if the leader has asked for it. */
+  /** Starts an election. A leadership transfer ({@code asked}) skips the pre-vote. */
   void campaign(boolean asked) {
     leader = null;
     waitForLeader();
@@ -187,7 +186,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     }
   }
 
-  private boolean wins(long term, boolean onlyAsked) {
+  private boolean wins(long term, boolean preVote) {
     List<String> agreed = new ArrayList<>(List.of(id));
     Configuration now = conf();
     List<String> voters = new ArrayList<>(now.voters());
@@ -197,7 +196,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
       if (voter.equals(id) || other.isEmpty()) {
         continue;
       }
-      boolean granted = other.get().grants(this, term, onlyAsked);
+      boolean granted = other.get().grants(this, term, preVote);
       if (group.losesAnswer()) {
         continue;
       }
@@ -215,13 +214,13 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     return now.isMajority(agreed) || now.isFirstOfTwo(id);
   }
 
-  /** Whether this node votes for a candidate, or would. */
-  private boolean grants(ModelRaftServer candidate, long term, boolean onlyAsked) {
+  /** Whether this node grants a vote or pre-vote. */
+  private boolean grants(ModelRaftServer candidate, long term, boolean preVote) {
     if (!votes() || !conf().voters().contains(candidate.id)) {
       return false;
     }
-    boolean isNewTerm = !onlyAsked && term > log.term;
-    if (!onlyAsked
+    boolean isNewTerm = !preVote && term > log.term;
+    if (!preVote
         && (term < log.term
             || (term == log.term && log.votedFor != null && !log.votedFor.equals(candidate.id)))) {
       return false;
@@ -229,7 +228,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     if (!isNewTerm && hasOtherLeader(candidate.id)) {
       return false;
     }
-    if (!onlyAsked && !write("a vote")) {
+    if (!preVote && !write("a vote")) {
       return false;
     }
     if (isNewTerm) {
@@ -240,7 +239,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
         theirs < log.lastTerm()
             || (theirs == log.lastTerm() && candidate.log.last() < log.last())
             || !conf().voters().contains(id);
-    if (isBehind || onlyAsked) {
+    if (isBehind || preVote) {
       return !isBehind;
     }
     vote(candidate.id);
@@ -255,10 +254,10 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
 
   private boolean hasOtherLeader(String candidate) {
     return leading != null
-        ? leading.isFollowed()
+        ? leading.hasQuorum()
         : leader != null
             && !leader.equals(candidate)
-            && group.time.nanoTime() - heardNanos < ELECTION_NANOS;
+            && group.time.nanoTime() - lastContactNanos < ELECTION_NANOS;
   }
 
   /** Whether this node leads a group that the other is not in any more. */
@@ -268,10 +267,10 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
         && confIndex() <= commit
         && !conf().voters().contains(other.id)
         && other.log.last() < confIndex()
-        && !leading.takesIn(other.id);
+        && !leading.isAdding(other.id);
   }
 
-  /** Takes part in a term that another has begun. */
+  /** Follows in a term that another node started. */
   void follow(long term, @Nullable String newLeader) {
     if (term > log.term) {
       log.term = term;
@@ -302,11 +301,11 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
 
   // ---- the log ----
 
-  /** What a follower answers: where to go on from, and up to where it has everything for good. */
+  /** A follower's response: the next index it needs, and its last durable index. */
   record Answer(long term, long next, long synced) {}
 
-  /** Takes entries of a leader, from one on that it has; empty when it cannot answer. */
-  Optional<Answer> take(
+  /** Handles AppendEntries. Returns empty if the follower cannot respond. */
+  Optional<Answer> appendEntries(
       ModelRaftServer from, long previous, long previousTerm, List<Entry> entries, long committed) {
     if (from.log.term < log.term) {
       return Optional.of(new Answer(log.term, 0, -1));
@@ -335,7 +334,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
       role = MemberRole.MEMBER_ROLE_FOLLOWER;
     }
     long matched = previous + entries.size();
-    // A sync may take until the next time.
+    // The sync may not finish until the next request.
     if (!group.losesAnswer()) {
       log.synced = log.last();
     }
@@ -344,7 +343,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     return Optional.of(new Answer(log.term, matched + 1, Math.min(matched, log.synced)));
   }
 
-  /** Takes the leader's snapshot in place of what it has. */
+  /** Installs the leader's snapshot. */
   Optional<Answer> install(ModelRaftServer from, Snapshot snapshot) {
     if (from.log.term < log.term) {
       return Optional.of(new Answer(log.term, 0, -1));
@@ -373,7 +372,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     return entry;
   }
 
-  /** Whatever is committed up to here is applied. */
+  /** Commits and applies entries up to an index. */
   void commitTo(long index) {
     for (long next = commit + 1; next <= index; next++) {
       group.judge.commits(this, log.entry(next));
@@ -419,7 +418,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     group.time.in(0, onDiskFailure);
   }
 
-  /** The store gives back something else than was written. */
+  /** Simulates store corruption. */
   void damageStore() {
     unusable = true;
     group.time.in(0, onDiskFailure);
@@ -447,7 +446,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
     return unusable;
   }
 
-  // ---- what the formation asks ----
+  // ---- LocalRaftServer ----
 
   @Override
   public Disk disk() {
@@ -505,7 +504,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
       answer.completeExceptionally(new IllegalStateException(id + " does not lead"));
     } else {
       pending.put(append(null, command).index(), answer);
-      leading.spreadSoon();
+      leading.scheduleReplication();
     }
     return answer;
   }
@@ -585,7 +584,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
         && Set.copyOf(now.listeners()).equals(Set.copyOf(expected.listeners()));
   }
 
-  /** The server is gone, as is what it was to answer. */
+  /** Stops the server, and fails its pending requests. */
   void end() {
     alive = false;
     if (leading != null) {

@@ -18,10 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node has applied, as far as the formation asks: whether the log is founded, who belongs to
- * the cluster, and how many other events there are.
+ * The applied state that formation depends on: the log identity, the members and the head.
  *
- * @param index the newest Raft index applied; −1 = none
+ * @param index the last applied Raft index; −1 if none
  */
 record ModelState(long index, ByteString logIdentity, Roster roster, long head) {
 
@@ -36,10 +35,10 @@ record ModelState(long index, ByteString logIdentity, Roster roster, long head) 
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** An entry's effect, and what its caller is told. */
+  /** The state after an entry, and the outcomes for its caller. */
   record Step(ModelState next, List<AppendOutcome> outcomes) {}
 
-  /** What the node is to the cluster; unspecified = the log does not say. */
+  /** Returns a node's membership status; unspecified if the log has none. */
   Belonging belonging(String id) {
     return roster.getEntriesList().stream()
         .filter(entry -> entry.getId().equals(id))
@@ -48,7 +47,7 @@ record ModelState(long index, ByteString logIdentity, Roster roster, long head) 
         .orElse(Belonging.BELONGING_UNSPECIFIED);
   }
 
-  /** Applies what a Raft entry holds; empty = nothing for the state machine. */
+  /** Applies a Raft entry's command. An empty command only advances the index. */
   Step apply(long at, ByteString entry) {
     if (entry.isEmpty()) {
       return new Step(new ModelState(at, logIdentity, roster, head), List.of());

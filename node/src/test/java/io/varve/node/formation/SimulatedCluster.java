@@ -21,7 +21,7 @@ final class SimulatedCluster {
 
   private static final int RESTART_MILLIS = 1_500;
 
-  /** A machine, whose process comes and goes. */
+  /** A machine's state, which outlives its processes. */
   private record Machine(ClusterConfig config, ModelDisk disk) {}
 
   private final VirtualTime time;
@@ -67,14 +67,14 @@ final class SimulatedCluster {
     machines.put(id, new Machine(config, disk));
   }
 
-  /** A new machine, whose node is told where one or more members are. */
+  /** Adds a machine whose node joins through these contacts. */
   void addMachine(String node, List<String> contacts) {
     judge.losesDisk(node);
     put(node, List.of(), Optional.of(joining(node, contacts)), new ModelDisk());
   }
 
-  /** An operator names members that there are, as the manual says, when a node is started. */
-  private void tellOfMembers(String node) {
+  /** Points a starting node at the current members, as the manual tells operators to. */
+  private void updateJoinAddresses(String node) {
     Machine machine = machines.get(node);
     List<String> others = new ArrayList<>(judge.group().voters());
     others.remove(node);
@@ -130,7 +130,7 @@ final class SimulatedCluster {
     if (processes.containsKey(id)) {
       return;
     }
-    tellOfMembers(id);
+    updateJoinAddresses(id);
     Machine machine = machines.get(id);
     ModelDisk disk = machine.disk();
     if (disk.identity == null && (disk.raft != null || disk.store.index() >= 0)) {
@@ -152,12 +152,12 @@ final class SimulatedCluster {
     processes.remove(process.id(), process);
   }
 
-  /** Whether a process ends just now, in the midst of its work. */
+  /** Decides at random whether to crash a process at the current step. */
   boolean killsBetweenSteps() {
     return !calm && time.random().nextInt(25) == 0;
   }
 
-  /** Something arrives at another node, unless the link is cut. */
+  /** Delivers a message to another node, unless the link is cut. */
   void send(String from, String to, Runnable arrival) {
     time.in(
         TimeUnit.MICROSECONDS.toNanos(100 + time.random().nextInt(3_000)),
@@ -168,7 +168,7 @@ final class SimulatedCluster {
         });
   }
 
-  /** From now on nothing breaks by itself, and everything runs that is to. */
+  /** Stops injecting faults, heals existing ones, and starts all nodes. */
   void calm() {
     calm = true;
     group.calm();
@@ -177,7 +177,7 @@ final class SimulatedCluster {
     ids().forEach(this::start);
   }
 
-  /** Ends all processes, so that their threads are free again. */
+  /** Kills all processes to release their threads. */
   void close() {
     List.copyOf(processes.values()).forEach(SimulatedProcess::kill);
   }

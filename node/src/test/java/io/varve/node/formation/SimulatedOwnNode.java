@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A node's disk and Raft server, both models. Each durable step may be the process's last. */
+/** Models a node's disk and Raft server. The process may crash at any durable step. */
 final class SimulatedOwnNode implements LocalNodeState {
 
   private final SimulatedProcess process;
@@ -72,7 +72,7 @@ final class SimulatedOwnNode implements LocalNodeState {
     return Optional.ofNullable(log.lost);
   }
 
-  /** No model of a disk goes back to an earlier state. */
+  /** Model disks never roll back. */
   @Override
   public Optional<String> diverged() {
     return Optional.empty();
@@ -136,7 +136,7 @@ final class SimulatedOwnNode implements LocalNodeState {
 
   @Override
   public void entriesLost(String why) {
-    // The Raft server answers whatever it was handed when it ends.
+    // The Raft server fails its pending requests when it stops.
   }
 
   @Override

@@ -23,10 +23,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Calls between processes: late, lost on their way, or answered to nobody. */
+/** RPCs between processes, with delays and lost requests or responses. */
 final class SimulatedPeerCalls implements PeerCalls {
 
-  /** How long is waited for a peer that did not answer the last time. */
+  /** The timeout for a peer that missed the previous probe. */
   private static final long SILENT_MILLIS = 100;
 
   private final SimulatedProcess process;
@@ -40,7 +40,7 @@ final class SimulatedPeerCalls implements PeerCalls {
     this.waits = waits;
   }
 
-  /** Everybody to ask: the members, and whom a node that joins was told of. */
+  /** Returns the nodes to probe: the other members and the join contacts. */
   Set<String> others() {
     Set<String> others = new HashSet<>();
     members.others().forEach(member -> others.add(member.id()));
@@ -58,7 +58,7 @@ final class SimulatedPeerCalls implements PeerCalls {
     boolean onlyTheSilent = true;
     for (String other : others()) {
       CompletableFuture<ProbeResponse> answer = ask(other);
-      asked.add(answer.thenAccept(told -> answers.put(other, told)).exceptionally(lost -> null));
+      asked.add(answer.thenAccept(response -> answers.put(other, response)).exceptionally(lost -> null));
       onlyTheSilent &= silent.contains(other) || answer.isDone();
     }
     try {
@@ -66,7 +66,7 @@ final class SimulatedPeerCalls implements PeerCalls {
           CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)),
           onlyTheSilent ? Duration.ofMillis(SILENT_MILLIS) : deadline);
     } catch (TimeoutException e) {
-      // Those that have answered count.
+      // Use the responses received so far.
     } catch (InterruptedException | ExecutionException e) {
       throw new IllegalStateException(e);
     }
@@ -83,7 +83,7 @@ final class SimulatedPeerCalls implements PeerCalls {
     return new TreeMap<>(answers);
   }
 
-  /** Asks one node how it is. */
+  /** Probes one node. */
   CompletableFuture<ProbeResponse> ask(String other) {
     return process.call(other, there -> there.requests().probe(), false);
   }

@@ -35,7 +35,7 @@ final class SimulatedProcess {
   private @Nullable ModelRaftServer server;
   private boolean dead;
 
-  /** Starts it. */
+  /** Starts the process. */
   SimulatedProcess(SimulatedCluster cluster, ClusterConfig config, ModelDisk disk) {
     this.cluster = cluster;
     this.config = config;
@@ -71,7 +71,7 @@ final class SimulatedProcess {
     return formation.member().isPresent() && Thread.holdsLock(formation.membership());
   }
 
-  /** As {@code ClusterWatch} does, which also learns who the members are. */
+  /** Probes peers and learns the members, as {@code ClusterWatch} does. */
   private void watch() {
     if (!dead) {
       members.refresh();
@@ -142,12 +142,12 @@ final class SimulatedProcess {
     return started;
   }
 
-  /** Whether it is changing the group just now. */
+  /** Whether a membership change is in progress. */
   boolean isChangingGroup() {
     return waits.isLocked();
   }
 
-  /** Runs something some time later, unless the process has ended. */
+  /** Runs a task after a delay, unless the process has ended. */
   void later(Runnable work) {
     time()
         .in(
@@ -159,16 +159,16 @@ final class SimulatedProcess {
             });
   }
 
-  /** Does something on a thread of this process. */
+  /** Runs a task on a thread of this process. */
   void begin(Runnable work) {
     waits.begin(work);
   }
 
   /**
-   * Asks another process.
+   * Calls another process.
    *
-   * @param mayWait whether the answer may take long there
-   * @return never completes if the question or the answer is lost without a sign
+   * @param mayWait whether the handler may block
+   * @return a future that never completes if the request or response is silently lost
    */
   <T> CompletableFuture<T> call(String to, Function<SimulatedProcess, T> work, boolean mayWait) {
     CompletableFuture<T> answer = new CompletableFuture<>();
@@ -197,8 +197,8 @@ final class SimulatedProcess {
       cluster.send(id(), caller.id(), () -> answer.completeExceptionally(e));
       return;
     } catch (RuntimeException e) {
-      StatusRuntimeException told = Status.INTERNAL.withCause(e).asRuntimeException();
-      cluster.send(id(), caller.id(), () -> answer.completeExceptionally(told));
+      StatusRuntimeException error = Status.INTERNAL.withCause(e).asRuntimeException();
+      cluster.send(id(), caller.id(), () -> answer.completeExceptionally(error));
       return;
     }
     if (cluster.group().losesAnswer()) {
@@ -209,11 +209,11 @@ final class SimulatedProcess {
   }
 
   private <T> void fail(String to, CompletableFuture<T> answer, String why) {
-    StatusRuntimeException told = Status.UNAVAILABLE.withDescription(why).asRuntimeException();
-    cluster.send(to, to, () -> answer.completeExceptionally(told));
+    StatusRuntimeException error = Status.UNAVAILABLE.withDescription(why).asRuntimeException();
+    cluster.send(to, to, () -> answer.completeExceptionally(error));
   }
 
-  /** Perhaps ends the process here, between two steps of its own code. */
+  /** Marks a point at which the process may crash. */
   void mayDie() {
     if (cluster.killsBetweenSteps()) {
       end();

@@ -61,18 +61,18 @@ final class SimulatedReads implements ReadIndexProvider {
     return index.thenCompose(
         until -> {
           CompletableFuture<Void> applied = new CompletableFuture<>();
-          look(until, applied, CHECKS);
+          pollApplied(until, applied, CHECKS);
           return applied;
         });
   }
 
-  private void look(long until, CompletableFuture<Void> applied, int looks) {
+  private void pollApplied(long until, CompletableFuture<Void> applied, int pollsLeft) {
     if (process.disk().store.index() >= until) {
       applied.complete(null);
-    } else if (looks == 0) {
+    } else if (pollsLeft == 0) {
       applied.completeExceptionally(new IllegalStateException("not applied in time"));
     } else {
-      process.time().in(POLL_NANOS, () -> look(until, applied, looks - 1));
+      process.time().in(POLL_NANOS, () -> pollApplied(until, applied, pollsLeft - 1));
     }
   }
 

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of one process, and how they wait: in virtual time, one running at a time. */
+/** Schedules the threads of one process in virtual time, one at a time. */
 final class SimulatedWaits implements Waits {
 
-  /** A fiber that waits. It goes on once, whatever ends the waiting first. */
+  /** A suspended fiber. It resumes once, on the first wake-up or timeout. */
   private final class Waiting {
     final Fiber fiber = Fiber.current();
     VirtualTime.@Nullable Task timer;
@@ -41,7 +41,7 @@ final class SimulatedWaits implements Waits {
   private final BooleanSupplier holdsLock;
   private final Set<Fiber> fibers = new LinkedHashSet<>();
 
-  /** Who waits while it holds the lock that others of this process may want. */
+  /** The fiber that is suspended while holding the process's lock. */
   private @Nullable Fiber holder;
 
   private final Deque<Fiber> behindHolder = new ArrayDeque<>();
@@ -50,9 +50,11 @@ final class SimulatedWaits implements Waits {
   private boolean killed;
 
   /**
-   * @param process whose threads these are
-   * @param holdsLock whether the thread that calls it holds the process's lock. While one waits
-   *     with it, the others stand still: they would stop at the lock, for real
+   * Creates the scheduler of one process.
+   *
+   * @param process the process's name
+   * @param holdsLock whether the calling thread holds the process's lock. While the holder is
+   *     suspended, no other thread runs, because it would really block on the lock
    */
   SimulatedWaits(String process, VirtualTime time, BooleanSupplier holdsLock) {
     this.process = process;
@@ -60,7 +62,7 @@ final class SimulatedWaits implements Waits {
     this.holdsLock = holdsLock;
   }
 
-  /** Begins a thread. */
+  /** Starts a thread. */
   void begin(Runnable work) {
     Fiber fiber = new Fiber(process, work);
     fibers.add(fiber);
@@ -85,12 +87,12 @@ final class SimulatedWaits implements Waits {
     }
   }
 
-  /** Whether one of the threads waits with the process's lock. */
+  /** Whether a suspended thread holds the process's lock. */
   boolean isLocked() {
     return holder != null;
   }
 
-  /** Ends all threads where they wait. Not to be called by one of them. */
+  /** Kills all suspended threads. Must not be called by one of them. */
   void kill() {
     killed = true;
     List.copyOf(fibers).forEach(Fiber::kill);

@@ -67,13 +67,13 @@ abstract class CoordinatorFixture {
         credit);
   }
 
-  ConsumeResponse news(SimulatedLeader.Call call) {
+  ConsumeResponse poll(SimulatedLeader.Call call) {
     node.settle();
     return call.drain();
   }
 
   Delivery only(SimulatedLeader.Call call) {
-    List<Delivery> deliveries = news(call).getDeliveriesList();
+    List<Delivery> deliveries = poll(call).getDeliveriesList();
     assertThat(deliveries).hasSize(1);
     return deliveries.get(0);
   }
@@ -111,14 +111,14 @@ abstract class CoordinatorFixture {
         Duration.ofHours(1));
   }
 
-  /** Acknowledges all that comes, and returns it. */
+  /** Acknowledges deliveries until there are no more, and returns their events. */
   List<RecordedEvent> drain(SimulatedLeader.Call call) {
     List<RecordedEvent> events = new ArrayList<>();
-    for (List<Delivery> some = news(call).getDeliveriesList();
+    for (List<Delivery> some = poll(call).getDeliveriesList();
         !some.isEmpty();
-        some = news(call).getDeliveriesList()) {
+        some = poll(call).getDeliveriesList()) {
       some.forEach(one -> events.addAll(one.getEventsList()));
-      call.say(
+      call.send(
           some.size(), some.stream().map(CoordinatorFixture::acknowledge).toArray(Answer[]::new));
     }
     return events;
@@ -132,12 +132,12 @@ abstract class CoordinatorFixture {
     return node.join(join.build(), log -> true, credit);
   }
 
-  /** Refuses what has come, and returns it. */
+  /** Refuses the pending deliveries, and returns their events. */
   List<String> refuseAll(SimulatedLeader.Call call) {
-    List<Delivery> some = news(call).getDeliveriesList();
+    List<Delivery> some = poll(call).getDeliveriesList();
     some.forEach(
         one ->
-            call.say(1, answer(one, Verdict.VERDICT_REFUSE).toBuilder().setError("down").build()));
+            call.send(1, answer(one, Verdict.VERDICT_REFUSE).toBuilder().setError("down").build()));
     node.settle();
     return events(some);
   }

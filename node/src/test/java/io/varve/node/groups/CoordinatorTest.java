@@ -31,25 +31,25 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a group does at each answer, time-out and change of its log, under a simulated clock. */
+/** Tests how a group handles acks, timeouts and log changes, under a simulated clock. */
 class CoordinatorTest extends CoordinatorFixture {
   @Test
-  void aSourcesLaterEventsWaitForItsFirstAndThenComeTogether() {
+  void laterEventsOfSourceWaitForAckAndAreThenBatched() {
     create(group -> group);
     append("a", "a", "b", "a", "_varve/tokens");
     assertThat(describe().getWaiting()).isEqualTo(4);
     SimulatedLeader.Call call = join(9, 9);
-    List<Delivery> first = news(call).getDeliveriesList();
+    List<Delivery> first = poll(call).getDeliveriesList();
     assertThat(events(first)).containsExactly("a1", "b1");
 
-    call.say(0, acknowledge(first.get(0)));
+    call.send(0, acknowledge(first.get(0)));
     Delivery rest = only(call);
     assertThat(events(List.of(rest))).containsExactly("a2", "a3");
     assertThat(describe().getWaiting()).isEqualTo(3);
     assertThat(describe().getCheckpoint()).isOne();
 
-    call.say(0, acknowledge(rest), acknowledge(first.get(1)), acknowledge(first.get(0)));
-    ConsumeResponse end = news(call);
+    call.send(0, acknowledge(rest), acknowledge(first.get(1)), acknowledge(first.get(0)));
+    ConsumeResponse end = poll(call);
     assertThat(end.getConfirmedList()).containsExactly(rest.getNumber(), first.get(1).getNumber());
     assertThat(end.getLateList()).containsExactly(first.get(0).getNumber());
     assertThat(end.getIdle()).isTrue();
@@ -57,21 +57,21 @@ class CoordinatorTest extends CoordinatorFixture {
   }
 
   @Test
-  void pausesDoubleAndThenTheSourceIsParkedWhileOthersGoOn() {
+  void backoffDoublesUntilSourceIsParkedWhileOthersContinue() {
     create(group -> group.setAttempts(3));
     append("a", "a");
     SimulatedLeader.Call call = join(9, 9);
     Delivery delivery = only(call);
     for (long pause : new long[] {1_000, 2_000}) {
-      call.say(0, answer(delivery, Verdict.VERDICT_REFUSE));
+      call.send(0, answer(delivery, Verdict.VERDICT_REFUSE));
       pass(pause - 1);
-      assertThat(news(call).getDeliveriesList()).isEmpty();
+      assertThat(poll(call).getDeliveriesList()).isEmpty();
       pass(1);
       delivery = only(call);
       assertThat(events(List.of(delivery))).as("alone after a failure").containsExactly("a1");
     }
     assertThat(delivery.getAttempt()).isEqualTo(3);
-    call.say(
+    call.send(
         0, answer(delivery, Verdict.VERDICT_REFUSE).toBuilder().setError("ü".repeat(500)).build());
     append("b", "a");
     pass(3_600_000);
@@ -93,16 +93,16 @@ class CoordinatorTest extends CoordinatorFixture {
   }
 
   @Test
-  void aSilentConsumerLosesItsDeliveryAndGetsNoMoreWhileAnotherAnswers() {
+  void ackTimeoutReassignsDeliveryAndPausesUnresponsiveConsumer() {
     create(group -> group);
     append("a");
     SimulatedLeader.Call slow = join(9, 1);
     Delivery first = only(slow);
     pass(29_000);
-    slow.say(0, answer(first, Verdict.VERDICT_MORE_TIME));
+    slow.send(0, answer(first, Verdict.VERDICT_MORE_TIME));
     SimulatedLeader.Call other = join(1, 1);
     pass(29_999);
-    assertThat(news(other).getDeliveriesList()).isEmpty();
+    assertThat(poll(other).getDeliveriesList()).isEmpty();
     pass(1);
     node.settle();
     pass(1_000);
@@ -111,14 +111,14 @@ class CoordinatorTest extends CoordinatorFixture {
     assertThat(again.getNumber()).isGreaterThan(first.getNumber());
     assertThat(slow.drain().getDeliveriesList()).isEmpty();
 
-    slow.say(0, acknowledge(first));
-    ConsumeResponse told = news(slow);
-    assertThat(told.getLateList()).containsExactly(first.getNumber());
-    assertThat(events(told.getDeliveriesList())).containsExactly("b1");
+    slow.send(0, acknowledge(first));
+    ConsumeResponse response = poll(slow);
+    assertThat(response.getLateList()).containsExactly(first.getNumber());
+    assertThat(events(response.getDeliveriesList())).containsExactly("b1");
   }
 
   @Test
-  void leavingCostsNoAttemptAndBeingLostDoes() {
+  void consumerLossCostsAnAttemptButGracefulLeaveDoesNot() {
     create(group -> group.setAttempts(1));
     append("a");
     SimulatedLeader.Call leaving = join(1, 1);
@@ -134,15 +134,15 @@ class CoordinatorTest extends CoordinatorFixture {
   }
 
   @Test
-  void aTenantAtItsBoundStallsNoOtherAndSaysSo() {
+  void tenantAtMaxBehindIsReportedStalledAndBlocksNoOther() {
     name = TENANTS;
     world.create("t-a");
     create(group -> group.setAttempts(1).setMaxBehind(2));
     Stream.of("x", "y", "z").forEach(source -> world.append("t-a", source, "T"));
     SimulatedLeader.Call call = join(9, 1);
-    List<Delivery> two = news(call).getDeliveriesList();
+    List<Delivery> two = poll(call).getDeliveriesList();
     assertThat(events(two)).containsExactly("x1", "y1");
-    two.forEach(one -> call.say(0, answer(one, Verdict.VERDICT_REFUSE)));
+    two.forEach(one -> call.send(0, answer(one, Verdict.VERDICT_REFUSE)));
 
     world.create("t-later", "elsewhere");
     world.append("t-later", "w", "T");
@@ -162,25 +162,25 @@ class CoordinatorTest extends CoordinatorFixture {
   }
 
   @Test
-  void logsTakeTurnsAndAConsumerReachesOnlyItsOwn() {
+  void logsAreServedRoundRobinAndConsumerSeesOnlyPermittedLogs() {
     name = TENANTS;
     world.create("t-busy", "t-quiet");
     create(group -> group);
     IntStream.range(0, 50).forEach(i -> world.append("t-busy", "s" + i, "T"));
     world.append("t-quiet", "q", "T");
-    List<Delivery> first = news(join(2, 1)).getDeliveriesList();
+    List<Delivery> first = poll(join(2, 1)).getDeliveriesList();
     assertThat(first).extracting(Delivery::getLog).containsExactly("t-busy", "t-quiet");
 
     SimulatedLeader.Call tenant =
         node.join(Join.newBuilder().setGroup(name).build(), "t-quiet"::equals, 9);
-    tenant.say(0, acknowledge(first.get(0)));
-    ConsumeResponse told = news(tenant);
-    assertThat(told.getDeliveriesList()).isEmpty();
-    assertThat(told.getLateList()).containsExactly(first.get(0).getNumber());
+    tenant.send(0, acknowledge(first.get(0)));
+    ConsumeResponse response = poll(tenant);
+    assertThat(response.getDeliveriesList()).isEmpty();
+    assertThat(response.getLateList()).containsExactly(first.get(0).getNumber());
   }
 
   @Test
-  void whatIsErasedIsNotDeliveredAgainAndItsNoticePassesAnyFilter() {
+  void erasedEventIsNotRedeliveredAndNoticeBypassesFilter() {
     create(
         group ->
             group.setFilter(Filter.newBuilder().addAnyOf(FilterItem.newBuilder().addTypes("T"))));
@@ -188,21 +188,21 @@ class CoordinatorTest extends CoordinatorFixture {
     SimulatedLeader.Call call = join(9, 1);
     Delivery first = only(call);
     erase("", 1);
-    call.say(0, answer(first, Verdict.VERDICT_HAND_BACK));
+    call.send(0, answer(first, Verdict.VERDICT_HAND_BACK));
     assertThat(drain(call))
         .extracting(RecordedEvent::getType)
         .containsExactly("T", SystemType.NOTICE.type());
   }
 
   @Test
-  void whatExpiresUnacknowledgedIsToldAndCounted() {
+  void eventsThatExpireUnackedAreReportedAndCounted() {
     create(group -> group);
     append("a", "a");
     SimulatedLeader.Call call = join(1, 1);
     Delivery first = only(call);
     append("b", "c");
     expire("", 1L, 3L);
-    call.say(1, answer(first, Verdict.VERDICT_HAND_BACK));
+    call.send(1, answer(first, Verdict.VERDICT_HAND_BACK));
     assertThat(drain(call))
         .extracting(event -> event.getSource() + event.getData().toStringUtf8())
         .containsExactly(
@@ -215,7 +215,7 @@ class CoordinatorTest extends CoordinatorFixture {
   }
 
   @Test
-  void aHundredIdleGroupsWriteNothing() {
+  void idleGroupsWriteNoProgressRecords() {
     append("a");
     List<SimulatedLeader.Call> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -234,15 +234,15 @@ class CoordinatorTest extends CoordinatorFixture {
       node.settle();
     }
     assertThat(records().own().head()).isEqualTo(written);
-    assertThat(calls).allMatch(call -> !call.heard.isEmpty() && !call.ended);
+    assertThat(calls).allMatch(call -> !call.received.isEmpty() && !call.ended);
   }
 
   @Test
-  void theBuiltInRulesKeepWhatANewLeaderNeeds() {
+  void progressSurvivesBuiltInRetentionAndLeaderChange() {
     create(group -> group.setAttempts(1));
     append("parked");
     SimulatedLeader.Call call = join(1, 1);
-    call.say(1, answer(only(call), Verdict.VERDICT_REFUSE));
+    call.send(1, answer(only(call), Verdict.VERDICT_REFUSE));
     append(IntStream.range(0, 200).mapToObj(i -> "s" + i).toArray(String[]::new));
     assertThat(drain(call)).hasSize(200);
 
@@ -263,7 +263,7 @@ class CoordinatorTest extends CoordinatorFixture {
 
   @Tag("integration")
   @Test
-  void theLargestRecordOfProgressFitsAnEntry() {
+  void largestProgressRecordFitsInOneRaftEntry() {
     create(group -> group.setAttempts(1));
     Append.Builder append = Append.newBuilder();
     IntStream.range(0, GroupRequests.MAX_BEHIND + 1)
@@ -275,21 +275,21 @@ class CoordinatorTest extends CoordinatorFixture {
           return world.apply(command);
         };
     SimulatedLeader.Call call = join(GroupRequests.MAX_CREDIT, 1);
-    call.say(
+    call.send(
         1,
-        news(call).getDeliveriesList().stream()
+        poll(call).getDeliveriesList().stream()
             .map(
                 one ->
                     answer(one, Verdict.VERDICT_REFUSE).toBuilder()
                         .setError("x".repeat(999))
                         .build())
             .toArray(Answer[]::new));
-    assertThat(news(call).getDeliveriesList()).isEmpty();
+    assertThat(poll(call).getDeliveriesList()).isEmpty();
     assertThat(describe().getParkedSources()).isEqualTo(GroupRequests.MAX_BEHIND);
   }
 
   @Test
-  void aMarkOutlastsARewindAndGoesWithItsGroup() {
+  void reactionMarkSurvivesRewindAndIsDeletedWithGroup() {
     create(group -> group);
     append("a");
     Delivery delivery = only(join(1, 1));
@@ -311,13 +311,13 @@ class CoordinatorTest extends CoordinatorFixture {
   }
 
   @Test
-  void aDroppedLogLeavesNoNameInTheProgress() {
+  void droppingLogRemovesItsSourceNamesFromProgress() {
     name = TENANTS;
     world.create("t-a", "t-b");
     create(group -> group.setAttempts(1));
     world.append("t-a", "person", "T");
     SimulatedLeader.Call call = join(9, 1);
-    call.say(0, answer(only(call), Verdict.VERDICT_REFUSE));
+    call.send(0, answer(only(call), Verdict.VERDICT_REFUSE));
     node.settle();
     assertThat(ownRecords()).anyMatch(record -> record.contains("person"));
 

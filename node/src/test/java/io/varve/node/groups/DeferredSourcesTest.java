@@ -21,7 +21,7 @@ class DeferredSourcesTest extends CoordinatorFixture {
 
   private SimulatedLeader.Call joinAndDefer() {
     SimulatedLeader.Call old = join(9, 9);
-    old.say(1, defer(only(old)));
+    old.send(1, defer(only(old)));
     return old;
   }
 
@@ -34,8 +34,8 @@ class DeferredSourcesTest extends CoordinatorFixture {
     assertThat(drain(first)).extracting(RecordedEvent::getSource).containsExactly("b");
     SimulatedLeader.Call second = joinAndDefer();
     pass(3_600_000);
-    assertThat(news(first).getDeliveriesList()).isEmpty();
-    assertThat(news(second).getDeliveriesList()).isEmpty();
+    assertThat(poll(first).getDeliveriesList()).isEmpty();
+    assertThat(poll(second).getDeliveriesList()).isEmpty();
     assertThat(describe().getWaiting()).isEqualTo(2);
     assertThat(describe().getFailing(0).getError()).isEqualTo("deferred: unknown");
 
@@ -49,8 +49,8 @@ class DeferredSourcesTest extends CoordinatorFixture {
     create(group -> group);
     append("a");
     SimulatedLeader.Call busy = join(0, 1);
-    assertThat(news(joinAndDefer()).getIdle()).isTrue();
-    busy.say(1);
+    assertThat(poll(joinAndDefer()).getIdle()).isTrue();
+    busy.send(1);
     assertThat(drain(busy)).hasSize(1);
     assertThat(describe().getFailingSources()).isZero();
   }
@@ -60,8 +60,8 @@ class DeferredSourcesTest extends CoordinatorFixture {
     create(group -> group);
     append("a", "a", "a", "a");
     SimulatedLeader.Call old = join(9, 9);
-    old.say(1, acknowledge(only(old)));
-    old.say(1, defer(only(old)).toBuilder().setHandled(1).build());
+    old.send(1, acknowledge(only(old)));
+    old.send(1, defer(only(old)).toBuilder().setHandled(1).build());
     node.settle();
     node = new SimulatedLeader(world);
     assertThat(drain(join(9, 9))).extracting(RecordedEvent::getVersion).containsExactly(3L, 4L);
@@ -77,9 +77,9 @@ class DeferredSourcesTest extends CoordinatorFixture {
     if (inFlight) {
       erase("", 1);
       node.settle();
-      old.say(1, defer(open));
+      old.send(1, defer(open));
     } else {
-      old.say(1, defer(open));
+      old.send(1, defer(open));
       node.settle();
       erase("", 1);
     }

@@ -34,20 +34,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One seeded run: consumers that crash, hang, refuse and answer late, under leaders that change.
- */
+/** One seeded run with leader changes and consumers that crash, hang, refuse or ack late. */
 final class GroupSchedule {
-  /** What the run's cluster does wrong on purpose. */
+  /** Seeded bugs that the checker must detect. */
   enum Bug {
     NONE,
-    /** A record of progress forgets a source that is behind. */
+    /** A progress record omits a source that is behind. */
     FORGETS_A_SOURCE,
-    /** It takes a source's next event for done. */
+    /** A progress record marks a source's pending events as done. */
     PASSES_AN_EVENT,
-    /** A write is confirmed, and the progress lost. */
+    /** A write is acknowledged, but its progress is lost. */
     LOSES_PROGRESS,
-    /** A former leader's writes land. */
+    /** A former leader's writes commit. */
     NO_FENCE,
     /** Reactions have no mark. */
     NO_MARK
@@ -67,8 +65,8 @@ final class GroupSchedule {
   private final List<GroupChecker.Item> matching = new ArrayList<>();
   private final List<GroupChecker.Item> reactions = new ArrayList<>();
 
-  /** Writes whose outcome was unknown, and that land yet. */
-  private final Deque<Command.Builder> underWay = new ArrayDeque<>();
+  /** Writes with an unknown outcome that may still commit. */
+  private final Deque<Command.Builder> delayedWrites = new ArrayDeque<>();
 
   final GroupChecker checker = new GroupChecker();
   private final List<String> findings = new ArrayList<>();
@@ -95,7 +93,7 @@ final class GroupSchedule {
     this.leader = nodes.get(0);
   }
 
-  /** What went wrong. */
+  /** Runs the simulation and returns the violations found. */
   List<String> run() {
     CreateGroupRequest.Builder create = CreateGroupRequest.newBuilder();
     Group.Builder settings =
@@ -159,14 +157,14 @@ final class GroupSchedule {
     } else if (what < 93) {
       world.nanos += random.nextLong(ANSWER_NANOS);
     } else if (what < 95) {
-      // The former leader may not hear of it for a while, and may even lead again before.
+      // The former leader may not notice for a while, and may even be reelected first.
       leader.believesItLeads = random.nextInt(4) > 0;
       leader = any(nodes);
       leader.believesItLeads = true;
     } else if (what < 97) {
       resume();
-    } else if (!underWay.isEmpty()) {
-      world.apply(underWay.remove());
+    } else if (!delayedWrites.isEmpty()) {
+      world.apply(delayedWrites.remove());
     }
   }
 
@@ -186,7 +184,7 @@ final class GroupSchedule {
     if (node == leader && fate == 0) {
       world.apply(command);
     } else if (node == leader && fate == 1) {
-      underWay.add(command);
+      delayedWrites.add(command);
     }
     throw new Replicator.OutcomeUnknownException("no answer", new TimeoutException());
   }
@@ -218,8 +216,8 @@ final class GroupSchedule {
   }
 
   private final class Consumer {
-    /** Also those of calls that have ended: a handler does not notice at once. */
-    private final List<Delivery> inHand = new ArrayList<>();
+    /** Includes deliveries of ended calls, because a handler does not notice the end at once. */
+    private final List<Delivery> openDeliveries = new ArrayList<>();
 
     private SimulatedLeader.@Nullable Call call;
 
@@ -236,33 +234,33 @@ final class GroupSchedule {
                 .setBatchEvents(1 + random.nextInt(4))
                 .setResumable(random.nextInt(4) > 0);
         if (join.getResumable()) {
-          inHand.forEach(one -> join.addClaims(SimulatedLeader.claim(one)));
+          openDeliveries.forEach(one -> join.addClaims(SimulatedLeader.claim(one)));
         }
         call = node.join(join.build(), log -> true, 1 + random.nextInt(4));
       } else if (what < 3) {
         call.node.coordinator.lose(call.worker);
         call = null;
         if (what > 0) {
-          inHand.clear();
+          openDeliveries.clear();
         }
       } else if (what < 5) {
         call.node.coordinator.leave(call.worker);
         call.node.attempt(call.node.coordinator::round);
-      } else if (!inHand.isEmpty()) {
-        handle(inHand.remove(random.nextInt(inHand.size())), what);
+      } else if (!openDeliveries.isEmpty()) {
+        handle(openDeliveries.remove(random.nextInt(openDeliveries.size())), what);
       }
     }
 
-    private void receive(ConsumeResponse news) {
-      news.getConfirmedList().forEach(checker::confirmed);
-      for (Delivery delivery : news.getDeliveriesList()) {
+    private void receive(ConsumeResponse response) {
+      response.getConfirmedList().forEach(checker::confirmed);
+      for (Delivery delivery : response.getDeliveriesList()) {
         if (!numbers.add(delivery.getNumber())) {
           findings.add("number used again: " + delivery.getNumber());
         }
         delivery
             .getEventsList()
             .forEach(event -> checker.delivered(delivery.getNumber(), item(delivery, event)));
-        inHand.add(delivery);
+        openDeliveries.add(delivery);
       }
     }
 
@@ -277,11 +275,11 @@ final class GroupSchedule {
               : random.nextInt(delivery.getEventsCount());
       delivery.getEventsList().subList(0, handled).forEach(event -> react(delivery, event));
       if (what >= 28 && what < 34) {
-        // It hangs with this one, and takes another.
-        call.say(1);
+        // Never answer this delivery, and request another.
+        call.send(1);
         return;
       }
-      call.say(
+      call.send(
           1,
           Answer.newBuilder()
               .setDelivery(delivery.getNumber())

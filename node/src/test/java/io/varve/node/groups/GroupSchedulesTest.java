@@ -12,22 +12,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Groups keep their promises under any order of failures, and the checker notices if they do not.
- */
+/** Checks the delivery guarantees under random faults, and that the checker detects seeded bugs. */
 class GroupSchedulesTest {
   private static final Seeds SEEDS = Seeds.fixed(0, 100);
 
   @TempDir Path directory;
 
   @Test
-  void nothingIsSkippedOvertakenRepeatedOrReactedToTwice() {
+  void deliveryGuaranteesHoldUnderRandomFaults() {
     check(SEEDS.quick());
   }
 
   @Test
   @Tag("integration")
-  void nothingIsSkippedOvertakenRepeatedOrReactedToTwiceOnRemainingSeeds() {
+  void deliveryGuaranteesHoldOnRemainingSeeds() {
     check(SEEDS.remaining());
   }
 
@@ -56,7 +54,7 @@ class GroupSchedulesTest {
     "NO_FENCE, came back",
     "NO_MARK, twice"
   })
-  void aSeededBugIsFound(GroupSchedule.Bug bug, String kind) {
+  void seededBugIsDetected(GroupSchedule.Bug bug, String kind) {
     try (SimulatedLeader.World world = new SimulatedLeader.World(directory)) {
       assertThat(
               LongStream.range(0, 200)

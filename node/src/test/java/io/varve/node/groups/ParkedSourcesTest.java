@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How parked sources get going again. */
+/** Tests how parked sources resume. */
 class ParkedSourcesTest extends CoordinatorFixture {
 
   @Test
-  void aStalledGroupRecoversFromAnOutageInOrderWithoutAnOperator() {
+  void retryParkedRecoversStalledGroupInOrder() {
     create(
         group -> {
           group.getRetryParkedBuilder().setSeconds(300);
@@ -57,7 +57,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
 
   @ParameterizedTest
   @CsvSource({"default, 0", "default, 60000", "t-a, 0", "t-a, 60000"})
-  void aSourceResumesOnceWhenItsEventIsErasedAndOnceWhenItExpires(String log, long idleMillis) {
+  void parkedSourceResumesOncePerErasureOrExpiry(String log, long idleMillis) {
     world.create("t-a");
     name = NAME.toBuilder().setLog(log).build();
     create(group -> group.setAttempts(1));
@@ -76,7 +76,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
-  void anErasureNamesTheGroupsInWhichItsNoticeWaits() {
+  void erasureReportsGroupsThatBlockItsNotice() {
     create(group -> group.setAttempts(1));
     append("a", "a");
     refuseAll(join(9, 1));
@@ -94,7 +94,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
-  void aSkipCoversEventsThatTheGroupHasNotReadButNoNotice() {
+  void skipCoversUnreadEventsButStopsAtNotice() {
     create(group -> group.setAttempts(1).setMaxBehind(1));
     append("a", "b", "a", "a");
     refuseAll(join(9, 1));
@@ -109,7 +109,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
-  void theBacklogKeepsItsAgeWhenItsOldestEventsExpire() {
+  void backlogStillReportsAgeAfterOldestEventsExpire() {
     create(group -> group);
     append("a", "a", "a");
     expire("", 1L);
@@ -121,7 +121,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
-  void aSkipHoldsAfterItsLastEventHasExpired() {
+  void skipStillAppliesAfterItsLastEventExpires() {
     create(group -> group.setAttempts(1).setMaxBehind(1));
     append("a", "b", "a", "a");
     refuseAll(join(9, 1));
@@ -133,7 +133,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
-  void aSkipBeyondTheLimitReportsTheVersionThatItReached() {
+  void skipBeyondSourceLimitReportsVersionReached() {
     create(group -> group.setAttempts(1).setMaxBehind(1));
     append("a", "b", "a");
     GroupProgress.Builder full = GroupProgress.newBuilder().setWhole(true);
@@ -150,7 +150,7 @@ class ParkedSourcesTest extends CoordinatorFixture {
   }
 
   @Test
-  void theVerdictOfASkippedIntentHasItsUsersTag() {
+  void verdictOfSkippedIntentKeepsUserTag() {
     String source = Intents.SOURCES + "device";
     create(
         group ->

@@ -24,7 +24,7 @@ class PoisonEventTest extends CoordinatorFixture {
     int crashes = 0;
     for (int step = 0; describe().getWaiting() > 0; step++) {
       assertThat(step).isLessThan(1_000);
-      List<Delivery> some = news(call).getDeliveriesList();
+      List<Delivery> some = poll(call).getDeliveriesList();
       if (events(some).contains("s7-9")) {
         crashes++;
         if (freezes) {
@@ -35,7 +35,7 @@ class PoisonEventTest extends CoordinatorFixture {
         call = join(32, 64);
         pass(60_000);
       } else {
-        call.say(
+        call.send(
             some.size(), some.stream().map(CoordinatorFixture::acknowledge).toArray(Answer[]::new));
       }
     }
@@ -54,19 +54,19 @@ class PoisonEventTest extends CoordinatorFixture {
     SimulatedLeader.Call call = join(9, 1);
     Delivery first = only(call);
     append("c", "d");
-    assertThat(news(call).getDeliveriesList()).isEmpty();
+    assertThat(poll(call).getDeliveriesList()).isEmpty();
     pass(100);
-    call.say(1, acknowledge(first));
-    List<Delivery> others = news(call).getDeliveriesList();
+    call.send(1, acknowledge(first));
+    List<Delivery> others = poll(call).getDeliveriesList();
     assertThat(events(others)).containsExactly("c1", "d1");
     pass(100);
     append("e");
-    others.forEach(one -> call.say(1, acknowledge(one)));
+    others.forEach(one -> call.send(1, acknowledge(one)));
     assertThat(events(List.of(first, only(call)))).containsExactly("a1", "b1");
   }
 
   @Test
-  void aLongDeliveryDoesNotKeepItsConsumerReservedForEver() {
+  void consumerReservationExpiresDuringLongDelivery() {
     makeSuspects("a");
     crash(1);
     node = new SimulatedLeader(world);
@@ -77,8 +77,8 @@ class PoisonEventTest extends CoordinatorFixture {
     node.settle();
     append("next");
     pass(20_000);
-    call.say(0, answer(running, Verdict.VERDICT_MORE_TIME));
-    assertThat(news(call).getDeliveriesList()).isEmpty();
+    call.send(0, answer(running, Verdict.VERDICT_MORE_TIME));
+    assertThat(poll(call).getDeliveriesList()).isEmpty();
     pass(10_001);
     assertThat(events(List.of(only(call)))).containsExactly("next1");
   }
@@ -90,18 +90,18 @@ class PoisonEventTest extends CoordinatorFixture {
     Delivery first = only(call);
     append("c");
     assertThat(events(List.of(only(call)))).containsExactly("c1");
-    call.say(1, acknowledge(first));
+    call.send(1, acknowledge(first));
     assertThat(events(List.of(first, only(call)))).containsExactlyInAnyOrder("a1", "b1");
   }
 
   @Test
-  void aConsumerThatIsSilentOnlyForThePoisonEventClearsTheOthersAndParksIt() {
+  void timeoutsParkPoisonEventAndClearOtherSuspects() {
     makeSuspects("a", "b", "c");
     SimulatedLeader.Call call = join(99, 1);
     for (int step = 0; step < 60; step++) {
-      news(call).getDeliveriesList().stream()
+      poll(call).getDeliveriesList().stream()
           .filter(one -> !one.getEvents(0).getSource().equals("a"))
-          .forEach(one -> call.say(1, acknowledge(one)));
+          .forEach(one -> call.send(1, acknowledge(one)));
       pass(60_000);
     }
     assertThat(describe().getParkedList()).map(ParkedSource::getSource).containsExactly("a");
@@ -109,14 +109,14 @@ class PoisonEventTest extends CoordinatorFixture {
   }
 
   @Test
-  void aFrozenConsumerParksNoSuspect() {
+  void frozenConsumerParksNoSuspect() {
     makeSuspects("a", "b", "c");
     SimulatedLeader.Call call = join(999, 1);
     for (int step = 0; step < 200; step++) {
       node.settle();
       pass(60_000);
     }
-    assertThat(news(call).getDeliveriesList()).hasSizeGreaterThan(60);
+    assertThat(poll(call).getDeliveriesList()).hasSizeGreaterThan(60);
     assertThat(describe().getParkedSources()).isZero();
   }
 
@@ -129,7 +129,7 @@ class PoisonEventTest extends CoordinatorFixture {
 
   private void crash(int deliveries) {
     SimulatedLeader.Call call = join(9, 1);
-    assertThat(news(call).getDeliveriesList()).hasSize(deliveries);
+    assertThat(poll(call).getDeliveriesList()).hasSize(deliveries);
     node.coordinator.lose(call.worker);
     pass(60_000);
     node.settle();

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 class ResumedDeliveriesTest extends CoordinatorFixture {
 
   @Test
-  void aNewLeaderHoldsOpenDeliveriesForFiveSecondsAndDeliversOtherSources() {
+  void newLeaderHoldsOpenDeliveriesForFiveSecondsAndServesOtherSources() {
     create(group -> group);
     append("a", "b", "a");
-    List<Delivery> open = news(rejoin(9)).getDeliveriesList();
+    List<Delivery> open = poll(rejoin(9)).getDeliveriesList();
     node = new SimulatedLeader(world);
     append("c");
     SimulatedLeader.Call other = join(9, 1);
@@ -29,54 +29,54 @@ class ResumedDeliveriesTest extends CoordinatorFixture {
     assertThat(drain(other)).isEmpty();
 
     SimulatedLeader.Call back = rejoin(0, open.get(0));
-    assertThat(news(back).getKeptList()).containsExactly(open.get(0).getNumber());
+    assertThat(poll(back).getKeptList()).containsExactly(open.get(0).getNumber());
     pass(1);
     Delivery unclaimed = only(other);
     assertThat(events(List.of(unclaimed))).containsExactly("b1");
     assertThat(unclaimed.getAttempt()).isOne();
-    back.say(0, acknowledge(open.get(0)));
+    back.send(0, acknowledge(open.get(0)));
     assertThat(events(List.of(only(other)))).containsExactly("a2");
 
     node = new SimulatedLeader(world);
-    assertThat(news(rejoin(0, open.get(0), open.get(1))).getKeptList()).isEmpty();
+    assertThat(poll(rejoin(0, open.get(0), open.get(1))).getKeptList()).isEmpty();
   }
 
   @Test
-  void aClaimedBatchCanBeAnsweredInPart() {
+  void claimedBatchCanBePartiallyAcknowledged() {
     create(group -> group);
     append("a", "a", "a", "a", "a");
     SimulatedLeader.Call call = rejoin(9);
     Delivery first = only(call);
     expire("", 3L, 4L);
-    call.say(0, acknowledge(first));
+    call.send(0, acknowledge(first));
     Delivery batch = only(call);
     node = new SimulatedLeader(world);
     SimulatedLeader.Call back = rejoin(1, batch);
-    back.say(0, answer(batch, Verdict.VERDICT_HAND_BACK).toBuilder().setHandled(1).build());
+    back.send(0, answer(batch, Verdict.VERDICT_HAND_BACK).toBuilder().setHandled(1).build());
     assertThat(drain(back)).isEqualTo(batch.getEventsList().subList(1, 3));
   }
 
   @Test
-  void aBrokenStreamCostsAnAttemptOnlyIfNobodyClaimsItsDelivery() {
+  void brokenStreamCostsAttemptOnlyForUnclaimedDeliveries() {
     create(group -> group);
     append("a", "b");
     SimulatedLeader.Call call = rejoin(9);
-    List<Delivery> open = news(call).getDeliveriesList();
+    List<Delivery> open = poll(call).getDeliveriesList();
     node.coordinator.lose(call.worker);
     pass(4_999);
     SimulatedLeader.Call back = rejoin(9, open.get(0));
-    assertThat(news(back).getDeliveriesList()).isEmpty();
+    assertThat(poll(back).getDeliveriesList()).isEmpty();
     pass(1);
     assertThat(only(back).getAttempt()).isEqualTo(2);
     assertThat(describe().getFailingList())
         .extracting(ParkedSource::getSource)
         .containsExactly("b");
     pass(29_999);
-    assertThat(news(back).getCancelledList()).containsExactly(open.get(0).getNumber());
+    assertThat(poll(back).getCancelledList()).containsExactly(open.get(0).getNumber());
   }
 
   @Test
-  void anUpdateKeepsOtherSettingsAndOpenDeliveries() {
+  void updateKeepsOtherSettingsAndOpenDeliveries() {
     create(group -> group.setMaxBehind(7));
     append("a");
     Delivery open = only(rejoin(1));
@@ -85,19 +85,19 @@ class ResumedDeliveriesTest extends CoordinatorFixture {
     UpdateGroupResponse updated = node.changes.update(changes.build());
     assertThat(updated.getGroup())
         .isEqualTo(updated.getPrevious().toBuilder().setBackoff(changes.getBackoff()).build());
-    assertThat(news(rejoin(0, open)).getKeptList()).containsExactly(open.getNumber());
+    assertThat(poll(rejoin(0, open)).getKeptList()).containsExactly(open.getNumber());
     changes.getBackoffBuilder().setSeconds(61);
     assertThatThrownBy(() -> node.changes.update(changes.build()))
         .hasMessageContaining("max_backoff");
   }
 
   @Test
-  void aDeliveryCannotBeClaimedAfterARestoreHasCutItsLog() {
+  void deliveryCannotBeClaimedAfterRestoreTruncatesLog() {
     create(group -> group);
     append("a", "b");
-    Delivery open = news(rejoin(9)).getDeliveries(0);
+    Delivery open = poll(rejoin(9)).getDeliveries(0);
     RestoredGroups.cutBack(world.core, Map.of("default", 1L), world::apply);
     node = new SimulatedLeader(world);
-    assertThat(news(rejoin(0, open)).getKeptList()).isEmpty();
+    assertThat(poll(rejoin(0, open)).getKeptList()).isEmpty();
   }
 }

@@ -27,10 +27,10 @@ class SharedGroupTest extends CoordinatorFixture {
   @Test
   void rewindingOneLogCancelsOnlyItsDeliveries() {
     SimulatedLeader.Call call = rejoin(9);
-    List<Delivery> open = news(call).getDeliveriesList();
+    List<Delivery> open = poll(call).getDeliveriesList();
     node.changes.rewind(GroupTarget.of(name, "t-a"::equals), GroupStart.getDefaultInstance());
-    open.forEach(one -> call.say(0, acknowledge(one)));
-    ConsumeResponse after = news(call);
+    open.forEach(one -> call.send(0, acknowledge(one)));
+    ConsumeResponse after = poll(call);
     assertThat(after.getCancelledList())
         .containsExactly(open.get(0).getNumber())
         .isEqualTo(after.getLateList());
@@ -39,14 +39,14 @@ class SharedGroupTest extends CoordinatorFixture {
   }
 
   @Test
-  void aTenantCannotClaimOrCountTheDeliveriesOfAnother() {
+  void tenantCannotClaimOrCountOtherTenantsDeliveries() {
     SimulatedLeader.Call shared = rejoin(9);
-    Delivery ofB = news(shared).getDeliveries(1);
+    Delivery ofB = poll(shared).getDeliveries(1);
     Join.Builder join = Join.newBuilder().setGroup(name).setResumable(true);
     Stream.of("t-a", "t-b")
         .forEach(
             log -> join.addClaimsBuilder().setDelivery(ofB.getNumber()).setLog(log).addVersions(1));
-    assertThat(news(node.join(join.build(), "t-a"::equals, 0)).getKeptList()).isEmpty();
+    assertThat(poll(node.join(join.build(), "t-a"::equals, 0)).getKeptList()).isEmpty();
     assertThat(
             node.coordinator
                 .group(GroupKey.of(name))
@@ -55,9 +55,9 @@ class SharedGroupTest extends CoordinatorFixture {
   }
 
   @Test
-  void aTimeoutInOneLogKeepsNoOtherFromItsOnlyConsumer() {
+  void ackTimeoutInOneLogDoesNotBlockOnlyConsumerOfAnother() {
     SimulatedLeader.Call shared = join(9, 1);
-    shared.say(0, acknowledge(news(shared).getDeliveries(1)));
+    shared.send(0, acknowledge(poll(shared).getDeliveries(1)));
     node.join(Join.newBuilder().setGroup(name).build(), "t-a"::equals, 0);
     pass(30_000);
     world.append("t-b", "b", "T");
@@ -65,11 +65,11 @@ class SharedGroupTest extends CoordinatorFixture {
   }
 
   @Test
-  void theUnusedCreditOfOneTenantStarvesNoOther() {
+  void unusedCreditOfOneTenantStarvesNoOther() {
     node.join(Join.newBuilder().setGroup(name).build(), "t-idle"::equals, 4_096);
     IntStream.range(0, 50).forEach(i -> world.append("t-a", "s" + i, "T"));
     SimulatedLeader.Call shared = join(1, 1);
-    shared.say(1, acknowledge(only(shared)));
+    shared.send(1, acknowledge(only(shared)));
     assertThat(only(shared).getLog()).isEqualTo("t-b");
   }
 }

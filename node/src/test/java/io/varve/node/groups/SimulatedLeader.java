@@ -42,11 +42,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A node's groups on a store that all nodes of a test share, without threads and under the test's
- * clock. The test says whether the node believes that it leads, and what becomes of its writes.
+ * A node's group coordinator on a store shared by all nodes of a test, without threads and under a
+ * simulated clock. The test controls whether the node believes it leads, and the outcome of its
+ * writes.
  */
 final class SimulatedLeader implements Replicator {
-  /** The store, and the time. */
+  /** The shared store and clock. */
   static final class World implements AutoCloseable {
     final StoreCore core;
     long nanos;
@@ -101,9 +102,9 @@ final class SimulatedLeader implements Replicator {
     }
   }
 
-  /** A consumer's call, as its caller sees it. */
+  /** The client side of a consumer's call. */
   static final class Call implements MessageSink<ConsumeResponse> {
-    final Deque<ConsumeResponse> heard = new ArrayDeque<>();
+    final Deque<ConsumeResponse> received = new ArrayDeque<>();
     final SimulatedLeader node;
     final ConsumerSession worker;
     Optional<Error> error = Optional.empty();
@@ -114,21 +115,21 @@ final class SimulatedLeader implements Replicator {
       this.worker = new ConsumerSession(join, mayUse, OptionalLong.empty(), this);
     }
 
-    void say(int credit, Answer... answers) {
-      say(ConsumeRequest.newBuilder().setCredit(credit).addAllAnswers(List.of(answers)));
+    void send(int credit, Answer... answers) {
+      send(ConsumeRequest.newBuilder().setCredit(credit).addAllAnswers(List.of(answers)));
     }
 
-    private void say(ConsumeRequest.Builder request) {
+    private void send(ConsumeRequest.Builder request) {
       if (!node.attempt(() -> node.coordinator.hear(worker, request.build()))) {
         worker.fail(UNAVAILABLE);
       }
     }
 
-    /** All that it has heard since it was asked last, as one message. */
+    /** Returns the responses since the last drain, merged into one. */
     ConsumeResponse drain() {
       ConsumeResponse.Builder all = ConsumeResponse.newBuilder();
-      heard.forEach(all::mergeFrom);
-      heard.clear();
+      received.forEach(all::mergeFrom);
+      received.clear();
       return all.build();
     }
 
@@ -140,7 +141,7 @@ final class SimulatedLeader implements Replicator {
     @Override
     public void next(ConsumeResponse message) {
       try {
-        heard.add(ConsumeResponse.parseFrom(message.toByteString()));
+        received.add(ConsumeResponse.parseFrom(message.toByteString()));
       } catch (InvalidProtocolBufferException e) {
         throw new AssertionError(e);
       }
@@ -199,7 +200,7 @@ final class SimulatedLeader implements Replicator {
 
   Call join(Join join, Predicate<String> mayUse, int credit) {
     Call call = new Call(this, join, mayUse);
-    call.say(ConsumeRequest.newBuilder().setJoin(join).setCredit(credit));
+    call.send(ConsumeRequest.newBuilder().setJoin(join).setCredit(credit));
     return call;
   }
 
@@ -211,7 +212,7 @@ final class SimulatedLeader implements Replicator {
     }
   }
 
-  /** Does what {@link GroupThread} does with a failure; returns whether there was none. */
+  /** Handles failures as {@link GroupThread} does, and returns whether the work succeeded. */
   boolean attempt(Runnable work) {
     try {
       work.run();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A pause of the leader must not cost consumers their time or an event its only attempt. */
+/** A leader pause must not use up an ack timeout or an event's only attempt. */
 class StalledLeaderTest extends CoordinatorFixture {
   private static final Duration MAX_GAP = Duration.ofMillis(500);
 
@@ -37,11 +37,11 @@ class StalledLeaderTest extends CoordinatorFixture {
   void ackThatWaitedOutAStallIsConfirmed() {
     pass(60_000);
     node.settle();
-    call.say(0, acknowledge(open));
+    call.send(0, acknowledge(open));
 
-    ConsumeResponse news = news(call);
-    assertThat(news.getConfirmedList()).containsExactly(open.getNumber());
-    assertThat(news.getCancelledList()).isEmpty();
+    ConsumeResponse response = poll(call);
+    assertThat(response.getConfirmedList()).containsExactly(open.getNumber());
+    assertThat(response.getCancelledList()).isEmpty();
   }
 
   @Test
@@ -49,9 +49,9 @@ class StalledLeaderTest extends CoordinatorFixture {
     run(20_000);
     pass(60_000);
     run(9_000);
-    assertThat(news(call).getCancelledList()).isEmpty();
+    assertThat(poll(call).getCancelledList()).isEmpty();
     run(1_000);
-    assertThat(news(call).getCancelledList()).containsExactly(open.getNumber());
+    assertThat(poll(call).getCancelledList()).containsExactly(open.getNumber());
   }
 
   @Test
@@ -60,17 +60,17 @@ class StalledLeaderTest extends CoordinatorFixture {
     pass(12_000);
     node.settle();
 
-    assertThat(news(rejoin(0, open)).getKeptList()).containsExactly(open.getNumber());
+    assertThat(poll(rejoin(0, open)).getKeptList()).containsExactly(open.getNumber());
   }
 
   @Test
   void deliveryOfTheFormerLeaderIsHeldThroughAStall() {
     node = new SimulatedLeader(world, MAX_GAP);
-    assertThat(news(rejoin(9)).getDeliveriesList()).isEmpty();
+    assertThat(poll(rejoin(9)).getDeliveriesList()).isEmpty();
     pass(12_000);
     node.settle();
 
-    assertThat(news(rejoin(0, open)).getKeptList()).containsExactly(open.getNumber());
+    assertThat(poll(rejoin(0, open)).getKeptList()).containsExactly(open.getNumber());
   }
 
   @Test
@@ -102,7 +102,7 @@ class StalledLeaderTest extends CoordinatorFixture {
   }
 
   private void refuse(Delivery delivery) {
-    call.say(0, answer(delivery, Verdict.VERDICT_REFUSE));
+    call.send(0, answer(delivery, Verdict.VERDICT_REFUSE));
     node.settle();
   }
 }

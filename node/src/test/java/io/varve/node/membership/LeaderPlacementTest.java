@@ -64,7 +64,7 @@ class LeaderPlacementTest {
   }
 
   @Test
-  void distanceIsIgnoredBesideAnOlderRelease() {
+  void distanceIsIgnoredIfAnyVoterRunsOlderRelease() {
     near.getLeaderLossBuilder().clearRoundTripMillis();
     near.getSpeedBuilder().clearRoundTripMillis();
 

@@ -45,7 +45,7 @@ class PeerClocksTest {
   }
 
   @Test
-  void theAnswerWasGivenHalfwayBetweenQuestionAndReceipt() {
+  void offsetIsMeasuredFromRoundTripMidpoint() {
     probe(200, 100 + 70);
     assertThat(metrics.text()).contains("varve_peer_clock_offset_seconds{peer=\"n2\"} 0.07\n");
 
@@ -54,7 +54,7 @@ class PeerClocksTest {
   }
 
   @Test
-  void aFarClockIsToldOfOnceAndSoIsItsReturn() {
+  void clockSkewAndRecoveryAreEachLoggedOnce() {
     probe(2, 499);
     assertThat(logged.list).isEmpty();
 
@@ -75,7 +75,7 @@ class PeerClocksTest {
   }
 
   @Test
-  void whatASlowAnswerLeavesOpenChangesNothing() {
+  void inconclusiveSlowProbeDoesNotChangeSkewState() {
     probe(400, 200 + 650);
     assertThat(logged.list).as("0.65 s, give or take 0.2 s").isEmpty();
 
@@ -88,7 +88,7 @@ class PeerClocksTest {
   }
 
   @Test
-  void aPeerThatDoesNotTellOrAnswerIsNotMeasured() {
+  void peerWithoutRecentTimestampHasNoOffsetMetric() {
     clocks.measure("n2", answered(ProbeResponse.getDefaultInstance()));
     SettableFuture<ProbeResponse> failed = SettableFuture.create();
     clocks.measure("n2", failed);
@@ -114,7 +114,7 @@ class PeerClocksTest {
     assertThat(clocks.shortestRoundTrip("n2")).contains(Duration.ofMillis(80));
   }
 
-  /** Asks n2, whose clock shows so much more than this node's did when the question was sent. */
+  /** Probes n2, whose timestamp is {@code aheadMillis} after this node's send time. */
   private void probe(long roundTripMillis, long aheadMillis) {
     SettableFuture<ProbeResponse> answer = SettableFuture.create();
     clocks.measure("n2", answer);

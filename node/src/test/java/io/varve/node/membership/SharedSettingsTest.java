@@ -42,7 +42,7 @@ class SharedSettingsTest {
     return Map.of(peer, ProbeResponse.newBuilder().putAllSettings(settings.own()).build());
   }
 
-  private List<String> told() {
+  private List<String> drainLog() {
     List<String> lines = logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     logged.list.clear();
     return lines;
@@ -60,15 +60,15 @@ class SharedSettingsTest {
   }
 
   @Test
-  void theOrderOfTheMembersDoesNotMatter() {
+  void memberOrderIsIgnored() {
     own.compare(answer("n2", settings(FOUNDING, N2, N1, N3)));
 
     assertThat(own.differences()).isEmpty();
-    assertThat(told()).isEmpty();
+    assertThat(drainLog()).isEmpty();
   }
 
   @Test
-  void aDifferenceIsNamedByItsKeyAndBothValuesAndToldOnce() {
+  void mismatchIsLoggedOnceWithKeyAndBothValues() {
     MemberConfig elsewhere = new MemberConfig("n3", "x:2", "c:1");
     Map<String, ProbeResponse> answer = answer("n2", settings(FOUNDING, N2, N1, elsewhere));
     String difference = "members.n3.peerAddress is c:2 here and x:2 on n2";
@@ -78,17 +78,17 @@ class SharedSettingsTest {
     own.compare(Map.of());
 
     assertThat(own.differences()).containsExactly(difference);
-    assertThat(told()).containsExactly("The nodes are configured differently: " + difference);
+    assertThat(drainLog()).containsExactly("The nodes are configured differently: " + difference);
     assertThat(own.sameMembers(answer.values())).isTrue();
 
     own.compare(answer("n2", settings(FOUNDING, N2, N1, N3)));
 
     assertThat(own.differences()).isEmpty();
-    assertThat(told()).containsExactly("n2 is configured like this node now");
+    assertThat(drainLog()).containsExactly("n2 is configured like this node now");
   }
 
   @Test
-  void membersOfOneNodeOnlyAreNamed() {
+  void membersConfiguredOnOnlyOneNodeAreReported() {
     MemberConfig n4 = new MemberConfig("n4", "d:2", "d:1");
     Map<String, ProbeResponse> answer = answer("n2", settings(FOUNDING, N2, N1, n4));
 
@@ -100,7 +100,7 @@ class SharedSettingsTest {
   }
 
   @Test
-  void whatIsFixedByTheFoundingIsCompared() {
+  void bootstrapSettingMismatchIsReported() {
     FoundingSettings other = new FoundingSettings("default", 5, FOUNDING.scopeStepLimit());
 
     own.compare(answer("n2", settings(other, N2, N1, N3)));
@@ -110,7 +110,7 @@ class SharedSettingsTest {
   }
 
   @Test
-  void nodesOfAnotherReleaseMayTellLessOrMore() {
+  void missingOrUnknownSettingsOfOtherReleasesAreIgnored() {
     ProbeResponse silent = ProbeResponse.getDefaultInstance();
     ProbeResponse newer =
         ProbeResponse.newBuilder()

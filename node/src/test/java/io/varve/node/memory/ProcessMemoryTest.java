@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ProcessMemoryTest {
 
   @Test
-  void theEnvironmentMayLowerTheLimitButNotRaiseIt() {
+  void environmentCanLowerButNotRaiseLimit() {
     long there = ProcessMemory.limit(Map.of());
 
     assertThat(there).isGreaterThan(256L << 20);
@@ -26,7 +26,7 @@ class ProcessMemoryTest {
   }
 
   @Test
-  void whatIsNoSizeOrTooLittleIsRefusedByName() {
+  void malformedOrTooSmallLimitIsRejected() {
     for (String wrong : new String[] {"much", "2g", "255MiB", "-1"}) {
       assertThatThrownBy(() -> ProcessMemory.limit(Map.of("VARVE_MEMORY", wrong)))
           .isInstanceOf(ConfigException.class)
@@ -36,7 +36,7 @@ class ProcessMemoryTest {
   }
 
   @Test
-  void aNodesBudgetIsOfTheJvmItRunsIn() {
+  void nodeBudgetReflectsRunningJvm() {
     MemoryBudget budget = ProcessMemory.ofNode(Map.of());
 
     assertThat(budget.heap()).isGreaterThanOrEqualTo(Runtime.getRuntime().maxMemory());
@@ -44,7 +44,7 @@ class ProcessMemoryTest {
   }
 
   @Test
-  void theLauncherIsToldFlagsThatTheJvmTakes() {
+  void jvmFlagsDeriveFromRoleAndMemoryLimit() {
     assertThat(JvmFlags.of("node", 4L << 30))
         .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
     assertThat(JvmFlags.of("gateway", 4L << 30))

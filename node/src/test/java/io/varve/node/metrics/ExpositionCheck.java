@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads an exposition as strictly as {@code promtool check metrics} does, its advice on names
- * included, so that no test needs that program.
+ * Parses Prometheus text as strictly as {@code promtool check metrics}, including its naming rules,
+ * so that tests do not need that program.
  */
 public final class ExpositionCheck {
 
@@ -49,7 +49,7 @@ public final class ExpositionCheck {
           "histogram",
           "summary");
 
-  /** A family that was read. */
+  /** A parsed metric family. */
   public static final class Family {
     private final String type;
     private final Set<String> labels = new TreeSet<>();
@@ -59,17 +59,16 @@ public final class ExpositionCheck {
       this.type = type;
     }
 
-    /** Its type. */
     public String type() {
       return type;
     }
 
-    /** The names of its samples' labels, {@code le} apart. */
+    /** Returns the label names, except {@code le}. */
     public Set<String> labels() {
       return labels;
     }
 
-    /** How many samples it has. */
+    /** Returns the number of samples. */
     public int samples() {
       return samples;
     }
@@ -83,7 +82,7 @@ public final class ExpositionCheck {
 
   private ExpositionCheck() {}
 
-  /** Reads a text. */
+  /** Parses and checks an exposition. */
   public static ExpositionCheck of(String text) {
     ExpositionCheck check = new ExpositionCheck();
     if (!text.endsWith("\n")) {
@@ -94,12 +93,12 @@ public final class ExpositionCheck {
     return check;
   }
 
-  /** What is wrong with it. */
+  /** Returns the format violations found. */
   public List<String> problems() {
     return problems;
   }
 
-  /** Its families by name. */
+  /** Returns the metric families by name. */
   public Map<String, Family> families() {
     return families;
   }
@@ -185,7 +184,7 @@ public final class ExpositionCheck {
     }
   }
 
-  /** Buckets rise, the last one is +Inf, and as large as the count. */
+  /** Checks that buckets are cumulative, and end with a +Inf bucket equal to the count. */
   private void histograms() {
     families.forEach(
         (name, family) -> {
@@ -204,13 +203,13 @@ public final class ExpositionCheck {
                   }
                 });
             last.forEach(
-                (series, most) -> {
+                (series, lastBucket) -> {
                   String labels = series.substring((name + "_bucket").length());
                   String of = labels.equals("{}") ? "" : labels;
                   if (!Boolean.TRUE.equals(ended.get(series))) {
                     problems.add("no last bucket: " + series);
                   }
-                  if (!most.equals(values.get(name + "_count" + of))) {
+                  if (!lastBucket.equals(values.get(name + "_count" + of))) {
                     problems.add("the buckets are not the count: " + series);
                   }
                   if (!values.containsKey(name + "_sum" + of)) {

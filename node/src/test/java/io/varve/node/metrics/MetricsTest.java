@@ -14,7 +14,7 @@ class MetricsTest {
   private final Metrics metrics = new Metrics();
 
   @Test
-  void everyKindIsWrittenAsPrometheusReadsIt() {
+  void countersAndGaugesRenderInPrometheusTextFormat() {
     metrics.counter("a_total", "Counts.", "kind", "x").inc(3);
     metrics.counter("a_total", "Counts.", "kind", "y");
     metrics.gauge("b_bytes", "Goes up\nand \\ down.", () -> 0.5);
@@ -71,7 +71,7 @@ class MetricsTest {
   }
 
   @Test
-  void aSnapshotKnowsItsQuantilesAsFineAsItsBuckets() {
+  void snapshotQuantilesHaveBucketResolution() {
     Histogram counts = metrics.counts("n_appends", "How many.");
     for (int i = 1; i <= 100; i++) {
       counts.update(i);
@@ -87,7 +87,7 @@ class MetricsTest {
   }
 
   @Test
-  void whatCannotBeReadCostsOnlyItself() {
+  void failingGaugeDoesNotAffectOtherMetrics() {
     AtomicLong reads = new AtomicLong();
     metrics.gauge(
         "bad",
@@ -102,7 +102,7 @@ class MetricsTest {
   }
 
   @Test
-  void wrongNamesAndContradictionsAreRefused() {
+  void invalidNamesAndConflictingDeclarationsAreRejected() {
     assertThatThrownBy(() -> metrics.counter("a", "No total."))
         .hasMessageContaining("end with _total");
     assertThatThrownBy(() -> metrics.gauge("a_total", "No counter.", () -> 1))
@@ -116,9 +116,8 @@ class MetricsTest {
         .hasMessageContaining("a label without a value");
   }
 
-  /** A checker that never convicted anything proves nothing. */
   @Test
-  void theCheckOfTheFormatConvicts() {
+  void formatCheckerDetectsMalformedExpositions() {
     assertThat(ExpositionCheck.of("a 1\n").problems()).isNotEmpty();
     assertThat(ExpositionCheck.of("# HELP a A.\n# TYPE a gauge\na 1").problems()).isNotEmpty();
     assertThat(ExpositionCheck.of("# HELP a A.\n# TYPE a gauge\na 1\na 2\n").problems())

@@ -51,7 +51,7 @@ class AdminServerTest {
   }
 
   @Test
-  void aNodeThatStartsLivesAndIsNotReady() throws Exception {
+  void startingNodeIsLiveButNotReady() throws Exception {
     assertThat(get("/live").statusCode()).isEqualTo(200);
     assertThat(get("/live").body()).isEqualTo("live\n");
     assertThat(get("/ready").statusCode()).isEqualTo(503);
@@ -60,7 +60,7 @@ class AdminServerTest {
   }
 
   @Test
-  void readinessComesAndGoesWithItsReason() throws Exception {
+  void readinessTracksNodeStateAndReportsReason() throws Exception {
     health.serves(alive::get, notReady::get, Optional::empty, remarks::get);
     assertThat(get("/ready").statusCode()).isEqualTo(200);
     assertThat(get("/ready").body()).isEqualTo("ready\n");
@@ -81,14 +81,14 @@ class AdminServerTest {
   }
 
   @Test
-  void aNodeThatWaitsForItsDiskLivesAndSaysWhy() throws Exception {
+  void nodeWaitingForDiskIsLiveAndReportsReason() throws Exception {
     health.serves(alive::get, notReady::get, () -> Optional.of("no space left"), remarks::get);
     assertThat(get("/live").statusCode()).isEqualTo(200);
     assertThat(get("/live").body()).isEqualTo("live, but it stands aside: no space left\n");
   }
 
   @Test
-  void aNodeWhosePartsHaveFailedNeitherLivesNorIsReady() throws Exception {
+  void nodeWithFailedComponentIsNeitherLiveNorReady() throws Exception {
     health.serves(alive::get, notReady::get, Optional::empty, remarks::get);
     alive.set(false);
     assertThat(get("/live").statusCode()).isEqualTo(503);
@@ -107,7 +107,7 @@ class AdminServerTest {
   }
 
   @Test
-  void metricsAreTextThatPrometheusTakes() throws Exception {
+  void metricsAreServedWithPrometheusContentType() throws Exception {
     HttpResponse<String> metrics = get("/metrics?name[]=up");
     assertThat(metrics.statusCode()).isEqualTo(200);
     assertThat(metrics.headers().firstValue("content-type"))
@@ -117,7 +117,7 @@ class AdminServerTest {
   }
 
   @Test
-  void whatItDoesNotServeIsRefused() throws Exception {
+  void unsupportedOrMalformedRequestsAreRejected() throws Exception {
     assertThat(get("/").body()).contains("/live", "/ready", "/metrics");
     assertThat(get("/metrics/").statusCode()).isEqualTo(404);
     assertThat(get("/../etc/passwd").statusCode()).isEqualTo(404);
@@ -134,9 +134,8 @@ class AdminServerTest {
         .startsWith("HTTP/1.1 4");
   }
 
-  /** Silent callers, and slow metrics, must not cost a node its liveness probe. */
   @Test
-  void probesAreAnsweredWhateverOthersDo() throws Exception {
+  void livenessProbeSucceedsDespiteStalledClientsAndSlowScrapes() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     server.close();
     server =
@@ -161,14 +160,14 @@ class AdminServerTest {
             http.sendAsync(request("GET", "/metrics"), HttpResponse.BodyHandlers.ofString()));
       }
       assertThat(get("/live").statusCode()).isEqualTo(200);
-      // None is rendered yet: what is answered now did not fit.
+      // Rendering is blocked, so any response now is a rejection.
       Eventually.holds("a refusal", () -> scrapes.stream().anyMatch(CompletableFuture::isDone));
       release.countDown();
       List<Integer> answers = new ArrayList<>();
       for (CompletableFuture<HttpResponse<String>> scrape : scrapes) {
         answers.add(scrape.get().statusCode());
       }
-      // One is rendered and eight wait; what does not fit is told so.
+      // One renders and eight queue; the rest are rejected.
       assertThat(answers).containsOnly(200, 503);
     } finally {
       release.countDown();
@@ -179,7 +178,7 @@ class AdminServerTest {
   }
 
   @Test
-  void aConnectionLastsNoLongerThanItMay() throws Exception {
+  void connectionIsClosedAfterMaxLifetime() throws Exception {
     serveInstead(AdminOptions.defaults().withConnections(2, Duration.ofMillis(300)));
     try (Socket socket = connect()) {
       socket.getOutputStream().write("GET /live HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -203,7 +202,7 @@ class AdminServerTest {
   }
 
   @Test
-  void aPortInUseIsNamed() {
+  void bindFailureNamesAddress() {
     HostAndPort taken = new HostAndPort("127.0.0.1", server.port());
     assertThatThrownBy(
             () ->
@@ -218,7 +217,7 @@ class AdminServerTest {
         assertThat(get("/live").statusCode()).isEqualTo(200);
         return;
       } catch (IOException e) {
-        // The server has not seen the others go yet.
+        // The server has not yet noticed the closed connections.
         Thread.onSpinWait();
       }
     }

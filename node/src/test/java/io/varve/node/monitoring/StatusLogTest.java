@@ -41,8 +41,8 @@ class StatusLogTest {
     log.close();
   }
 
-  /** What two looks have written. */
-  private List<String> told() {
+  /** Runs two status checks, and returns the lines they logged. */
+  private List<String> pollLog() {
     log.look();
     log.look();
     List<String> lines =
@@ -53,7 +53,7 @@ class StatusLogTest {
     return lines;
   }
 
-  private void passes() {
+  private void advanceLogInterval() {
     nanos += StatusLog.REASONS_APART.toNanos();
   }
 
@@ -62,120 +62,120 @@ class StatusLogTest {
   }
 
   @Test
-  void anOrdinaryStartSaysOnceThatItIsReady() {
-    assertThat(told()).isEmpty();
+  void normalStartLogsReadyOnce() {
+    assertThat(pollLog()).isEmpty();
     notReady = Optional.of("the log is not founded yet");
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
     notReady = Optional.empty();
-    assertThat(told()).containsExactly("INFO n1 is ready");
-    passes();
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).containsExactly("INFO n1 is ready");
+    advanceLogInterval();
+    assertThat(pollLog()).isEmpty();
   }
 
   @Test
-  void aStartThatTakesLongSaysWhatItWaitsFor() {
-    passes();
-    assertThat(told()).containsExactly("INFO n1 is not ready: it opens its store");
+  void slowStartLogsEachReasonOnce() {
+    advanceLogInterval();
+    assertThat(pollLog()).containsExactly("INFO n1 is not ready: it opens its store");
     notReady = Optional.of("it waits for n2");
-    assertThat(told()).isEmpty();
-    passes();
-    assertThat(told()).containsExactly("INFO n1 is not ready: it waits for n2");
-    passes();
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
+    advanceLogInterval();
+    assertThat(pollLog()).containsExactly("INFO n1 is not ready: it waits for n2");
+    advanceLogInterval();
+    assertThat(pollLog()).isEmpty();
   }
 
   @Test
-  void reasonsThatComeInTurnFloodNothing() {
+  void changingReasonsDoNotFloodLog() {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       notReady = Optional.of(i % 2 == 0 ? "it waits for n2" : "it waits for n3");
-      passes();
-      lines.addAll(told());
+      advanceLogInterval();
+      lines.addAll(pollLog());
     }
     assertThat(lines).hasSize(2);
     for (int i = 0; i < 1_000; i++) {
       notReady = Optional.of(i + " MiB are free");
-      passes();
-      lines.addAll(told());
+      advanceLogInterval();
+      lines.addAll(pollLog());
     }
     assertThat(lines).hasSize(StatusLog.MAX_REASONS);
   }
 
   @Test
-  void warnsWithTheReasonWhenItIsReadyNoMore() {
+  void losingReadinessLogsWarningWithReason() {
     notReady = Optional.empty();
-    assertThat(told()).containsExactly("INFO n1 is ready");
+    assertThat(pollLog()).containsExactly("INFO n1 is ready");
     notReady = Optional.of("it knows no leader");
-    assertThat(told()).containsExactly("WARN n1 is not ready: it knows no leader");
+    assertThat(pollLog()).containsExactly("WARN n1 is not ready: it knows no leader");
     notReady = Optional.empty();
-    assertThat(told()).containsExactly("INFO n1 is ready");
+    assertThat(pollLog()).containsExactly("INFO n1 is ready");
     notReady = Optional.of("it knows no leader");
-    assertThat(told()).containsExactly("WARN n1 is not ready: it knows no leader");
+    assertThat(pollLog()).containsExactly("WARN n1 is not ready: it knows no leader");
   }
 
   @Test
-  void saysNothingOfWhatOneLookSaw() {
+  void stateSeenInOnlyOneCheckIsNotLogged() {
     notReady = Optional.empty();
     standing = standing(MemberRole.MEMBER_ROLE_FOLLOWER, "n2", 3);
-    assertThat(told()).containsExactly("INFO n1 follows n2 in term 3", "INFO n1 is ready");
+    assertThat(pollLog()).containsExactly("INFO n1 follows n2 in term 3", "INFO n1 is ready");
     notReady = Optional.of("it knows no leader");
     standing = standing(MemberRole.MEMBER_ROLE_FOLLOWER, "n2", 4);
     log.look();
     notReady = Optional.empty();
     standing = standing(MemberRole.MEMBER_ROLE_FOLLOWER, "n3", 4);
-    assertThat(told()).containsExactly("INFO n1 follows n3 in term 4");
+    assertThat(pollLog()).containsExactly("INFO n1 follows n3 in term 4");
   }
 
   @Test
-  void tellsWhoLeadsAndWhatThisNodeDoes() {
+  void roleChangesAreLoggedWithLeaderAndTerm() {
     standing = standing(MemberRole.MEMBER_ROLE_LISTENER, "n2", 3);
-    assertThat(told()).containsExactly("INFO n1 listens to n2, without a vote, in term 3");
+    assertThat(pollLog()).containsExactly("INFO n1 listens to n2, without a vote, in term 3");
     standing = standing(MemberRole.MEMBER_ROLE_FOLLOWER, "n2", 3);
-    assertThat(told()).containsExactly("INFO n1 follows n2 in term 3");
-    // Without a leader it is not ready, which says it all.
+    assertThat(pollLog()).containsExactly("INFO n1 follows n2 in term 3");
+    // The readiness message already reports a missing leader.
     standing = standing(MemberRole.MEMBER_ROLE_CANDIDATE, "", 4);
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
     standing = standing(MemberRole.MEMBER_ROLE_LEADER, "n1", 4);
-    assertThat(told()).containsExactly("INFO n1 leads in term 4");
+    assertThat(pollLog()).containsExactly("INFO n1 leads in term 4");
   }
 
   @Test
-  void whoHasJustCeasedToLeadFollowsNobody() {
+  void deposedLeaderIsNotLoggedAsFollowingItself() {
     standing = standing(MemberRole.MEMBER_ROLE_LEADER, "n1", 4);
-    assertThat(told()).containsExactly("INFO n1 leads in term 4");
+    assertThat(pollLog()).containsExactly("INFO n1 leads in term 4");
     standing = standing(MemberRole.MEMBER_ROLE_FOLLOWER, "n1", 4);
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
   }
 
   @Test
-  void aMemberThatDoesNotAnswerIsToldOfOnceAndSoIsItsReturn() {
+  void unresponsiveMemberAndRecoveryAreEachLoggedOnce() {
     notReady = Optional.empty();
-    assertThat(told()).containsExactly("INFO n1 is ready");
+    assertThat(pollLog()).containsExactly("INFO n1 is ready");
     absent = Map.of("n2", "n2 at b:1 does not answer");
-    assertThat(told()).isEmpty();
-    passes();
-    assertThat(told()).containsExactly("WARN n2 at b:1 does not answer");
-    passes();
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
+    advanceLogInterval();
+    assertThat(pollLog()).containsExactly("WARN n2 at b:1 does not answer");
+    advanceLogInterval();
+    assertThat(pollLog()).isEmpty();
     absent = Map.of();
-    assertThat(told()).containsExactly("INFO n2 answers again");
+    assertThat(pollLog()).containsExactly("INFO n2 answers again");
     absent = Map.of("n2", "n2 at b:1 does not answer");
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
     absent = Map.of();
-    passes();
-    assertThat(told()).isEmpty();
+    advanceLogInterval();
+    assertThat(pollLog()).isEmpty();
   }
 
   @Test
-  void aPartThatCannotTellFloodsNothingAndEndsNothing() {
+  void failingStatusSupplierLogsNothingAndChecksContinue() {
     notReady = Optional.empty();
     log.follow(
         () -> {
           throw new IllegalStateException("closed");
         },
         () -> absent);
-    assertThat(told()).isEmpty();
+    assertThat(pollLog()).isEmpty();
     log.follow(() -> standing, () -> absent);
-    assertThat(told()).containsExactly("INFO n1 is ready");
+    assertThat(pollLog()).containsExactly("INFO n1 is ready");
   }
 }

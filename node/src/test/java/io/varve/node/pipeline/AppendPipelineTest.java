@@ -55,8 +55,8 @@ class AppendPipelineTest {
     pipeline = AppendPipeline.start(raft, changed);
   }
 
-  /** With a clock that stands still until the test moves it. */
-  private PipelineOptions withOwnTime() {
+  /** Returns options with a clock that only the test advances. */
+  private PipelineOptions withManualClock() {
     return options.withClocksAndSalts(InstantSource.fixed(NOW), nanoTime::get, SALT::clone);
   }
 
@@ -71,7 +71,7 @@ class AppendPipelineTest {
   }
 
   @Test
-  void reportsThatItsThreadIsBlockedButNotThatItIsIdle() throws Exception {
+  void isBlockedDistinguishesBlockedThreadFromIdleThread() throws Exception {
     CompletableFuture<byte[]> salt = new CompletableFuture<>();
     restart(options.withClocksAndSalts(InstantSource.fixed(NOW), nanoTime::get, salt::join));
     try {
@@ -91,18 +91,18 @@ class AppendPipelineTest {
   }
 
   @Test
-  void aLoneAppendGoesAtOnce() throws Exception {
+  void singleAppendIsProposedImmediately() throws Exception {
     TestAppend append = submit("a").get(0);
     GatedReplicator.Entry entry = raft.take();
     assertThat(entry.names()).containsExactly("a");
     assertThat(append.isAnswered()).isFalse();
-    entry.land();
+    entry.commit();
     assertThat(append.answer())
         .isEqualTo(new Decided(new AppendOutcome.Appended(1, 1, List.of(), 0, false)));
   }
 
   @Test
-  void everyAnswerIsCountedOnceAsWhatItIs() throws Exception {
+  void metricsCountEachAppendOnceByOutcome() throws Exception {
     Metrics metrics = new Metrics();
     pipeline.close();
     pipeline = AppendPipeline.start(raft, AppendCheck.NONE, options.withQueue(3, 1 << 20), metrics);
@@ -170,19 +170,19 @@ class AppendPipelineTest {
     assertThat(entry.command().getAppendBatch().getRecordedMicros())
         .isEqualTo(1_795_255_872_345_678L);
     assertThat(entry.command().getAppendBatch().getSaltSeed()).isEqualTo(ByteString.copyFrom(SALT));
-    entry.land();
+    entry.commit();
   }
 
   @Test
-  void whateverHasQueuedMeanwhileIsTheNextEntryInOrder() throws Exception {
+  void queuedAppendsAreBatchedIntoNextEntryInOrder() throws Exception {
     submit("a");
     GatedReplicator.Entry first = raft.take();
     List<TestAppend> later = submit("b", "c", "d");
     assertThat(raft.untaken()).isZero();
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(second.names()).containsExactly("b", "c", "d");
-    second.land();
+    second.commit();
     for (int i = 0; i < later.size(); i++) {
       assertThat(later.get(i).answer())
           .isEqualTo(new Decided(new AppendOutcome.Appended(i + 1, i + 1, List.of(), 0, false)));
@@ -190,7 +190,7 @@ class AppendPipelineTest {
   }
 
   @Test
-  void severalEntriesMayBeInFlightButNoMoreThanTheBound() throws Exception {
+  void entriesInFlightAreLimited() throws Exception {
     restart(options.withMaxInFlight(2));
     submit("a");
     GatedReplicator.Entry first = raft.take();
@@ -200,27 +200,27 @@ class AppendPipelineTest {
     submit("d");
     Eventually.holds(() -> pipeline.queued() == 2);
     assertThat(raft.untaken()).isZero();
-    second.land();
+    second.commit();
     GatedReplicator.Entry third = raft.take();
     assertThat(third.names()).containsExactly("c", "d");
-    first.land();
-    third.land();
+    first.commit();
+    third.commit();
   }
 
   @Test
-  void anEntryHoldsNoMoreAppendsThanTheBound() throws Exception {
+  void entryIsLimitedByAppendCount() throws Exception {
     submit("first");
     GatedReplicator.Entry first = raft.take();
     List<String> names =
         IntStream.range(0, options.maxEntryAppends() + 1).mapToObj(i -> "n" + i).toList();
     submit(names.toArray(String[]::new));
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(second.names()).isEqualTo(names.subList(0, options.maxEntryAppends()));
-    second.land();
+    second.commit();
     GatedReplicator.Entry third = raft.take();
     assertThat(third.names()).containsExactly("n" + options.maxEntryAppends());
-    third.land();
+    third.commit();
   }
 
   @ParameterizedTest
@@ -231,13 +231,13 @@ class AppendPipelineTest {
     submit(IntStream.range(0, 100).mapToObj(i -> "n" + i).toArray(String[]::new));
 
     raft.applyNanosPerAppend = Duration.ofMillis(millisPerAppend).toNanos();
-    first.land();
+    first.commit();
 
     assertThat(raft.take().names()).hasSize(perEntry);
   }
 
   @Test
-  void anEntryHoldsNoMoreBytesThanTheBoundAndALargerAppendGoesAlone() throws Exception {
+  void entryIsLimitedByBytesAndOversizedAppendGetsOwnEntry() throws Exception {
     submit("first");
     GatedReplicator.Entry first = raft.take();
     int third = options.maxEntryBytes() / 3;
@@ -246,18 +246,18 @@ class AppendPipelineTest {
     }
     pipeline.submit(TestAppend.sized("large", 2 * options.maxEntryBytes()));
     pipeline.submit(TestAppend.named("d"));
-    first.land();
+    first.commit();
     // Three times a third of the bound, with their labels, is a little too much for one entry.
     for (List<String> expected :
         List.of(List.of("a", "b"), List.of("c"), List.of("large"), List.of("d"))) {
       GatedReplicator.Entry entry = raft.take();
       assertThat(entry.names()).isEqualTo(expected);
-      entry.land();
+      entry.commit();
     }
   }
 
   @Test
-  void aFullQueueRefusesByNumber() throws Exception {
+  void queueRejectsAppendsOverCountLimit() throws Exception {
     restart(options.withQueue(2, 1 << 20));
     submit("in flight");
     GatedReplicator.Entry first = raft.take();
@@ -269,19 +269,19 @@ class AppendPipelineTest {
               assertThat(refused.reason()).isEqualTo(Reason.OVERLOADED);
               assertThat(refused.message()).contains("2 appends").contains("1048576 bytes");
             });
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(second.names()).containsExactly("a", "b");
-    // What left the queue makes room.
+    // Dequeued appends free their capacity.
     submit("d");
-    second.land();
+    second.commit();
     GatedReplicator.Entry third = raft.take();
     assertThat(third.names()).containsExactly("d");
-    third.land();
+    third.commit();
   }
 
   @Test
-  void aFullQueueRefusesByBytesButLetsOneLargeAppendIn() throws Exception {
+  void queueEnforcesByteLimitButAdmitsOneOversizedAppend() throws Exception {
     restart(options.withQueue(100, 1_000));
     submit("in flight");
     GatedReplicator.Entry first = raft.take();
@@ -290,15 +290,15 @@ class AppendPipelineTest {
     assertThat(refused.answer())
         .isInstanceOfSatisfying(
             NotAppended.class, answer -> assertThat(answer.reason()).isEqualTo(Reason.OVERLOADED));
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(second.names()).containsExactly("large");
-    second.land();
+    second.commit();
   }
 
   @Test
-  void anAppendThatExpiresInTheQueueIsAnsweredAndNeverHandedOver() throws Exception {
-    restart(withOwnTime());
+  void appendThatTimesOutInQueueIsNeverProposed() throws Exception {
+    restart(withManualClock());
     pipeline.submit(new TestAppend("in flight", 1, Long.MAX_VALUE / 2));
     GatedReplicator.Entry first = raft.take();
     TestAppend expiring = new TestAppend("expiring", 1, nanoTime.get() + 1_000);
@@ -306,52 +306,52 @@ class AppendPipelineTest {
     pipeline.submit(expiring);
     pipeline.submit(patient);
     nanoTime.addAndGet(Duration.ofSeconds(1).toNanos());
-    // Answered while the pipe is stuck, not only when it moves again.
+    // It times out even while the pipeline is blocked.
     assertThat(expiring.answer())
         .isInstanceOfSatisfying(
             NotAppended.class,
             answer -> assertThat(answer.reason()).isEqualTo(Reason.DEADLINE_EXCEEDED));
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(second.names()).containsExactly("patient");
-    second.land();
+    second.commit();
   }
 
   @Test
-  void anAppendWhoseDeadlinePassesInFlightIsUnknownAndItsNeighboursAreNot() throws Exception {
-    restart(withOwnTime());
+  void timeoutInFlightMakesOnlyThatAppendUnknown() throws Exception {
+    restart(withManualClock());
     pipeline.submit(new TestAppend("first", 1, Long.MAX_VALUE / 2));
     GatedReplicator.Entry first = raft.take();
     TestAppend expiring = new TestAppend("expiring", 1, nanoTime.get() + 1_000);
     TestAppend patient = new TestAppend("patient", 1, Long.MAX_VALUE / 2);
     pipeline.submit(patient);
     pipeline.submit(expiring);
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     nanoTime.addAndGet(Duration.ofSeconds(1).toNanos());
     assertThat(expiring.answer()).isInstanceOf(Unknown.class);
     assertThat(patient.isAnswered()).isFalse();
-    second.land();
+    second.commit();
     assertThat(patient.answer()).isInstanceOf(Decided.class);
   }
 
   @Test
-  void aWithdrawnAppendIsNeitherHandedOverNorAnswered() throws Exception {
+  void withdrawnAppendIsNeitherProposedNorAnswered() throws Exception {
     submit("first");
     GatedReplicator.Entry first = raft.take();
     List<TestAppend> appends = submit("a", "b");
     assertThat(appends.get(0).withdraw()).isTrue();
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(second.names()).containsExactly("b");
     assertThat(appends.get(1).withdraw()).isFalse();
-    second.land();
+    second.commit();
     assertThat(appends.get(1).answer()).isInstanceOf(Decided.class);
     assertThat(appends.get(0).isAnswered()).isFalse();
   }
 
   @Test
-  void queuedAppendsAreNotAppendedWhenLeadershipIsLostEvenIfThePipeIsStuck() throws Exception {
+  void leadershipLossFailsQueuedAppendsWhilePipelineIsBlocked() throws Exception {
     TestAppend handedOver = submit("handed over").get(0);
     GatedReplicator.Entry entry = raft.take();
     List<TestAppend> queued = submit("a", "b");
@@ -369,7 +369,7 @@ class AppendPipelineTest {
   }
 
   @Test
-  void nothingQueuedOvertakesAnEntryThatFailed() throws Exception {
+  void failedEntryAlsoFailsQueuedAppends() throws Exception {
     TestAppend failing = submit("failing").get(0);
     GatedReplicator.Entry entry = raft.take();
     TestAppend behind = submit("behind").get(0);
@@ -377,14 +377,14 @@ class AppendPipelineTest {
     assertThat(failing.answer()).isInstanceOf(Unknown.class);
     assertThat(behind.answer()).isInstanceOf(NotAppended.class);
     assertThat(raft.untaken()).isZero();
-    // The pipeline goes on.
+    // The pipeline still accepts appends.
     TestAppend next = submit("next").get(0);
-    raft.take().land();
+    raft.take().commit();
     assertThat(next.answer()).isInstanceOf(Decided.class);
   }
 
   @Test
-  void onlyACertainFailureIsNotAppended() throws Exception {
+  void onlyDefiniteFailureIsReportedAsNotAppended() throws Exception {
     TestAppend refused = submit("refused").get(0);
     raft.take().fail(new NotAppendedException("not the leader"));
     assertThat(refused.answer()).isEqualTo(new NotAppended(Reason.NOT_LEADER, "not the leader"));
@@ -397,20 +397,20 @@ class AppendPipelineTest {
   }
 
   @Test
-  void theCommitIsAnnouncedOnlyWhenThePipeFallsIdle() throws Exception {
+  void commitIsAnnouncedOnlyWhenPipelineBecomesIdle() throws Exception {
     submit("a");
     GatedReplicator.Entry first = raft.take();
     TestAppend last = submit("b").get(0);
-    first.land();
+    first.commit();
     GatedReplicator.Entry second = raft.take();
     assertThat(raft.announcements()).isZero();
-    second.land();
+    second.commit();
     last.answer();
     Eventually.holds(() -> raft.announcements() == 1);
   }
 
   @Test
-  void closingAnswersEverything() throws Exception {
+  void closeCompletesAllPendingAppends() throws Exception {
     TestAppend handedOver = submit("handed over").get(0);
     raft.take();
     TestAppend queued = submit("queued").get(0);
@@ -424,20 +424,20 @@ class AppendPipelineTest {
   }
 
   @Test
-  void closingWaitsForWhatIsInFlight() throws Exception {
+  void closeWaitsForEntriesInFlight() throws Exception {
     TestAppend handedOver = submit("handed over").get(0);
     GatedReplicator.Entry entry = raft.take();
     TestAppend queued = submit("queued").get(0);
     Thread closer = new Thread(() -> pipeline.close(Duration.ofMinutes(1)));
     closer.start();
-    queued.answer(); // so the close has begun
-    entry.land();
+    queued.answer(); // The close has started.
+    entry.commit();
     assertThat(handedOver.answer()).isInstanceOf(Decided.class);
     closer.join();
   }
 
   @Test
-  void besideAnEntryGoesOnlyOneThatIsAsLarge() throws Exception {
+  void secondEntryWaitsUntilAsLargeAsEntryInFlight() throws Exception {
     Batcher batcher =
         new Batcher(
             raft,

@@ -74,7 +74,7 @@ class DeferredChecksTest {
       while (raft.untaken() > 0) {
         GatedReplicator.Entry entry = raft.take();
         committed.addAll(entry.names());
-        entry.land();
+        entry.commit();
       }
     } while (batcher.hasNews());
   }
@@ -99,7 +99,7 @@ class DeferredChecksTest {
   }
 
   @Test
-  void aCostlyCheckDelaysOnlyItsLogAndLogsTakeTurns() throws Exception {
+  void costlyCheckDelaysOnlyItsLogAndLogsTakeTurns() throws Exception {
     submit("a", "a1");
     submit("a", "a2");
     submit("a", "quick a");
@@ -164,7 +164,7 @@ class DeferredChecksTest {
   }
 
   @Test
-  void aBacklogIsShedButEveryLogMakesProgress() throws Exception {
+  void backlogIsShedButEveryLogMakesProgress() throws Exception {
     submit("a", "a1");
     TestAppend second = submit("a", "a2");
     submit("a", "quick a");
@@ -197,7 +197,7 @@ class DeferredChecksTest {
   }
 
   @Test
-  void aDeferredAppendDoesNotOvertakeAFailedEntry() throws Exception {
+  void deferredAppendDoesNotOvertakeFailedEntry() throws Exception {
     submit("a", "quick");
     TestAppend behind = submit("a", "slow");
     batcher.turn();
@@ -209,7 +209,7 @@ class DeferredChecksTest {
   }
 
   @Test
-  void anErrorInACheckRejectsOnlyItsAppend() throws Exception {
+  void errorInCheckRejectsOnlyItsAppend() throws Exception {
     TestAppend failing = submit("a", "overflow");
     submit("a", "next");
     runToTheEnd();

@@ -14,13 +14,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Keeps every entry it is handed until the test says how it went. */
+/** Holds each proposed entry until the test completes it. */
 final class GatedReplicator implements Replicator {
 
-  /** An entry that was handed over. */
+  /** A proposed entry. */
   record Entry(Command command, CompletableFuture<List<AppendOutcome>> outcomes) {
 
-    /** The event types of its appends' first events, in order: what the tests tell appends by. */
+    /** Returns the type of each append's first event, which tests use as the append's name. */
     List<String> names() {
       List<String> names = new ArrayList<>();
       for (Append append : command.getAppendBatch().getAppendsList()) {
@@ -29,13 +29,13 @@ final class GatedReplicator implements Replicator {
       return names;
     }
 
-    /** Every append lands, at position = number of the append in the entry, from 1. */
-    void land() {
-      List<AppendOutcome> landed = new ArrayList<>();
+    /** Commits every append, at its 1-based index in the entry. */
+    void commit() {
+      List<AppendOutcome> committed = new ArrayList<>();
       for (int i = 1; i <= command.getAppendBatch().getAppendsCount(); i++) {
-        landed.add(new AppendOutcome.Appended(i, i, List.of(), 0, false));
+        committed.add(new AppendOutcome.Appended(i, i, List.of(), 0, false));
       }
-      outcomes.complete(landed);
+      outcomes.complete(committed);
     }
 
     void fail(RuntimeException failure) {
@@ -43,23 +43,23 @@ final class GatedReplicator implements Replicator {
     }
   }
 
-  private final BlockingQueue<Entry> handedOver = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Entry> proposed = new LinkedBlockingQueue<>();
   private final AtomicInteger announcements = new AtomicInteger();
   private volatile boolean leads = true;
   volatile long applyNanosPerAppend;
 
-  /** The next entry handed over; fails the test when none comes. */
+  /** Returns the next proposed entry, or fails the test on timeout. */
   Entry take() throws InterruptedException {
-    Entry entry = handedOver.poll(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    Entry entry = proposed.poll(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (entry == null) {
       throw new AssertionError("no entry was handed over");
     }
     return entry;
   }
 
-  /** How many entries were handed over and not yet taken by the test. */
+  /** Returns the number of proposed entries that the test has not taken. */
   int untaken() {
-    return handedOver.size();
+    return proposed.size();
   }
 
   int announcements() {
@@ -88,7 +88,7 @@ final class GatedReplicator implements Replicator {
   @Override
   public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
     Entry entry = new Entry(command, new CompletableFuture<>());
-    handedOver.add(entry);
+    proposed.add(entry);
     return entry.outcomes();
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a log beside the default one may take, under a simulated clock. */
+/** Tests the quotas of non-default logs, under a simulated clock. */
 class LogQuotasTest {
   private long now = -5;
   private long stored;
@@ -24,7 +24,7 @@ class LogQuotasTest {
   }
 
   @Test
-  void aFloodGetsItsRateAndNobodyElseIsRefused() {
+  void floodedLogIsRateLimitedWithoutAffectingOthers() {
     LogQuotas quotas = quotas(1_000, 0);
     int admitted = 0;
     for (int step = 0; step < 100_000; step++, now += 100_000) {
@@ -39,7 +39,7 @@ class LogQuotasTest {
   }
 
   @Test
-  void aLogThatHasOutgrownItsSizeIsRefused() {
+  void logOverSizeQuotaRejectsAppends() {
     LogQuotas quotas = quotas(0, 1_000);
     stored = 1_000;
     assertThat(quotas.admit("large", false)).isEmpty();
@@ -57,7 +57,7 @@ class LogQuotasTest {
 
   @ParameterizedTest
   @CsvSource({"1, 0", "1, 5000", "7, 0", "7, 5000"})
-  void floodedLogsLeaveRoomInTheQueue(int floods, int payloadBytes) {
+  void floodedLogsLeaveQueueCapacityForOthers(int floods, int payloadBytes) {
     AppendQueue queue = new AppendQueue(1_000, 1_000_000);
     for (int i = 0; i < 5_000; i++) {
       PendingAppend append = append("flood-" + i % floods, payloadBytes);

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many appends a second the pipeline passes, in one process: {@code core|none, in flight,
- * entries in flight, seconds}. Not a test; what it prints depends on the machine.
+ * Benchmarks the pipeline's appends per second in one process. Arguments: {@code core|none, appends
+ * in flight, entries in flight, seconds}. Results depend on the machine.
  */
 public final class PipelineBench {
 
@@ -90,7 +90,7 @@ public final class PipelineBench {
     System.out.printf("%,d appends/s%n", Math.round(done.sum() / took));
   }
 
-  /** Applies nothing, on another thread. */
+  /** Acknowledges entries on another thread without applying them. */
   private static final class Nothing implements Replicator, AutoCloseable {
     private final ExecutorService apply = Executors.newSingleThreadExecutor();
 

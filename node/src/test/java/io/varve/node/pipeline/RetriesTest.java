@@ -36,10 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A check or a quota refuses new appends, and never the retry of one that has landed or is on its
- * way.
- */
+/** Checks and quotas reject new appends, but never retries of committed or in-flight ones. */
 class RetriesTest {
 
   private static final String BAD = "Bad";
@@ -77,7 +74,7 @@ class RetriesTest {
     }
   }
 
-  /** As with Raft, a confirmation of the lead does not wait for entries in flight. */
+  /** As in Raft, its read barrier does not wait for entries in flight. */
   private final class Leader implements Replicator {
     @Override
     public boolean leads() {
@@ -190,7 +187,7 @@ class RetriesTest {
     return append(type).setAppendId(Requests.id(UUID.randomUUID(), 0));
   }
 
-  /** Its first number is a void. */
+  /** Builds a push whose first sequence number is a void. */
   private static Append.Builder run(String... types) {
     return append(types)
         .setOrigin(
@@ -202,7 +199,7 @@ class RetriesTest {
   }
 
   @Test
-  void aRetryOfWhatIsOnItsWayWaitsForItAndHoldsUpNobody() {
+  void retryOfInFlightAppendWaitsWithoutBlockingOthers() {
     Append.Builder first = withId(BAD);
     raft.hold();
     Sent original = send(first);
@@ -224,7 +221,7 @@ class RetriesTest {
   }
 
   @Test
-  void aRetryThatMayBeForgottenIsToldSo() {
+  void retryOutsideDedupWindowFailsWithFateUnknown() {
     Append.Builder first = withId(BAD);
     send(first).await();
     send(append(Collections.nCopies(1_001, "Good").toArray(String[]::new))).await();
@@ -233,7 +230,7 @@ class RetriesTest {
   }
 
   @Test
-  void ofARunOnlyWhatHasNotLandedIsChecked() {
+  void onlyUncommittedEventsOfPushAreChecked() {
     assertThat(send(run(BAD)).await()).isEqualTo("landed");
     revision++;
     assertThat(send(run(BAD, BAD)).await()).isEqualTo("event 1");
@@ -242,7 +239,7 @@ class RetriesTest {
   }
 
   @Test
-  void aRunWhoseStartIsOnItsWayIsCheckedBehindThat() {
+  void pushOverlappingInFlightEventsIsRecheckedAfterTheyCommit() {
     raft.hold();
     send(run(BAD));
     batcher.turn();
@@ -255,7 +252,7 @@ class RetriesTest {
   }
 
   @Test
-  void aRepeatedReactionIsNotRefused() {
+  void duplicateReactionIsNotRejected() {
     Reaction.Builder reaction =
         Reaction.newBuilder().setGroupId(ByteString.copyFrom(new byte[16])).setSource("s");
     assertThat(send(withId(BAD).setReaction(reaction.setVersion(1))).await()).isEqualTo("landed");
@@ -266,7 +263,7 @@ class RetriesTest {
   }
 
   @Test
-  void aQuotaSparesRetriesAlone() {
+  void quotaExemptsOnlyRetries() {
     Append.Builder first = withId("T");
     assertThat(new Sent(TENANT, first).await()).isEqualTo("landed");
     assertThat(new Sent(TENANT, run("T")).await()).isEqualTo("landed");
@@ -280,14 +277,14 @@ class RetriesTest {
   }
 
   @Test
-  void whatArrivedBeforeTheNodeHadCaughtUpIsCheckedAgain() {
+  void queuedAppendIsRecheckedAfterRevisionChange() {
     Sent early = send(withId(BAD));
     revision++;
     assertThat(early.await()).isEqualTo("event 0");
   }
 
   @Test
-  void aLeaderThatMayBeReplacedRefusesNothingForGood() {
+  void unconfirmedLeaderReturnsNotLeaderInsteadOfRejecting() {
     revision++;
     confirmed = CompletableFuture.failedFuture(new Replicator.NotAppendedException("no majority"));
     assertThat(send(withId(BAD)).await()).isEqualTo("NOT_LEADER");
@@ -301,7 +298,7 @@ class RetriesTest {
   }
 
   @Test
-  void anAppendThatWaitsForItsRefusalKeepsItsDeadline() {
+  void appendAwaitingLeaderConfirmationTimesOut() {
     revision++;
     confirmed = new CompletableFuture<>();
     Sent waiting = send(withId(BAD));

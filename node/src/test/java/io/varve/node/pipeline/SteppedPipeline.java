@@ -4,7 +4,7 @@ import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import java.util.function.BiConsumer;
 
-/** The pipeline without its thread: a simulation says when it goes on. */
+/** The append pipeline, driven by a simulation instead of its own thread. */
 public final class SteppedPipeline {
 
   private final BiConsumer<Long, Runnable> later;
@@ -13,9 +13,9 @@ public final class SteppedPipeline {
   private long turns;
 
   /**
-   * A pipeline in front of a Raft group.
+   * Creates a pipeline in front of a Raft group.
    *
-   * @param later runs a task after so many nanoseconds
+   * @param later schedules a task after a delay in nanoseconds
    */
   public SteppedPipeline(
       Replicator replicator, PipelineOptions options, BiConsumer<Long, Runnable> later) {

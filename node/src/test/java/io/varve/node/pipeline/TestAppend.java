@@ -7,7 +7,7 @@ import io.varve.testing.Eventually;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** An append that remembers its answer, and that it got only one. */
+/** An append that records its response, and fails on a second one. */
 final class TestAppend extends PendingAppend {
 
   final String name;

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When members purge their files, and what they wait for. */
+/** Tests the scheduling of purges, and the conditions that delay them. */
 @Tag("integration")
 class PurgeTest extends WithClusterApi {
   private static final String MARKER = "Zq8xW3vK7pLm2RtY9bNc4HdF";
@@ -102,7 +102,7 @@ class PurgeTest extends WithClusterApi {
   }
 
   @Test
-  void purgeStartsTwelveHoursAfterTheOldestErasureWhoseAgeIsAMetric() throws IOException {
+  void purgeStartsTwelveHoursAfterOldestErasureAndMetricTracksAge() throws IOException {
     startAndErase(1);
     assertThat(pendingSeconds()).isEqualTo(1);
 
@@ -163,7 +163,7 @@ class PurgeTest extends WithClusterApi {
   }
 
   @Test
-  void purgeWaitsForDiskSpaceAndSaysHowMuch() throws IOException {
+  void purgeWaitsForDiskSpaceAndReportsAmountNeeded() throws IOException {
     startAndErase(1);
     reserveBytes = 3 * directory.toFile().getUsableSpace();
     restart();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class AppendOrderTest {
 
-  /** What the follower was handed, in order, and what will be its answers. */
-  private final List<AppendEntriesRequestProto> handed = new ArrayList<>();
+  /** The requests passed to the follower, in order; {@code written} holds their replies. */
+  private final List<AppendEntriesRequestProto> dispatched = new ArrayList<>();
 
   private final List<CompletableFuture<AppendEntriesReplyProto>> written = new ArrayList<>();
   private final long limit = 1 << 20;
@@ -25,7 +25,7 @@ class AppendOrderTest {
   private final AppendOrder order = new AppendOrder(this::write, limit);
 
   private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request) {
-    handed.add(request);
+    dispatched.add(request);
     written.add(new CompletableFuture<>());
     return written.get(written.size() - 1);
   }
@@ -44,26 +44,26 @@ class AppendOrderTest {
   }
 
   @Test
-  void whatContinuesIsHandedOverAtOnce() throws IOException {
+  void contiguousRequestsAreDispatchedImmediately() throws IOException {
     List<AppendEntriesRequestProto> sent =
         List.of(entries(1, 5, 5), entries(1, 6, 8), entries(1, 9, 9));
     for (AppendEntriesRequestProto request : sent) {
       assertThat(order.append(request)).isNotDone();
     }
-    assertThat(handed).isEqualTo(sent);
+    assertThat(dispatched).isEqualTo(sent);
   }
 
   @Test
-  void whatIsSentAgainWithMoreBehindItWaitsUntilAllIsWritten() throws IOException {
+  void overlappingRetryWaitsForPendingWrites() throws IOException {
     var unused = order.append(entries(1, 5, 5));
     unused = order.append(entries(1, 6, 6));
     CompletableFuture<AppendEntriesReplyProto> again = order.append(entries(1, 6, 8));
     CompletableFuture<AppendEntriesReplyProto> next = order.append(entries(1, 9, 9));
     finish(0);
-    assertThat(handed).hasSize(2);
+    assertThat(dispatched).hasSize(2);
 
     finish(1);
-    assertThat(handed.subList(2, 4)).containsExactly(entries(1, 6, 8), entries(1, 9, 9));
+    assertThat(dispatched.subList(2, 4)).containsExactly(entries(1, 6, 8), entries(1, 9, 9));
     assertThat(again).isNotDone();
     finish(2);
     assertThat(again).isDone();
@@ -71,12 +71,12 @@ class AppendOrderTest {
   }
 
   @Test
-  void whatAnotherLeaderSendsWaitsThoughItsIndexesContinue() throws IOException {
+  void requestFromNewTermWaitsEvenIfIndexesAreContiguous() throws IOException {
     var unused = order.append(entries(1, 5, 5));
     unused = order.append(entries(2, 6, 6));
-    assertThat(handed).containsExactly(entries(1, 5, 5));
+    assertThat(dispatched).containsExactly(entries(1, 5, 5));
     written.get(0).completeExceptionally(new IOException("the disk"));
-    assertThat(handed).containsExactly(entries(1, 5, 5), entries(2, 6, 6));
+    assertThat(dispatched).containsExactly(entries(1, 5, 5), entries(2, 6, 6));
   }
 
   @Test
@@ -84,11 +84,11 @@ class AppendOrderTest {
     var unused = order.append(entries(1, 5, 5));
     unused = order.append(entries(1, 5, 5));
     unused = order.append(entries(1, 6, 5));
-    assertThat(handed).containsExactly(entries(1, 5, 5), entries(1, 6, 5));
+    assertThat(dispatched).containsExactly(entries(1, 5, 5), entries(1, 6, 5));
   }
 
   @Test
-  void aServerThatThrowsHoldsBackNobody() throws IOException {
+  void serverExceptionDoesNotBlockLaterRequests() throws IOException {
     List<Long> asked = new ArrayList<>();
     AppendOrder failing =
         new AppendOrder(
@@ -106,7 +106,7 @@ class AppendOrderTest {
   }
 
   @Test
-  void refusesWhatWouldFillTheMemory() throws IOException {
+  void requestsOverMemoryLimitAreRejected() throws IOException {
     AppendOrder small = new AppendOrder(this::write, 1);
     var unused = small.append(entries(1, 5, 5));
     unused = small.append(entries(1, 5, 6));

@@ -13,7 +13,7 @@ class CommitHoldTest {
   }
 
   @Test
-  void waitsBrieflyWhileEntriesOfFewAppendsFollowClosely() {
+  void holdIsShortWhileSmallBatchesArriveRapidly() {
     hold.expect(CommitHold.CROWD - 1);
 
     assertThat(millisAfter(1)).isEqualTo(5);
@@ -21,7 +21,7 @@ class CommitHoldTest {
   }
 
   @Test
-  void waitsLongerForManyCallersUnlessTheLogWasQuiet() {
+  void holdIsLongerAfterLargeBatchUnlessLogWasIdle() {
     hold.expect(CommitHold.CROWD);
 
     assertThat(millisAfter(24)).isEqualTo(25);
@@ -29,7 +29,7 @@ class CommitHoldTest {
   }
 
   @Test
-  void forgetsTheCrowdWithTheNextEntry() {
+  void smallBatchResetsLongHold() {
     hold.expect(CommitHold.CROWD);
     hold.expect(1);
 

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A listener gets its vote at the very moment at which its timer wakes. */
+/** Tests a listener that is promoted just as its election timer fires. */
 @Timeout(120)
 class ListenerTimerTest extends WithOwnCluster {
 
   @Test
-  void theChangeOfRoleDoesNotWaitForATimerThatWaitsForIt() throws Exception {
+  void promotionDoesNotDeadlockWithElectionTimer() throws Exception {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     cluster.addJoining("timed", "n1");
     cluster
@@ -38,7 +38,7 @@ class ListenerTimerTest extends WithOwnCluster {
     Method stop = timer.getClass().getDeclaredMethod("stopRunning");
     stop.setAccessible(true);
 
-    // As Ratis does with the entry that lets it vote.
+    // Ratis holds this lock while it handles the promotion entry.
     synchronized (listener) {
       Eventually.holds(
           "the timer to want the lock", () -> timer.getState() == Thread.State.BLOCKED);

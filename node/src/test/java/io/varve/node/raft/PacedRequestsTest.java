@@ -16,7 +16,7 @@ import org.apache.ratis.util.Timestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Pieces of a snapshot go out as they are answered. */
+/** Snapshot chunks are paced by the follower's acknowledgements. */
 @Timeout(60)
 class PacedRequestsTest {
 
@@ -41,7 +41,7 @@ class PacedRequestsTest {
   }
 
   @Test
-  void allAreHandedOutInOrderAndAnAnswerOpensNoMoreThanAWindow() {
+  void chunksAreSentInOrderAndAtMostOneWindowPerAck() {
     CompletableFuture<Void> sending = sendAll(requests(50, Duration.ofSeconds(30)));
     for (int answers = 0; !sending.isDone(); answers++) {
       int known = answers;
@@ -56,7 +56,7 @@ class PacedRequestsTest {
   }
 
   @Test
-  void aFailureEndsTheWaitingAtOnce() {
+  void failureAbortsWaitImmediately() {
     CompletableFuture<Void> sending = sendAll(requests(50, Duration.ofMinutes(10)));
     Eventually.holds("the window to be full", () -> sent.get() == PacedRequests.WINDOW);
 
@@ -69,7 +69,7 @@ class PacedRequestsTest {
   }
 
   @Test
-  void aFollowerThatDoesNotAnswerIsGivenUp() {
+  void unresponsiveFollowerTimesOut() {
     CompletableFuture<Void> sending = sendAll(requests(50, Duration.ofMillis(50)));
 
     assertThatThrownBy(() -> sending.get(30, TimeUnit.SECONDS))

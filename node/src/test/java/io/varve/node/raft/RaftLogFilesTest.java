@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What power cuts and failed syncs leave of a log, written by Ratis's own class. */
+/** Tests recovery of Ratis log segments after power cuts and failed syncs. */
 class RaftLogFilesTest {
 
   private static final long NOT_KNOWN = SyncedMark.NONE;
@@ -39,7 +39,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aWholeLogStaysAsItIsInAFileOfItsOwn() throws Exception {
+  void intactOpenSegmentIsCopiedUnchangedToNewInode() throws Exception {
     write("log_0-9", 0, 9);
     Path open = write("log_inprogress_10", 10, 14);
     byte[] before = Files.readAllBytes(open);
@@ -48,13 +48,13 @@ class RaftLogFilesTest {
     assertThat(files.settle(14, NO_SNAPSHOT)).isEqualTo(new Range(0, 14));
 
     assertThat(Files.readAllBytes(open)).isEqualTo(before);
-    // The copy is what was synced; who still writes to the old file writes to nothing.
+    // The copy is synced, and late writes to the old file cannot affect it.
     assertThat(Files.getAttribute(open, "unix:ino")).isNotEqualTo(node);
     assertThat(names()).containsExactly("log_0-9", "log_inprogress_10");
   }
 
   @Test
-  void whatWasFilledAheadOfTheEndGoes() throws Exception {
+  void preallocatedTailIsTruncated() throws Exception {
     Path open = write("log_inprogress_0", 0, 4);
     long whole = Files.size(open);
     resize(open, FILE_BYTES);
@@ -65,7 +65,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aTornEntryThatNobodyCountedOnGoesWhereverItIsTorn() throws Exception {
+  void tornUnsyncedEntryIsTruncatedAtAnyOffset() throws Exception {
     Path model = write("log_inprogress_0", 0, 4);
     byte[] four = Files.readAllBytes(model);
     byte[] five = Files.readAllBytes(write("five", 0, 5));
@@ -73,7 +73,7 @@ class RaftLogFilesTest {
     for (int round = 0; round < 50; round++) {
       int whole = four.length + random.nextInt(five.length - four.length);
       byte[] torn = Arrays.copyOf(Arrays.copyOf(five, whole), FILE_BYTES);
-      // A sector further on may have come through.
+      // A later sector may have reached the disk.
       torn[whole + 1 + random.nextInt(FILE_BYTES - whole - 1)] = (byte) random.nextInt(256);
       Files.write(model, torn);
 
@@ -84,7 +84,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void anEntryThatWasOnceSyncedMustBeWhole() throws Exception {
+  void corruptSyncedEntryFailsRecovery() throws Exception {
     Path open = write("log_inprogress_0", 0, 4);
     flip(open, Files.size(open) - 10);
     byte[] before = Files.readAllBytes(open);
@@ -94,14 +94,14 @@ class RaftLogFilesTest {
         .hasMessageContaining("synced up to index 4")
         .hasMessageContaining("end at 3");
 
-    // It stays for people to look at, and is a lost disk the next time, too.
+    // The file is kept for inspection, and the next recovery fails too.
     assertThat(Files.readAllBytes(open)).isEqualTo(before);
     assertThatThrownBy(() -> files.settle(4, NO_SNAPSHOT)).isInstanceOf(LostEntriesException.class);
     assertThat(files.settle(3, NO_SNAPSHOT)).isEqualTo(new Range(0, 3));
   }
 
   @Test
-  void aFileThatWasOnceSyncedMustBeThere() throws Exception {
+  void missingSyncedSegmentFailsRecovery() throws Exception {
     write("log_0-9", 0, 9);
 
     assertThatThrownBy(() -> files.settle(10, NO_SNAPSHOT))
@@ -110,7 +110,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aLogThatEndsBeforeTheSnapshotBeginsAnewBehindIt() throws Exception {
+  void logEndingBeforeSnapshotIsDiscarded() throws Exception {
     write("log_0-9", 0, 9);
     Path open = write("log_inprogress_10", 10, 15);
     flip(open, Files.size(open) / 2);
@@ -121,7 +121,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void whatIsDamagedButCoveredByTheSnapshotGoes() throws Exception {
+  void corruptSegmentIsDroppedOnlyIfSnapshotCoversIt() throws Exception {
     write("log_0-9", 0, 9);
     Path damaged = write("log_10-19", 10, 19);
     write("log_20-29", 20, 29);
@@ -137,7 +137,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aFileWithoutAnEntryIsNone() throws Exception {
+  void segmentWithoutEntriesIsDeleted() throws Exception {
     write("log_0-9", 0, 9);
     Files.write(directory.resolve("log_inprogress_10"), new byte[100]);
 
@@ -147,7 +147,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aClosedFileWhoseNewNameWasLostIsClosedAgain() throws Exception {
+  void lostSegmentRenameIsRedone() throws Exception {
     write("log_inprogress_0", 0, 9);
     write("log_inprogress_10", 10, 12);
 
@@ -157,7 +157,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void whatFollowsAnUndoneTruncationWasNeverConfirmed() throws Exception {
+  void unsyncedSegmentAfterLostTruncationIsDeleted() throws Exception {
     write("log_0-9", 0, 9);
     write("log_inprogress_5", 5, 7);
 
@@ -167,7 +167,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aGapInWhatWasSyncedIsALostDisk() throws Exception {
+  void gapInSyncedEntriesFailsRecovery() throws Exception {
     write("log_0-9", 0, 9);
     write("log_inprogress_15", 15, 17);
 
@@ -177,7 +177,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void purgedFilesThatCameBackGoAgain() throws Exception {
+  void purgedSegmentsThatReappearAreDeleted() throws Exception {
     write("log_0-9", 0, 9);
     write("log_20-29", 20, 29);
     write("log_inprogress_30", 30, 31);
@@ -188,7 +188,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void nothingIsKnownOfLogsFromBeforeTheMark() throws Exception {
+  void corruptTailIsTruncatedWithoutSyncedMark() throws Exception {
     Path open = write("log_inprogress_0", 0, 4);
     flip(open, Files.size(open) - 10);
 
@@ -196,7 +196,7 @@ class RaftLogFilesTest {
   }
 
   @Test
-  void aDamagedClosedFileIsNamed() throws Exception {
+  void corruptClosedSegmentIsReported() throws Exception {
     write("log_0-9", 0, 9);
     Path damaged = write("log_10-19", 10, 19);
     assertThat(files.damagedFile()).isEmpty();

@@ -8,7 +8,7 @@ import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what is asked of a reader: cursors opened, and events that they gave. */
+/** Counts the cursors opened and the events read through a reader. */
 final class CountingReader {
 
   final AtomicLong cursors = new AtomicLong();

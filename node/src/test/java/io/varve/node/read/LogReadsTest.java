@@ -96,13 +96,13 @@ class LogReadsTest {
     open(change);
   }
 
-  private void land(Append... appends) {
+  private void commit(Append... appends) {
     raft.replicate(TestCluster.command(appends)).join();
   }
 
-  private void land(String source, String... types) {
+  private void commit(String source, String... types) {
     for (String type : types) {
-      land(append(source, type));
+      commit(append(source, type));
     }
   }
 
@@ -157,21 +157,21 @@ class LogReadsTest {
     return ReadRequest.newBuilder();
   }
 
-  // ---- single answers
+  // ---- unary reads
 
   @Test
-  void theHeadComesWithItsTime() {
+  void headIncludesRecordedTime() {
     assertThat(reads.head(GetHeadRequest.getDefaultInstance(), soon()).join())
         .matches(response -> response.getHead() == 0 && !response.hasRecorded());
-    land("a", "T");
+    commit("a", "T");
     assertThat(reads.head(GetHeadRequest.getDefaultInstance(), soon()).join())
         .matches(response -> response.getHead() == 1 && response.getRecorded().getSeconds() > 0);
   }
 
   @Test
-  void aSourceHasAVersionAndANewestEvent() {
-    land("a", "T", "T");
-    land("b", "T");
+  void getSourceReturnsVersionAndLastPosition() {
+    commit("a", "T", "T");
+    commit("b", "T");
     GetSourceResponse a =
         reads.source(GetSourceRequest.newBuilder().setSource("a").build(), soon()).join();
     assertThat(a.getVersion()).isEqualTo(2);
@@ -191,10 +191,10 @@ class LogReadsTest {
   }
 
   @Test
-  void anAppendIdTellsWhatBecameOfIt() {
+  void getAppendReturnsOutcomeOnceCommitted() {
     UUID uuid = UUID.randomUUID();
     assertThat(lookUp(uuid, 0).join().hasAppended()).isFalse();
-    land(append("a", "T").toBuilder().setAppendId(id(uuid, 0)).build());
+    commit(append("a", "T").toBuilder().setAppendId(id(uuid, 0)).build());
     GetAppendResponse found = lookUp(uuid, 0).join();
     assertThat(found.getAppended().getFirstPosition()).isEqualTo(1);
     assertThat(found.getAppended().getReplayed()).isTrue();
@@ -203,13 +203,13 @@ class LogReadsTest {
   }
 
   @Test
-  void anAppendIdThatMayBeForgottenIsSaidToBe() {
+  void getAppendOutsideDedupWindowFailsWithFateUnknown() {
     UUID uuid = UUID.randomUUID();
-    land(append("a", "T").toBuilder().setAppendId(id(uuid, 0)).build());
+    commit(append("a", "T").toBuilder().setAppendId(id(uuid, 0)).build());
     for (int i = 0; i < 10; i++) {
-      land("b", "T");
+      commit("b", "T");
     }
-    // The window is 10, the head 11: position 1 is forgotten, and so would be whatever is as old.
+    // With a dedup window of 10 and the head at 11, position 1 is outside the window.
     assertThat(error(lookUp(uuid, 0)).getCode()).isEqualTo(ErrorCode.ERROR_CODE_FATE_UNKNOWN);
     assertThat(lookUp(UUID.randomUUID(), 1).join().hasAppended()).isFalse();
     Error above = error(lookUp(uuid, 12));
@@ -218,7 +218,7 @@ class LogReadsTest {
   }
 
   @Test
-  void anAppendIdMustBeWhole() {
+  void getAppendRequiresIdAndKnownPosition() {
     assertThat(error(reads.append(GetAppendRequest.getDefaultInstance(), soon())).getField())
         .isEqualTo("append_id.id");
     GetAppendRequest.Builder unknown = GetAppendRequest.newBuilder();
@@ -230,14 +230,14 @@ class LogReadsTest {
   // ---- freshness
 
   @Test
-  void withoutAMajorityOnlyLocalReadsAreAnswered() throws Exception {
-    land("a", "T");
+  void onlyLocalReadsSucceedWithoutQuorum() throws Exception {
+    commit("a", "T");
     raft.setMajority(false);
     Error error = error(reads.head(GetHeadRequest.getDefaultInstance(), inMillis(100)));
     assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
     assertThat(error.hasRetryAfter()).isTrue();
     assertThat(read(all().setConsistency(LOCAL))).containsExactly(1L);
-    // One that comes back within the deadline is in time.
+    // The read succeeds if the quorum returns before its deadline.
     CompletableFuture<?> patient = reads.head(GetHeadRequest.getDefaultInstance(), soon());
     assertThat(patient).isNotDone();
     raft.setMajority(true);
@@ -245,7 +245,7 @@ class LogReadsTest {
   }
 
   @Test
-  void aReadIndexThatIsNotConfirmedInTimeIsAnError() {
+  void readIndexTimeoutFailsUnavailable() {
     raft.hold();
     Error error = error(reads.head(GetHeadRequest.getDefaultInstance(), inMillis(100)));
     assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
@@ -253,13 +253,13 @@ class LogReadsTest {
   }
 
   @Test
-  void aReadWaitsForThePositionItAsksFor() {
+  void readWaitsForRequestedMinimumPosition() {
     GetHeadRequest request =
         GetHeadRequest.newBuilder().setConsistency(LOCAL.toBuilder().setAtLeast(2)).build();
     CompletableFuture<?> waiting = reads.head(request, soon());
-    land("a", "T");
+    commit("a", "T");
     assertThat(waiting).isNotDone();
-    land("a", "T");
+    commit("a", "T");
     assertThat(waiting.join()).isNotNull();
     GetHeadRequest beyond =
         GetHeadRequest.newBuilder().setConsistency(LOCAL.toBuilder().setAtLeast(9)).build();
@@ -271,10 +271,10 @@ class LogReadsTest {
   // ---- finite reads
 
   @Test
-  void theLogIsReadForwardAndBackward() throws Exception {
+  void logIsReadForwardAndBackward() throws Exception {
     assertThat(read(all())).isEmpty();
-    land("a", "T", "T");
-    land("b", "U", "T");
+    commit("a", "T", "T");
+    commit("b", "U", "T");
     assertThat(read(all())).containsExactly(1L, 2L, 3L, 4L);
     assertThat(read(all().setBackward(true))).containsExactly(4L, 3L, 2L, 1L);
     assertThat(read(all().setFromPosition(3))).containsExactly(3L, 4L);
@@ -288,12 +288,12 @@ class LogReadsTest {
   }
 
   @Test
-  void aSourceIsReadByVersionOrPosition() throws Exception {
-    land("a", "T");
-    land("b", "T");
-    land("a", "T");
-    land("b", "T");
-    land("a", "T");
+  void sourceIsReadByVersionOrPosition() throws Exception {
+    commit("a", "T");
+    commit("b", "T");
+    commit("a", "T");
+    commit("b", "T");
+    commit("a", "T");
     ReadRequest.Builder a = all().setSource("a");
     assertThat(read(a)).containsExactly(1L, 3L, 5L);
     assertThat(read(a.clone().setBackward(true))).containsExactly(5L, 3L, 1L);
@@ -314,8 +314,8 @@ class LogReadsTest {
   }
 
   @Test
-  void aFilterIsReadFromAnywhere() throws Exception {
-    land("a", "T", "U", "T", "U", "T");
+  void filteredReadHonorsStartDirectionAndLimit() throws Exception {
+    commit("a", "T", "U", "T", "U", "T");
     ReadRequest.Builder t = all().setFilter(ofType("T"));
     assertThat(read(t)).containsExactly(1L, 3L, 5L);
     assertThat(read(t.clone().setFromPosition(2))).containsExactly(3L, 5L);
@@ -334,10 +334,10 @@ class LogReadsTest {
 
   @Test
   void prefixesOfSourcesNarrowABroadFilter() throws Exception {
-    land("t/1", "T", "U");
-    land("t2", "T");
-    land("u/1", "T");
-    land("t/", "T");
+    commit("t/1", "T", "U");
+    commit("t2", "T");
+    commit("u/1", "T");
+    commit("t/", "T");
     PrefixFilter.Builder under = PrefixFilter.newBuilder().addSourcePrefixes("t/");
     assertThat(read(all().setFilter(Filter.newBuilder().setPrefixed(under))))
         .containsExactly(1L, 2L, 5L);
@@ -347,8 +347,8 @@ class LogReadsTest {
   }
 
   @Test
-  void aBroadFilterIsReadFromAnywhere() throws Exception {
-    land("a", "T", "U", "V", "T", "U", "V", "T");
+  void broadFilterReadHonorsStartDirectionAndLimit() throws Exception {
+    commit("a", "T", "U", "V", "T", "U", "V", "T");
     Filter any = Filter.getDefaultInstance();
     Filter ofTorU = ofType("T").toBuilder().addAllAnyOf(ofType("U").getAnyOfList()).build();
     assertThat(read(ReadRequest.newBuilder().setFilter(allBut(any))))
@@ -371,11 +371,11 @@ class LogReadsTest {
         .containsExactly(3L, 5L);
   }
 
-  /** So its caller sees that it goes on, and another node could take over from there. */
+  /** The client sees progress, and could resume from there on another node. */
   @Test
-  void aReadThatLeavesOutManyEventsSaysHowFarItIs() throws Exception {
+  void readReportsProgressWhileSkippingEvents() throws Exception {
     reopen(options -> options.withSizes(256, 4_096, 5));
-    land("a", "T", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "T");
+    commit("a", "T", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "T");
     Filter filter = allBut(Filter.getDefaultInstance(), "U");
     PacedSink<ReadResponse> sink = PacedSink.eager();
 
@@ -395,8 +395,8 @@ class LogReadsTest {
   }
 
   @Test
-  void aSubscriptionThatLeavesOutManyEventsSaysHowFarItIs() throws Exception {
-    land("a", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "T");
+  void catchUpSendsCheckpointsWhileSkippingEvents() throws Exception {
+    commit("a", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "T");
     Filter filter = allBut(Filter.getDefaultInstance(), "U");
     PacedSink<SubscribeResponse> sink = PacedSink.eager();
     // Behind the window of recent events, so that it catches up from the store.
@@ -408,20 +408,20 @@ class LogReadsTest {
     assertThat(sink.next().getCheckpoint().getPosition()).isEqualTo(10);
     assertThat(positions(sink.next())).containsExactly(12L);
     assertThat(sink.next().getCaughtUp().getPosition()).isEqualTo(12);
-    land("a", "U", "T");
+    commit("a", "U", "T");
     assertThat(positions(sink.next())).containsExactly(14L);
   }
 
-  /** So others are served meanwhile, and a caller that goes away is noticed. */
+  /** Yielding lets other reads run, and lets the node notice a cancelled call. */
   @Test
-  void aSearchThatTakesLongIsDoneInStretches() throws Exception {
+  void longScanWithoutMatchesYieldsAndReportsProgress() throws Exception {
     int events = 30_000;
     for (int i = 0; i < events; i += 3_000) {
       Append.Builder append = Append.newBuilder();
       for (int j = 0; j < 3_000; j++) {
         append.addEvents(event("s", "T").toBuilder().addTags("half:" + j % 2));
       }
-      land(append.build());
+      commit(append.build());
     }
     Filter both =
         Filter.newBuilder()
@@ -445,7 +445,7 @@ class LogReadsTest {
   }
 
   @Test
-  void aReadThatMakesNoSenseIsRefused() throws Exception {
+  void invalidReadIsRejected() throws Exception {
     assertThat(readError(all().setFromVersion(1)).getField()).isEqualTo("from_version");
     assertThat(readError(all().setFromPosition(-1)).getMessage())
         .contains("18446744073709551615")
@@ -457,17 +457,17 @@ class LogReadsTest {
   }
 
   @Test
-  void aReadSendsOnlyWhatItsCallerTakes() throws Exception {
+  void readRespectsFlowControl() throws Exception {
     reopen(options -> options.withSizes(2, 100, 100));
-    land("a", "T", "T", "T", "T", "T");
+    commit("a", "T", "T", "T", "T", "T");
     PacedSink<ReadResponse> sink = PacedSink.paced();
     reads.read(all().build(), sink, soon());
     sink.take(1);
     assertThat(sink.next().getEventsCount()).isEqualTo(2);
     sink.take(1);
     assertThat(sink.next().getEventsCount()).isEqualTo(2);
-    // What lands now is behind the head this read answers from.
-    land("a", "T");
+    // This event is past the head at which the read started.
+    commit("a", "T");
     assertThat(sink.isEnded()).isFalse();
     sink.take(5);
     ReadResponse last = sink.next();
@@ -478,9 +478,9 @@ class LogReadsTest {
   }
 
   @Test
-  void aReadWhoseCursorWasTakenAwayGoesOnWhereItWas() throws Exception {
+  void readResumesAfterIdleCursorIsClosed() throws Exception {
     reopen(options -> options.withSizes(2, 100, 100));
-    land("a", "T", "T", "T", "T", "T");
+    commit("a", "T", "T", "T", "T", "T");
     PacedSink<ReadResponse> forward = PacedSink.paced();
     PacedSink<ReadResponse> backward = PacedSink.paced();
     reads.read(all().setSource("a").build(), forward, soon());
@@ -494,8 +494,8 @@ class LogReadsTest {
       backward.next().getEventsList().forEach(event -> back.add(event.getPosition()));
       reads.restIdleStreams(0);
       Eventually.holds("the cursors' end", () -> reads.openCursors() == 0);
-      // What lands now is no part of either.
-      land("a", "T");
+      // Neither read includes this event.
+      commit("a", "T");
     }
     assertThat(ahead).containsExactly(1L, 2L, 3L, 4L, 5L);
     assertThat(back).containsExactly(5L, 4L, 3L, 2L, 1L);
@@ -504,9 +504,9 @@ class LogReadsTest {
   }
 
   @Test
-  void aSubscriptionWhoseCursorWasTakenAwayGoesOnWhereItWas() throws Exception {
+  void subscriptionResumesAfterIdleCursorIsClosed() throws Exception {
     reopen(options -> options.withSizes(2, 2, 100));
-    land("a", "T", "T", "T", "T", "T");
+    commit("a", "T", "T", "T", "T", "T");
     PacedSink<SubscribeResponse> sink = PacedSink.paced();
     reads.subscribe(SubscribeRequest.newBuilder().setSource("a").build(), sink, soon());
     List<Long> positions = new ArrayList<>();
@@ -520,7 +520,7 @@ class LogReadsTest {
   }
 
   @Test
-  void streamsAreBoundedAndACancelledOneIsForgotten() throws Exception {
+  void streamLimitIsEnforcedAndCancellationFreesSlot() throws Exception {
     reopen(options -> options.withMaxStreams(1));
     PacedSink<ReadResponse> first = PacedSink.paced();
     reads.read(all().build(), first, soon());
@@ -534,7 +534,7 @@ class LogReadsTest {
   }
 
   @Test
-  void aStreamThatEndsBeforeItBeginsIsNoFault() {
+  void cancellingStreamBeforeItStartsLogsNoError() {
     Logger faults = (Logger) LoggerFactory.getLogger(Errors.class);
     ListAppender<ILoggingEvent> logged = new ListAppender<>();
     logged.start();
@@ -544,7 +544,7 @@ class LogReadsTest {
       reads.read(all().setConsistency(LOCAL.toBuilder().setAtLeast(9)).build(), waiting, soon());
       waiting.cancel();
       Eventually.holds("its end", () -> reads.openStreams() == 0);
-      reads.close(); // So that all is said.
+      reads.close(); // Wait for all logging.
     } finally {
       faults.detachAppender(logged);
     }
@@ -554,26 +554,26 @@ class LogReadsTest {
   // ---- subscriptions
 
   @Test
-  void aSubscriptionCatchesUpSaysSoAndFollows() throws Exception {
-    land("a", "T", "T");
+  void subscriptionReplaysHistorySignalsCaughtUpAndGoesLive() throws Exception {
+    commit("a", "T", "T");
     PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
     assertThat(positions(sink.next())).containsExactly(1L, 2L);
     assertThat(sink.next().getCaughtUp().getPosition()).isEqualTo(2);
-    land("a", "T");
+    commit("a", "T");
     SubscribeResponse followed = sink.next();
     assertThat(positions(followed)).containsExactly(3L);
     assertThat(followed.getLogIdentity()).isEqualTo(LocalReplicator.LOG_IDENTITY);
-    land(Append.newBuilder().addEvents(event("a", "T")).addEvents(event("b", "T")).build());
+    commit(Append.newBuilder().addEvents(event("a", "T")).addEvents(event("b", "T")).build());
     assertThat(positions(sink.next())).containsExactly(4L, 5L);
     sink.cancel();
     Eventually.holds("its end", () -> reads.openStreams() == 0);
   }
 
   @Test
-  void aSubscriptionThatCatchesUpGetsUpTo1024EventsInAMessage() throws Exception {
+  void catchUpBatchHasAtMost1024Events() throws Exception {
     reopen(options -> options.withSizes(options.batchEvents(), 1, options.checkpointPositions()));
     for (int i = 0; i < 11; i++) {
-      land(Append.newBuilder().addAllEvents(Collections.nCopies(100, event("a", "T"))).build());
+      commit(Append.newBuilder().addAllEvents(Collections.nCopies(100, event("a", "T"))).build());
     }
     PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
 
@@ -582,10 +582,10 @@ class LogReadsTest {
   }
 
   @Test
-  void aSubscriptionsMessageEndsWithTheEventThatPasses128KiB() throws Exception {
+  void subscriptionBatchEndsOnceItExceeds128KiB() throws Exception {
     NewEvent large =
         event("a", "T").toBuilder().setData(ByteString.copyFrom(new byte[10 << 10])).build();
-    land(Append.newBuilder().addAllEvents(Collections.nCopies(20, large)).build());
+    commit(Append.newBuilder().addAllEvents(Collections.nCopies(20, large)).build());
     PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
 
     assertThat(positions(sink.next())).hasSize(13);
@@ -593,18 +593,18 @@ class LogReadsTest {
   }
 
   @Test
-  void anEmptyLogIsCaughtUpWithAtOnce() throws Exception {
+  void subscriptionToEmptyLogIsCaughtUpImmediately() throws Exception {
     PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
     assertThat(sink.next().getCaughtUp().getPosition()).isZero();
-    land("a", "T");
+    commit("a", "T");
     assertThat(positions(sink.next())).containsExactly(1L);
   }
 
   @Test
-  void aSubscriptionStartsWhereItIsTold() throws Exception {
-    land("a", "T");
-    land("b", "T");
-    land("a", "T", "T");
+  void subscriptionStartsAfterPositionVersionOrHead() throws Exception {
+    commit("a", "T");
+    commit("b", "T");
+    commit("a", "T", "T");
     assertThat(positions(subscribe(SubscribeRequest.newBuilder().setAfterPosition(2)).next()))
         .containsExactly(3L, 4L);
     assertThat(
@@ -628,22 +628,22 @@ class LogReadsTest {
     PacedSink<SubscribeResponse> fromNow =
         subscribe(SubscribeRequest.newBuilder().setAfterHead(true));
     assertThat(fromNow.next().getCaughtUp().getPosition()).isEqualTo(4);
-    land("a", "T");
+    commit("a", "T");
     assertThat(positions(fromNow.next())).containsExactly(5L);
   }
 
   @Test
-  void aStartThatIsNotThereYetIsLookedForBeforeItIsRefused() throws Exception {
+  void startBeyondLocalHeadIsRejectedOnlyAfterReadBarrier() throws Exception {
     raft.hold();
-    CompletableFuture<?> landing = raft.replicate(TestCluster.command(append("a", "T")));
-    // Acknowledged by the leader, as it were, and not applied here yet.
+    CompletableFuture<?> pendingCommit = raft.replicate(TestCluster.command(append("a", "T")));
+    // Simulates an entry that the leader has acknowledged and this node has not applied.
     PacedSink<SubscribeResponse> sink =
         subscribe(SubscribeRequest.newBuilder().setAfterPosition(1));
     PacedSink<SubscribeResponse> beyond =
         subscribe(SubscribeRequest.newBuilder().setAfterPosition(2));
     assertThat(beyond.isEnded()).isFalse();
     raft.release();
-    landing.join();
+    pendingCommit.join();
     assertThat(sink.next().getCaughtUp().getPosition()).isEqualTo(1);
     Error error = beyond.end();
     assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_OUT_OF_RANGE);
@@ -658,45 +658,45 @@ class LogReadsTest {
   }
 
   @Test
-  void aFilterThatSkipsALongStretchSaysHowFarItIs() throws Exception {
-    // Only for how much it skips: never for how long.
+  void liveSubscriptionSendsCheckpointAfterManySkippedEvents() throws Exception {
+    // Trigger checkpoints by skipped positions only, never by time.
     reopen(options -> options.withSizes(256, 4_096, 5).withCheckpointInterval(Duration.ofHours(1)));
-    land("a", "T", "U", "U", "U", "U", "U", "U");
+    commit("a", "T", "U", "U", "U", "U", "U", "U");
     PacedSink<SubscribeResponse> sink =
         subscribe(SubscribeRequest.newBuilder().setFilter(ofType("T")));
     assertThat(positions(sink.next())).containsExactly(1L);
     assertThat(sink.next().getCaughtUp().getPosition()).isEqualTo(7);
-    land("a", "U", "U", "U", "U");
-    land("a", "U");
+    commit("a", "U", "U", "U", "U");
+    commit("a", "U");
     assertThat(sink.next().getCheckpoint().getPosition()).isEqualTo(12);
-    land("a", "U", "T");
+    commit("a", "U", "T");
     assertThat(positions(sink.next())).containsExactly(14L);
   }
 
   @Test
-  void aFilterThatSkipsTheLastEventsSaysSoThoughNothingFollows() throws Exception {
+  void idleSubscriptionSendsCheckpointForTrailingSkippedEvents() throws Exception {
     reopen(options -> options.withCheckpointInterval(Duration.ofMillis(300)));
     PacedSink<SubscribeResponse> sink =
         subscribe(SubscribeRequest.newBuilder().setFilter(ofType("T")));
     assertThat(sink.next().getCaughtUp().getPosition()).isZero();
-    land("a", "T", "U", "U");
+    commit("a", "T", "U", "U");
     assertThat(positions(sink.next())).containsExactly(1L);
     SubscribeResponse last = sink.next();
-    while (last.getCheckpoint().getPosition() == 2) { // the two were seen one by one
+    while (last.getCheckpoint().getPosition() == 2) { // The two events were scanned separately.
       last = sink.next();
     }
     assertThat(last.getCheckpoint().getPosition()).isEqualTo(3);
   }
 
   @Test
-  void aReaderThatFellBehindCatchesUpWithoutAGapAndIsToldSo() throws Exception {
+  void laggingSubscriberGetsAllEventsAndAnotherCaughtUp() throws Exception {
     reopen(options -> options.withSizes(3, 4, 100));
     PacedSink<SubscribeResponse> sink = PacedSink.paced();
     reads.subscribe(SubscribeRequest.getDefaultInstance(), sink, soon());
     sink.take(1);
     assertThat(sink.next().getCaughtUp().getPosition()).isZero();
     for (int i = 0; i < 20; i++) {
-      land("a", "T");
+      commit("a", "T");
     }
     List<Long> positions = new ArrayList<>();
     boolean caughtUp = false;
@@ -710,7 +710,7 @@ class LogReadsTest {
   }
 
   @Test
-  void whateverTheirPaceSubscriptionsGetEveryEventOnce() throws Exception {
+  void subscribersGetEveryMatchingEventOnceAtAnyPace() throws Exception {
     reopen(options -> options.withSizes(4, 16, 50));
     Random random = new Random(7);
     List<PacedSink<SubscribeResponse>> sinks = new ArrayList<>();
@@ -731,7 +731,7 @@ class LogReadsTest {
         new Thread(
             () -> {
               for (int i = 0; i < events; i++) {
-                land("s" + i % 5, "T" + i % 10);
+                commit("s" + i % 5, "T" + i % 10);
               }
             });
     writer.start();
@@ -763,7 +763,7 @@ class LogReadsTest {
   }
 
   @Test
-  void whenTheNodeStopsItsStreamsAreTold() throws Exception {
+  void shutdownFailsStreamsWithUnavailable() throws Exception {
     PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
     sink.next();
     PacedSink<SubscribeResponse> slow = PacedSink.paced();
@@ -774,46 +774,46 @@ class LogReadsTest {
     assertThat(readError(all()).getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
   }
 
-  /** It is told to end while a worker is at it, which then can ask no worker to end it. */
+  /** The busy worker cannot schedule another task to end the stream. */
   @Test
-  void aStreamThatAWorkerIsAtWhenTheNodeStopsIsToldToo() throws Exception {
-    CountDownLatch atIt = new CountDownLatch(1);
-    CompletableFuture<Void> goOn = new CompletableFuture<>();
+  void shutdownFailsStreamHeldByBusyWorker() throws Exception {
+    CountDownLatch workerBlocked = new CountDownLatch(1);
+    CompletableFuture<Void> resume = new CompletableFuture<>();
     PacedSink<SubscribeResponse> sink = PacedSink.paced();
     sink.whenAskedWhetherReady(
         () -> {
-          atIt.countDown();
-          goOn.join();
+          workerBlocked.countDown();
+          resume.join();
         });
     reads.subscribe(SubscribeRequest.getDefaultInstance(), sink, soon());
-    atIt.await();
+    workerBlocked.await();
 
     Thread closer = new Thread(reads::close);
     closer.start();
     while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
-      Thread.onSpinWait(); // until the workers take nothing more and are waited for
+      Thread.onSpinWait(); // Until close() awaits the workers' termination.
     }
     assertThat(sink.isEnded()).isFalse();
-    goOn.complete(null);
+    resume.complete(null);
 
     assertThat(sink.end().getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
     closer.join();
   }
 
-  /** All workers are stuck: what waits for one is done by the thread that stops the node. */
+  /** With all workers blocked, the closing thread runs the queued tasks. */
   @Test
-  void aStreamThatNoWorkerCameToWhenTheNodeStopsIsToldToo() throws Exception {
+  void shutdownFailsStreamWaitingForWorker() throws Exception {
     reopen(options -> options.withWorkers(1));
-    CountDownLatch atIt = new CountDownLatch(1);
-    CompletableFuture<Void> goOn = new CompletableFuture<>();
+    CountDownLatch workerBlocked = new CountDownLatch(1);
+    CompletableFuture<Void> resume = new CompletableFuture<>();
     PacedSink<SubscribeResponse> stuck = PacedSink.paced();
     stuck.whenAskedWhetherReady(
         () -> {
-          atIt.countDown();
-          goOn.join();
+          workerBlocked.countDown();
+          resume.join();
         });
     reads.subscribe(SubscribeRequest.getDefaultInstance(), stuck, soon());
-    atIt.await();
+    workerBlocked.await();
     PacedSink<SubscribeResponse> waiting = PacedSink.paced();
     reads.subscribe(SubscribeRequest.getDefaultInstance(), waiting, soon());
 
@@ -821,7 +821,7 @@ class LogReadsTest {
 
     assertThat(waiting.end().getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
     assertThat(stuck.isEnded()).isFalse();
-    goOn.complete(null);
+    resume.complete(null);
     assertThat(stuck.end().getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many subscriptions on one node: what they cost together. */
+/** Tests the combined cost of many subscriptions on one node. */
 @Timeout(120)
 @Tag("integration")
 class ManySubscriptionsTest {
@@ -60,7 +60,7 @@ class ManySubscriptionsTest {
     raft.close();
   }
 
-  private void land(Append append) {
+  private void commit(Append append) {
     raft.replicate(TestCluster.command(append)).join();
   }
 
@@ -71,13 +71,13 @@ class ManySubscriptionsTest {
   }
 
   @Test
-  void aThousandIdleAndAHundredBusyOnesReadEveryEventOnceTogether() {
+  void liveSubscriptionsShareOneStoreReadPerEvent() {
     for (int i = 0; i < 50; i++) {
-      land(append("old", "T"));
+      commit(append("old", "T"));
     }
     List<Follower> idle = new ArrayList<>();
     for (int i = 0; i < IDLE; i++) {
-      // By source and by filter, none of which anything is appended to.
+      // Sources and filters that match no event.
       idle.add(
           follow(
               i % 2 == 0
@@ -99,14 +99,14 @@ class ManySubscriptionsTest {
     long tailBefore = reads.tailEventsRead();
     int live = 2_000;
     for (int i = 0; i < live; i++) {
-      land(append("busy-" + i % 7, "T"));
+      commit(append("busy-" + i % 7, "T"));
     }
     Eventually.holds(
         "all to follow", () -> busy.stream().allMatch(f -> f.events.get() == 50 + live));
 
     assertThat(busy).allSatisfy(f -> assertThat(f.faults).hasValue(0));
     assertThat(idle).allSatisfy(f -> assertThat(f.events).hasValue(0));
-    // Had each read for itself, it would be a thousand times as many.
+    // Without a shared tail, each subscription would read every event again.
     assertThat(counting.events.get() - before).isEqualTo(live);
     assertThat(reads.tailEventsRead() - tailBefore).isEqualTo(live);
     assertThat(reads.openCursors()).isZero();
@@ -117,7 +117,7 @@ class ManySubscriptionsTest {
   }
 
   @Test
-  void whoTakesNothingHoldsAPlaceAndNothingElse() {
+  void stalledSubscriberHoldsNoCursorAndCausesNoReads() {
     Follower stuck = new Follower();
     stuck.ready = false;
     reads.subscribe(
@@ -125,7 +125,7 @@ class ManySubscriptionsTest {
         stuck,
         System.nanoTime() + TimeUnit.SECONDS.toNanos(60));
     for (int i = 0; i < 500; i++) {
-      land(append("s", "T"));
+      commit(append("s", "T"));
     }
     assertThat(reads.openCursors()).isZero();
     assertThat(counting.events).hasValue(0);
@@ -136,7 +136,7 @@ class ManySubscriptionsTest {
     assertThat(stuck.faults).hasValue(0);
   }
 
-  /** Takes everything, keeps nothing, and looks for gaps. */
+  /** A subscriber that counts events and detects gaps. */
   private static final class Follower implements MessageSink<SubscribeResponse> {
     final AtomicInteger events = new AtomicInteger();
     final AtomicInteger caughtUp = new AtomicInteger();

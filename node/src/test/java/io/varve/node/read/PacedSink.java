@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A caller that takes as many messages as the test lets it. */
+/** A message sink whose flow control the test drives. */
 final class PacedSink<T> implements MessageSink<T> {
 
   private final BlockingQueue<T> messages = new LinkedBlockingQueue<>();
@@ -24,17 +24,17 @@ final class PacedSink<T> implements MessageSink<T> {
     this.unlimited = unlimited;
   }
 
-  /** One that takes everything. */
+  /** Returns a sink that is always ready. */
   static <T> PacedSink<T> eager() {
     return new PacedSink<>(true);
   }
 
-  /** One that takes what {@link #take} lets it. */
+  /** Returns a sink that needs credit from {@link #take}. */
   static <T> PacedSink<T> paced() {
     return new PacedSink<>(false);
   }
 
-  /** Lets some more messages through. */
+  /** Grants credit for more messages. */
   void take(int count) {
     credit.addAndGet(count);
     onReady.run();
@@ -44,7 +44,7 @@ final class PacedSink<T> implements MessageSink<T> {
     onCancel.run();
   }
 
-  /** Runs something, on the worker's thread, whenever it asks whether this is ready. */
+  /** Runs an action on the worker's thread at each readiness check. */
   void whenAskedWhetherReady(Runnable action) {
     whenAsked = action;
   }
@@ -103,7 +103,7 @@ final class PacedSink<T> implements MessageSink<T> {
     return messages.size();
   }
 
-  /** How it ended: the default instance when in good order. */
+  /** Waits for the end, and returns the error; the default instance on success. */
   Error end() throws Exception {
     return end.get(20, TimeUnit.SECONDS);
   }
@@ -112,7 +112,7 @@ final class PacedSink<T> implements MessageSink<T> {
     return end.isDone();
   }
 
-  /** A message as its receiver reads it. */
+  /** Serializes and parses a message, as the transport would. */
   @SuppressWarnings("unchecked") // a message's parser makes its type
   static <T> T asReceived(T message) {
     MessageLite sent = (MessageLite) message;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadPagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"any_of {FIELD}", "prefixed {source_prefixes: 's' of {any_of {FIELD}}}"})
-  void aReadDoesNotResumeThroughAnotherIndexOfThatName(String filter, @TempDir Path directory)
+  void readFailsIfIndexIsRecreatedBetweenPages(String filter, @TempDir Path directory)
       throws Exception {
     try (LocalNode node = new LocalNode(directory)) {
       node.raft.activate();

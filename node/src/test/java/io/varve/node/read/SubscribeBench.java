@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many events a second one subscriber catches up with, over loopback, node and subscriber in
- * one process: {@code events, rounds}. Not a test; what it prints depends on the machine.
+ * Benchmarks one subscriber's catch-up rate over loopback, with the node in the same process.
+ * Arguments: {@code events, rounds}. Results depend on the machine.
  */
 public final class SubscribeBench {
 
@@ -60,7 +60,7 @@ public final class SubscribeBench {
     }
   }
 
-  /** What the store alone gives. */
+  /** Measures a direct store scan as the baseline. */
   private static void scan(LocalNode node, int events) {
     long started = System.nanoTime();
     long bytes = 0;

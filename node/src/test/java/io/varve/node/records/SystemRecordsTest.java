@@ -70,7 +70,7 @@ class SystemRecordsTest {
   }
 
   @Test
-  void policyDecidesAboutAMalformedRecord() {
+  void malformedRecordIsSkippedOrFailsByPolicy() {
     write(0, List.of(record("a", 1), record("b", "two"), record("c", 3)));
 
     assertThat(lenient.all(log, "")).containsExactly(1, 3);

@@ -36,7 +36,7 @@ class RetentionJobTest {
   private volatile boolean clocksAgree = true;
   private volatile Runnable whileExpiring = () -> {};
 
-  /** Makes expiring take a millisecond an event, during which somebody else appends. */
+  /** Makes expiry take a millisecond per event, with concurrent appends. */
   private final class BusyClock implements Scheduler.Clock {
     private long expired;
 
@@ -130,7 +130,7 @@ class RetentionJobTest {
   }
 
   @Test
-  void anOldBacklogYieldsToAppends() {
+  void oldBacklogYieldsToAppends() {
     appendBeats();
     assertThat(expiredAfter(602)).isEqualTo(ExpireOperation.MAX_POSITIONS);
     assertThat(expiredAfter(60)).isEqualTo(10_001);
@@ -193,7 +193,7 @@ class RetentionJobTest {
 
   @Tag("integration")
   @Test
-  void aBacklogLetsOtherLogsTakeTheirTurn() {
+  void backlogDoesNotStarveOtherLogs() {
     LogReader tenant = tenantWithOneDueEvent();
     for (int i = 0; i < 5; i++) {
       appendBeats();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a schema refuses, which schemas are refused, and that no check takes long. */
+/** Tests payload validation, the rejection of unsupported schemas, and the step limit. */
 class SchemaCompilerTest {
 
   private static ByteString json(String text) {
@@ -118,7 +118,7 @@ class SchemaCompilerTest {
       {'multipleOf':3} | 1e999999999 | json
       true | not JSON | valid
       """)
-  void aRefusalNamesTheRuleAndThePointer(String schema, String payload, String expected) {
+  void violationReportsRuleAndPointer(String schema, String payload, String expected) {
     assertThat(check(schema, payload)).isEqualTo(expected);
   }
 
@@ -169,14 +169,14 @@ class SchemaCompilerTest {
       {'pattern':'((a{1000}){1000}){1000}'} | more than 100000 states
       {'pattern':'(a{1000}[)]){1000}'} | more than 100000 states
       """)
-  void aSchemaThatCannotBeUsedIsRefusedWithTheReason(String schema, String reason) {
+  void unsupportedSchemaIsRejectedWithReason(String schema, String reason) {
     assertThatThrownBy(() -> compile(schema))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason);
   }
 
   @Test
-  void nothingOutsideTheSchemaIsRead(@TempDir Path directory) throws IOException {
+  void externalReferencesAreRejectedAndNeverFetched(@TempDir Path directory) throws IOException {
     AtomicInteger requests = new AtomicInteger();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -210,7 +210,7 @@ class SchemaCompilerTest {
   }
 
   @Test
-  void referencesThatDoubleTheWorkEndAtTheLimit() {
+  void exponentialReferencesHitStepLimit() {
     String doubling =
         list(
             60,
@@ -228,7 +228,7 @@ class SchemaCompilerTest {
   }
 
   @Test
-  void aLongChainOfReferencesOverflowsNoStack() {
+  void longReferenceChainDoesNotOverflowStack() {
     String chain = list(2_000, i -> "'d" + i + "':{'$ref':'#/$defs/d" + (i + 1) + "'}");
     assertThat(check("{'$defs':{" + chain + ",'d2000':{}},'items':{'$ref':'#/$defs/d0'}}", "[1]"))
         .isEqualTo("limit");
@@ -246,7 +246,7 @@ class SchemaCompilerTest {
   }
 
   @Test
-  void itemsWithOneHashEndAtTheLimit() {
+  void uniqueItemsWithCollidingHashesHitStepLimit() {
     String unique = "{'uniqueItems':true}";
     assertThat(
             check(unique, "[" + list(20_000, i -> Long.toString(((i + 1L) << 32) + i + 1)) + "]"))
@@ -255,7 +255,7 @@ class SchemaCompilerTest {
   }
 
   @Test
-  void theLargestEventOfAnOrdinarySchemaIsWithinTheLimit() {
+  void largestEventWithTypicalSchemaIsWithinStepLimit() {
     String schema =
         "{'items':{'type':'object','required':['x','y'],'additionalProperties':false,'properties':{"
             + "'x':{'type':'integer','minimum':0,'maximum':99999},'y':{'type':'string','maxLength':9,'pattern':'^[a-z]+$'}}}}";
@@ -289,7 +289,7 @@ class SchemaCompilerTest {
   }
 
   @Test
-  void aTreeOfTaggedUnionsIsWithinTheLimit() {
+  void nestedTaggedUnionsAreWithinStepLimit() {
     String branches = list(5, i -> "{'properties':{'of':{'$ref':'#'},'op':{'const':" + i + "}}}");
     assertThat(
             check(
@@ -299,7 +299,7 @@ class SchemaCompilerTest {
   }
 
   @Test
-  void aLongPointerIsCutBetweenCharacters() {
+  void longPointerIsTruncatedAtCharacterBoundary() {
     assertThat(check("{'additionalProperties':false}", "{'" + "€".repeat(999) + "':1}"))
         .isEqualTo("additionalProperties /" + "€".repeat(66) + "…");
   }

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which events of which logs the modes and the registered schemas reach. */
+/** Tests which logs and events the schema modes and registered schemas apply to. */
 class SchemaGuardTest {
 
   private static final String SEAT = "{\"required\":[\"seat\"]}";
@@ -141,15 +141,15 @@ class SchemaGuardTest {
         .map(rejection -> ((PipelineAnswer.Refused) rejection.answer()).error());
   }
 
-  /** The rule that an event breaks; "" = it is admitted. */
-  private String broken(String log, NewEvent.Builder event) {
+  /** Returns the rule that an event violates, or "" if it is accepted. */
+  private String violatedRule(String log, NewEvent.Builder event) {
     return refusal(log, Append.newBuilder().addEvents(event).build())
         .map(error -> error.getViolation().getRule())
         .orElse("");
   }
 
   @Test
-  void aSchemaKeepsTheDialectThatItWasRegisteredIn() {
+  void schemaKeepsDialectFromRegistration() {
     String noSpace = "{\"pattern\":\"^\\\\S+$\"}";
     String wideSpace = "\"\\u3000\"";
     add("", "Old", 1, noSpace);
@@ -157,8 +157,8 @@ class SchemaGuardTest {
     assertThat(add("", "Old", 1, noSpace)).isFalse();
     add("", "New", 1, noSpace);
 
-    assertThat(broken("", event("Old", wideSpace))).isEmpty();
-    assertThat(broken("", event("New", wideSpace))).isEqualTo("pattern");
+    assertThat(violatedRule("", event("Old", wideSpace))).isEmpty();
+    assertThat(violatedRule("", event("New", wideSpace))).isEqualTo("pattern");
     Map.of("Old", 0L, "New", 1L, "Unregistered", 1L)
         .forEach(
             (type, invalid) -> {
@@ -171,7 +171,7 @@ class SchemaGuardTest {
   }
 
   @Test
-  void whatOlderNodesCannotCompileWaitsForLevel5() {
+  void newerSchemaFeaturesRequireFormatLevel5() {
     List<String> definitions =
         """
         {"$schema":"http://json-schema.org/draft-07/schema#"}
@@ -198,65 +198,65 @@ class SchemaGuardTest {
   }
 
   @Test
-  void eachModeDoesWhatItSays() {
-    assertThat(broken("", event("Sold", "{}"))).isEmpty();
+  void modeControlsEnforcement() {
+    assertThat(violatedRule("", event("Sold", "{}"))).isEmpty();
     add("default", "Sold", 1, SEAT);
-    assertThat(broken("", event("Sold", "{}"))).isEqualTo("required");
-    assertThat(broken("", event("Sold", "{\"seat\":1}"))).isEmpty();
-    assertThat(broken("", event("Sold 1", "?"))).isEmpty();
-    assertThat(broken("t-a", event("Sold", "{}"))).isEmpty();
+    assertThat(violatedRule("", event("Sold", "{}"))).isEqualTo("required");
+    assertThat(violatedRule("", event("Sold", "{\"seat\":1}"))).isEmpty();
+    assertThat(violatedRule("", event("Sold 1", "?"))).isEmpty();
+    assertThat(violatedRule("t-a", event("Sold", "{}"))).isEmpty();
     for (SchemaMode mode : List.of(SchemaMode.SCHEMA_MODE_OFF, SchemaMode.SCHEMA_MODE_WARN)) {
       mode("", mode);
-      assertThat(broken("", event("Sold", "{}"))).isEmpty();
+      assertThat(violatedRule("", event("Sold", "{}"))).isEmpty();
     }
     mode("", SchemaMode.SCHEMA_MODE_CLOSED);
-    assertThat(broken("", event("Other", "{}"))).isEqualTo("closed");
+    assertThat(violatedRule("", event("Other", "{}"))).isEqualTo("closed");
     assertThat(metrics.text())
         .contains("{result=\"valid\"} 1", "{result=\"warned\"} 1", "{result=\"invalid\"} 2");
   }
 
   @Test
-  void aGenerationHasItsOwnSchemaForEver() {
+  void eachGenerationHasItsOwnImmutableSchema() {
     assertThat(add("", "Sold", 0, SEAT)).isTrue();
     assertThat(add("", "Sold", 1, " " + SEAT)).isFalse();
     assertThatThrownBy(() -> add("", "Sold", 1, "{}")).hasMessageContaining("never changes");
     add("", "Sold", 2, "{\"type\":\"array\"}");
     assertThat(
-            Stream.of("1", "2", "3", "\"2\"", "0").map(number -> broken("", ofGeneration(number))))
+            Stream.of("1", "2", "3", "\"2\"", "0").map(number -> violatedRule("", ofGeneration(number))))
         .containsExactly("required", "type", "", "generation", "generation");
     mode("", SchemaMode.SCHEMA_MODE_CLOSED);
-    assertThat(broken("", ofGeneration("3"))).isEqualTo("closed");
+    assertThat(violatedRule("", ofGeneration("3"))).isEqualTo("closed");
   }
 
   @Test
-  void allSchemasOfALogsPrefixesHoldAndTheNarrowestMode() {
+  void allMatchingSchemasApplyAndMostSpecificModeWins() {
     add("t-*", "Sold", 1, SEAT);
     add("t-a", "Sold", 1, "{\"maxProperties\":1}");
-    assertThat(Stream.of("t-a", "t-later", "t", "").map(log -> broken(log, event("Sold", "{}"))))
+    assertThat(Stream.of("t-a", "t-later", "t", "").map(log -> violatedRule(log, event("Sold", "{}"))))
         .containsExactly("required", "required", "", "");
-    assertThat(broken("t-a", event("Sold", "{\"seat\":1,\"a\":1}"))).isEqualTo("maxProperties");
+    assertThat(violatedRule("t-a", event("Sold", "{\"seat\":1,\"a\":1}"))).isEqualTo("maxProperties");
     mode("t-*", SchemaMode.SCHEMA_MODE_CLOSED);
     mode("t-a", SchemaMode.SCHEMA_MODE_OFF);
-    assertThat(Stream.of("t-a", "t-b").map(log -> broken(log, event("Other", ""))))
+    assertThat(Stream.of("t-a", "t-b").map(log -> violatedRule(log, event("Other", ""))))
         .containsExactly("", "closed");
     mode("t-a", SchemaMode.SCHEMA_MODE_UNSPECIFIED);
-    assertThat(broken("t-a", event("Other", ""))).isEqualTo("closed");
+    assertThat(violatedRule("t-a", event("Other", ""))).isEqualTo("closed");
   }
 
   @Test
-  void ownRecordsAndBareTombstonesPassButIntentsDoNot() {
+  void systemRecordsAndEmptyTombstonesAreExemptButIntentsAreNot() {
     add("", "Sold", 1, SEAT);
     mode("", SchemaMode.SCHEMA_MODE_CLOSED);
-    assertThat(broken("", event("Other", "").setSource(SystemSource.IDENTITY.source()))).isEmpty();
-    assertThat(broken("", event("Sold", "{}").setSource("_varve/intents/c"))).isEqualTo("required");
-    assertThat(broken("", event("Other", "").setTombstone(true))).isEmpty();
-    assertThat(broken("", event("Sold", "{}").setTombstone(true))).isEqualTo("required");
-    assertThat(broken("", event("Sold", ""))).isEqualTo("json");
+    assertThat(violatedRule("", event("Other", "").setSource(SystemSource.IDENTITY.source()))).isEmpty();
+    assertThat(violatedRule("", event("Sold", "{}").setSource("_varve/intents/c"))).isEqualTo("required");
+    assertThat(violatedRule("", event("Other", "").setTombstone(true))).isEmpty();
+    assertThat(violatedRule("", event("Sold", "{}").setTombstone(true))).isEqualTo("required");
+    assertThat(violatedRule("", event("Sold", ""))).isEqualTo("json");
   }
 
   @Tag("integration")
   @Test
-  void manyCostlyEventsAreTooManyForOneAppend() {
+  void appendOverTotalStepLimitIsRejected() {
     add("", "Sold", 1, "{\"pattern\":\"a{900}$\"}");
     NewEvent costly = event("Sold", '"' + "a".repeat(3_000) + '"').build();
     assertThat(
@@ -318,7 +318,7 @@ class SchemaGuardTest {
   }
 
   @Test
-  void theListComesInPages() {
+  void listSchemasIsPaginated() {
     String large = "{\"title\":\"" + "x".repeat(60_000) + "\"}";
     List<String> added = IntStream.range(10, 30).mapToObj(i -> "A type " + i).toList();
     added.forEach(type -> add("t-*", type, 1, large));
@@ -339,7 +339,7 @@ class SchemaGuardTest {
   }
 
   @Test
-  void aTrialGoesOnWhereItsTimeWasUp() {
+  void storedEventCheckResumesAfterTimeLimit() {
     Stream.of(
             event("Sold", "{}"),
             event("Other", "{}"),
@@ -379,7 +379,7 @@ class SchemaGuardTest {
   }
 
   @Test
-  void theBudgetFollowsTheWorkAndEachEventCountsOnce() {
+  void budgetScalesWithCostAndEachEventIsCountedOnce() {
     add("", "Cheap", 1, "{\"type\":\"string\"}");
     add("", "Costly", 1, "{\"pattern\":\"a{1,200}$\"}");
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Passes over a few files. */
+/** Tests scrub passes over a few files. */
 @Timeout(60)
 class ScrubTest {
 
@@ -67,7 +67,7 @@ class ScrubTest {
             Scheduler.SYSTEM);
   }
 
-  /** A file that tells when it is read. */
+  /** A file that records each read. */
   private record Watched(FileChecksum file, List<String> checked) implements CheckedFile {
     @Override
     public Path path() {
@@ -81,7 +81,7 @@ class ScrubTest {
     }
   }
 
-  /** Adds a file that was last changed so long ago. */
+  /** Adds a file that was modified {@code minutesAgo}. */
   private FileChecksum file(String name, int minutesAgo) throws IOException {
     FileChecksum file =
         FileChecksum.of(
@@ -110,7 +110,7 @@ class ScrubTest {
   }
 
   @Test
-  void aPassReadsAllFromTheOldestOnAndNamesWhatIsDamaged() throws IOException {
+  void passChecksFilesOldestFirstAndReportsCorruption() throws IOException {
     file("middle", 2);
     file("oldest", 3);
     FileChecksum newest = file("newest", 1);
@@ -121,7 +121,7 @@ class ScrubTest {
     awaitPass();
 
     assertThat(damaged).containsExactly("newest");
-    // The damaged one was looked at twice.
+    // The corrupt file is checked twice.
     assertThat(checked).containsExactly("oldest", "middle", "newest", "newest");
     assertThat(metric("varve_scrub_damaged_files_total")).isEqualTo(1);
     assertThat(metric("varve_scrub_read_bytes_total")).isEqualTo(6 + 6 + 6 + 6);
@@ -131,9 +131,9 @@ class ScrubTest {
 
   @Tag("integration")
   @Test
-  void whatIsWholeAtTheSecondLookIsNotDamaged() throws IOException {
+  void fileThatPassesRecheckIsNotReported() throws IOException {
     FileChecksum file = file("file", 1);
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger checks = new AtomicInteger();
     files.set(
         0,
         new CheckedFile() {
@@ -144,7 +144,7 @@ class ScrubTest {
 
           @Override
           public void check(LongConsumer onRead) {
-            if (looks.incrementAndGet() == 1) {
+            if (checks.incrementAndGet() == 1) {
               throw new CorruptStoreException("cut short: it is being deleted");
             }
           }
@@ -153,7 +153,7 @@ class ScrubTest {
     start(FAST);
     awaitPass();
 
-    assertThat(looks).hasValue(2);
+    assertThat(checks).hasValue(2);
     assertThat(damaged).isEmpty();
   }
 
@@ -170,13 +170,13 @@ class ScrubTest {
     start(FAST);
     awaitPass();
 
-    // The third should hold something else, so that it is read, twice as it is damaged.
+    // The third expects another checksum, so it is read too, and again to confirm the mismatch.
     assertThat(metric("varve_scrub_read_bytes_total")).isEqualTo(3.0 * file.bytes());
     assertThat(damaged).containsExactly("link");
   }
 
   @Test
-  void aPassThatARestartInterruptsGoesOnAndEnds() throws IOException {
+  void interruptedPassResumesAfterRestart() throws IOException {
     file("first", 4);
     file("second", 3);
     CountDownLatch reached = new CountDownLatch(1);
@@ -209,7 +209,7 @@ class ScrubTest {
     start(FAST);
     awaitPass();
 
-    // From the last one that was done: others may have been changed in the same moment.
+    // Resumes at the last finished file, because others may share its modification time.
     assertThat(checked).containsExactly("second", "third", "fourth");
 
     // The next pass is not due.
@@ -223,7 +223,7 @@ class ScrubTest {
 
   @Tag("integration")
   @Test
-  void nothingIsReadWhileTheDiskCannotBeSpared() throws IOException {
+  void passWaitsUntilReadingIsAllowed() throws IOException {
     file("file", 1);
     mayRead.set(false);
     AtomicInteger asked = new AtomicInteger();
@@ -246,7 +246,7 @@ class ScrubTest {
   }
 
   @Test
-  void itReadsNoFasterThanItMay() throws IOException {
+  void readsAreRateLimited() throws IOException {
     byte[] bytes = new byte[1 << 20];
     files.add(FileChecksum.of(Files.write(directory.resolve("file"), bytes)));
     long started = System.nanoTime();
@@ -259,7 +259,7 @@ class ScrubTest {
   }
 
   @Test
-  void aProgressFileThatMakesNoSenseCostsAPass() throws IOException {
+  void malformedProgressFileRestartsPass() throws IOException {
     file("file", 1);
     Files.writeString(directory.resolve("progress"), "begun=x");
 

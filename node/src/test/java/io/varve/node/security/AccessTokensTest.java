@@ -103,7 +103,7 @@ class AccessTokensTest {
   }
 
   @Test
-  void nodeThatLacksAPeersChangeChecksNoTokenUntilItHasIt() {
+  void tokenChecksAreUnavailableUntilNodeAppliesPeersChange() {
     peersVersion = 1;
     assertThat(after(1)).isEqualTo(GRANT);
 

@@ -12,7 +12,7 @@ class GatewayTokensTest {
   private static final String SECOND = "second-0123456789abcdef012345678";
 
   @Test
-  void eachOfThemIsOneAndNothingElseIs() {
+  void onlyConfiguredTokensMatch() {
     GatewayTokens tokens = GatewayTokens.of(List.of(FIRST, SECOND));
 
     assertThat(tokens.required()).isTrue();
@@ -26,14 +26,14 @@ class GatewayTokensTest {
   }
 
   @Test
-  void noneIncludesNothingAndAsksForNothing() {
+  void emptyListRequiresNoTokenAndMatchesNone() {
     assertThat(GatewayTokens.of(List.of()).required()).isFalse();
     assertThat(GatewayTokens.none().include("")).isFalse();
     assertThat(GatewayTokens.none().own()).isEmpty();
   }
 
   @Test
-  void whatCannotBeATokenIsRefusedByItsPlaceAndNeverShown() {
+  void invalidTokenIsRejectedByIndexWithoutLeakingIt() {
     String shortOne = "secret";
     assertThatThrownBy(() -> GatewayTokens.of(List.of(FIRST, shortOne)))
         .isInstanceOf(IllegalArgumentException.class)
@@ -52,7 +52,7 @@ class GatewayTokensTest {
   }
 
   @Test
-  void whatItSaysOfItselfShowsNone() {
+  void toStringHidesTokens() {
     assertThat(GatewayTokens.of(List.of(FIRST, SECOND))).hasToString("2 gateway tokens");
   }
 }

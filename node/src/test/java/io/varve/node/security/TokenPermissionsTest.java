@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table of which request needs which right. */
+/** Tests the rights that each request needs. */
 class TokenPermissionsTest {
   /** Requests are in the text form of Protocol Buffers; a refusal is named by its field, or "-". */
   @ParameterizedTest
@@ -86,7 +86,7 @@ class TokenPermissionsTest {
           backup | | RemoveMember | id: "n3" | -
           administer | | Append | append {events {source: "_varve/administration"}} | append.events[0].source
           """)
-  void aRequestNeedsItsRightAndItsSources(
+  void requestRequiresMatchingRightAndSourcePrefix(
       String right, @Nullable String prefix, String call, String text, @Nullable String refused)
       throws Exception {
     Grant grant = new Grant("t", Set.of(Right.of(right)), Stream.ofNullable(prefix).toList());
@@ -114,7 +114,7 @@ class TokenPermissionsTest {
     "read, a_, a_1, true",
     "read, a-, a, false"
   })
-  void aTokenIsForTheLogsThatItNames(
+  void tokenIsLimitedToGrantedLogs(
       String right, @Nullable String named, String log, boolean may) {
     Grant grant =
         new Grant("t", Set.of(Right.of(right)), List.of(), Stream.ofNullable(named).toList());
@@ -132,7 +132,7 @@ class TokenPermissionsTest {
         "{\"hash\":\"h\",\"rights\":[\"read\"]}",
         "{\"hash\":\"h\",\"rights\":[\"all\"],\"prefixes\":[]}"
       })
-  void aRecordThatIsNotUnderstoodAllowsNothing(String data) {
+  void malformedTokenRecordGrantsNothing(String data) {
     assertThat(AccessToken.read("AccessGranted", "t", data)).isEmpty();
   }
 

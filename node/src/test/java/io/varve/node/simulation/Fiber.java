@@ -6,13 +6,12 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Code that waits, in a simulation. It has a thread of its own, which runs only between a call of
- * {@link #run} and the next {@link #suspend}: so one thread runs at any time, and what happens is
- * decided by the order of those calls alone.
+ * Runs blocking code in a simulation. Its thread runs only between {@link #run} and the next {@link
+ * #suspend}, so one thread runs at a time, and the order of those calls determines the result.
  */
 public final class Fiber {
 
-  /** Ends a fiber where it waits, as the death of its process does. Nothing may catch it. */
+  /** Unwinds a fiber whose process has died. Simulated code must not catch it. */
   public static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -41,9 +40,9 @@ public final class Fiber {
   private @Nullable Throwable failure;
 
   /**
-   * Work that begins when it is first run.
+   * Creates a fiber that starts on the first {@link #run}.
    *
-   * @param name of its thread, for logs
+   * @param name the thread name, for logs
    */
   public Fiber(String name, Runnable work) {
     this.name = name;
@@ -61,7 +60,7 @@ public final class Fiber {
   }
 
   /**
-   * Goes on until it suspends itself or ends. To be called by the simulation's thread.
+   * Runs the fiber until it suspends or ends. Call this from the simulation's thread.
    *
    * @throws IllegalStateException if its code failed
    */
@@ -87,7 +86,7 @@ public final class Fiber {
     try {
       work.run();
     } catch (Killed e) {
-      // As it should be.
+      // Expected when the process is killed.
     } catch (Throwable e) {
       failure = e;
     } finally {
@@ -97,7 +96,7 @@ public final class Fiber {
     }
   }
 
-  /** Lets the simulation go on, until it runs this fiber again. To be called by its own code. */
+  /** Yields to the simulation until the next {@link #run}. Call this from the fiber itself. */
   public void suspend() {
     back.release();
     turn.acquireUninterruptibly();
@@ -106,7 +105,7 @@ public final class Fiber {
     }
   }
 
-  /** Ends it where it waits. */
+  /** Kills the fiber at its suspension point. */
   public void kill() {
     killed = true;
     if (begun) {
@@ -116,7 +115,7 @@ public final class Fiber {
     }
   }
 
-  /** Ends the fiber that calls this. */
+  /** Returns the error that the calling fiber throws to end itself. */
   public static Killed die() {
     return new Killed();
   }

@@ -10,20 +10,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * What the state machine decides, as far as appends without conditions go: an append id lands once.
- */
+/** A model of the state machine for unconditional appends: each append id commits once. */
 public final class ModelLog {
 
   private final List<String> events = new ArrayList<>();
-  private final Map<ByteString, AppendOutcome.Appended> landed = new HashMap<>();
+  private final Map<ByteString, AppendOutcome.Appended> committed = new HashMap<>();
 
   /** Applies an entry and decides each of its appends. */
   List<AppendOutcome> apply(Command command) {
     List<AppendOutcome> outcomes = new ArrayList<>();
     for (Append append : command.getAppendBatch().getAppendsList()) {
       ByteString id = append.getAppendId().getId();
-      AppendOutcome.Appended before = landed.get(id);
+      AppendOutcome.Appended before = committed.get(id);
       if (before != null) {
         outcomes.add(
             new AppendOutcome.Appended(
@@ -37,7 +35,7 @@ public final class ModelLog {
       AppendOutcome.Appended outcome =
           new AppendOutcome.Appended(first, events.size(), List.of(), 0, false);
       if (!id.isEmpty()) {
-        landed.put(id, outcome);
+        committed.put(id, outcome);
       }
       outcomes.add(outcome);
     }

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Raft group promises, without its messages: one leader at a time is followed by a majority;
- * what a majority has is never lost, in order; what the last leader had not spread yet is lost or
- * lands, a prefix of it; and a leader that was left alone takes entries until it notices.
+ * A model of Raft's guarantees, without messages. At most one leader has a majority, and committed
+ * entries are never lost or reordered. Any prefix of a deposed leader's unreplicated entries may
+ * commit. An isolated leader accepts entries until it notices.
  */
 public final class ModelRaft {
 
@@ -27,7 +27,7 @@ public final class ModelRaft {
   private static final int ELECTION_MILLIS = 600;
   private static final int SYNC_MILLIS = 6;
 
-  /** An entry that a leader has taken and no majority is known to have. */
+  /** An entry that a leader has accepted but not committed. */
   private record Entry(
       Command command, CompletableFuture<List<AppendOutcome>> answer, String leader) {}
 
@@ -37,23 +37,23 @@ public final class ModelRaft {
   private final ModelLog log = new ModelLog();
   private final Set<String> running = new HashSet<>();
 
-  /** Whom each node takes for the leader. */
+  /** Each node's view of the leader. */
   private final Map<String, String> believed = new HashMap<>();
 
-  private final Deque<Entry> spreading = new ArrayDeque<>();
+  private final Deque<Entry> replicating = new ArrayDeque<>();
   private final List<Entry> stranded = new ArrayList<>();
   private @Nullable String leader;
   private boolean electing;
 
-  /** A group none of whose members runs. */
+  /** Creates a group with all members stopped. */
   public ModelRaft(VirtualTime time, SimulatedNetwork network, List<String> nodes) {
     this.time = time;
     this.network = network;
     this.nodes = List.copyOf(nodes);
-    look();
+    checkLeadership();
   }
 
-  /** What has landed. */
+  /** Returns the committed log. */
   public ModelLog log() {
     return log;
   }
@@ -63,12 +63,12 @@ public final class ModelRaft {
     return Optional.ofNullable(leader);
   }
 
-  /** A node's process begins. */
+  /** Marks a node as running. */
   void start(String node) {
     running.add(node);
   }
 
-  /** A node's process is gone; nobody there hears of its entries any more. */
+  /** Marks a node as stopped. Its pending entries get no response. */
   void stop(String node) {
     running.remove(node);
     believed.remove(node);
@@ -97,7 +97,7 @@ public final class ModelRaft {
     return running.contains(node) && reached > nodes.size() / 2;
   }
 
-  private void look() {
+  private void checkLeadership() {
     String now = leader;
     if (now != null && !hasMajority(now)) {
       depose();
@@ -115,7 +115,7 @@ public final class ModelRaft {
         }
       }
     }
-    time.in(CHECK_NANOS, this::look);
+    time.in(CHECK_NANOS, this::checkLeadership);
   }
 
   private long millis(int bound) {
@@ -129,30 +129,28 @@ public final class ModelRaft {
       return;
     }
     String elected = able.get(time.random().nextInt(able.size()));
-    // It may not have noticed yet that it had ceased to lead.
+    // It may not have noticed that it lost its earlier leadership.
     failStranded(elected);
     leader = elected;
     believed.put(elected, elected);
   }
 
-  /** Its entries that are still spreading are lost, or land before anything of the next leader. */
+  /** Deposes the leader. Its pending entries are lost, or commit before the next leader's. */
   private void depose() {
     leader = null;
-    int survive = spreading.isEmpty() ? 0 : time.random().nextInt(spreading.size() + 1);
-    for (Entry entry : spreading) {
+    int survive = replicating.isEmpty() ? 0 : time.random().nextInt(replicating.size() + 1);
+    for (Entry entry : replicating) {
       if (survive > 0) {
         survive--;
-        List<AppendOutcome> unheard = log.apply(entry.command);
-        assert !unheard.isEmpty();
+        List<AppendOutcome> unreported = log.apply(entry.command);
+        assert !unreported.isEmpty();
       }
       stranded.add(entry);
     }
-    spreading.clear();
+    replicating.clear();
   }
 
-  /**
-   * A node that took itself for the leader learns better: what became of its entries is unknown.
-   */
+  /** Makes a stale leader step down, and fails its entries with an unknown outcome. */
   private void noticeDeposed(String node) {
     if (node.equals(believed.get(node)) && !node.equals(leader)) {
       believed.remove(node);
@@ -178,17 +176,17 @@ public final class ModelRaft {
   }
 
   private void commit(Entry entry) {
-    if (!spreading.contains(entry)) {
+    if (!replicating.contains(entry)) {
       return;
     }
     if (!hasMajority(entry.leader)) {
       time.in(millis(SYNC_MILLIS), () -> commit(entry));
       return;
     }
-    // Whatever is before it is there too.
+    // Earlier entries commit too.
     Entry next;
     do {
-      next = spreading.remove();
+      next = replicating.remove();
       Entry applied = next;
       List<AppendOutcome> outcomes = log.apply(applied.command);
       time.in(0, () -> applied.answer.complete(outcomes));
@@ -215,7 +213,7 @@ public final class ModelRaft {
         }
         Entry entry = new Entry(command, new CompletableFuture<>(), node);
         if (node.equals(leader)) {
-          spreading.add(entry);
+          replicating.add(entry);
           time.in(millis(SYNC_MILLIS), () -> commit(entry));
         } else {
           stranded.add(entry);

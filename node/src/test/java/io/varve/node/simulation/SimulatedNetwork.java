@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC over a network that is a model. What is sent over one connection arrives in order, late, or
- * not at all; a machine that is cut off is silent, and its connections break after a while.
+ * gRPC over a simulated network. Messages on a connection arrive in order, but may be delayed or
+ * lost. A partitioned machine is silent, and its connections eventually time out.
  */
 public final class SimulatedNetwork {
 
@@ -36,25 +36,25 @@ public final class SimulatedNetwork {
   private static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** What a machine serves. */
+  /** A machine's RPC handler. */
   public interface Server {
-    /** A call has come in. */
+    /** Handles a new call. */
     Inbound begin(String method, Metadata headers, Outbound answers);
   }
 
-  /** What the caller says. */
+  /** The client-to-server side of a call. */
   public interface Inbound {
     /** A request. */
     void message(byte[] request);
 
-    /** There are no more. */
+    /** The client has sent its last request. */
     void halfClosed();
 
-    /** The caller is gone. */
+    /** The client has cancelled or disconnected. */
     void cancelled();
   }
 
-  /** What the server answers. */
+  /** The server-to-client side of a call. */
   public interface Outbound {
     /** The headers, at most once and before any message. */
     void headers(Metadata headers);
@@ -76,12 +76,12 @@ public final class SimulatedNetwork {
     this.time = time;
   }
 
-  /** A machine's process begins to listen. */
+  /** Registers a server at an address. */
   public void listen(String address, Server server) {
     servers.put(address, server);
   }
 
-  /** A machine's process is gone, and its connections with it. */
+  /** Removes a server and resets its connections. */
   public void kill(String address) {
     servers.remove(address);
     for (Connection connection : List.copyOf(connections)) {
@@ -91,18 +91,18 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** From now on nothing that one sends arrives at the other, either way. */
+  /** Partitions two machines in both directions. */
   public void cut(String one, String other) {
     cuts.add(way(one, other));
     cuts.add(way(other, one));
     for (Connection connection : List.copyOf(connections)) {
       if (connection.isCut()) {
-        connection.cutOnes++;
-        int cut = connection.cutOnes;
+        connection.partitionCount++;
+        int cut = connection.partitionCount;
         time.in(
             KEEP_ALIVE_NANOS,
             () -> {
-              if (connection.isCut() && connection.cutOnes == cut) {
+              if (connection.isCut() && connection.partitionCount == cut) {
                 connection.reset(Status.UNAVAILABLE.withDescription("keepalive failed"));
               }
             });
@@ -110,7 +110,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Everything arrives again, what was sent meanwhile too, as TCP repeats it. */
+  /** Heals all partitions and delivers held messages, as TCP retransmission would. */
   public void heal() {
     cuts.clear();
     for (Connection connection : List.copyOf(connections)) {
@@ -119,7 +119,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Breaks one of the connections there are. */
+  /** Resets a random connection. */
   public void resetOne() {
     if (!connections.isEmpty()) {
       connections
@@ -128,7 +128,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Whether what one sends arrives at the other. */
+  /** Whether one machine can reach the other. */
   public boolean reaches(String one, String other) {
     return !cuts.contains(way(one, other));
   }
@@ -138,7 +138,7 @@ public final class SimulatedNetwork {
   }
 
   private long latency() {
-    // Mostly little, now and then much.
+    // Usually low, with occasional spikes.
     long bound = time.random().nextInt(50) == 0 ? 20 * LATENCY_NANOS : LATENCY_NANOS;
     return 20_000 + (long) (time.random().nextDouble() * bound);
   }
@@ -188,7 +188,7 @@ public final class SimulatedNetwork {
     private final Pipe toServer;
     private final Pipe toClient;
     private final Set<Call<?, ?>> calls = new LinkedHashSet<>();
-    private int cutOnes;
+    private int partitionCount;
 
     Connection(String from, String to) {
       this.from = from;
@@ -343,7 +343,7 @@ public final class SimulatedNetwork {
         time.in(
             deadline.timeRemaining(TimeUnit.NANOSECONDS),
             () -> {
-              tellServer(Inbound::cancelled);
+              sendToServer(Inbound::cancelled);
               end(Status.DEADLINE_EXCEEDED, new Metadata());
             });
       }
@@ -379,10 +379,10 @@ public final class SimulatedNetwork {
           });
     }
 
-    private void tellServer(java.util.function.Consumer<Inbound> what) {
+    private void sendToServer(java.util.function.Consumer<Inbound> what) {
       Connection to = connection;
       if (to == null) {
-        beforeConnected.add(() -> tellServer(what));
+        beforeConnected.add(() -> sendToServer(what));
         return;
       }
       to.toServer.send(
@@ -393,7 +393,7 @@ public final class SimulatedNetwork {
           });
     }
 
-    /** Both ends learn it, each in its time; a server whose process is gone ignores it. */
+    /** Notifies both ends after independent delays. A killed server ignores it. */
     void connectionLost(Status status) {
       Inbound server = inbound;
       if (server != null) {
@@ -410,9 +410,9 @@ public final class SimulatedNetwork {
       if (connection != null) {
         connection.calls.remove(this);
       }
-      Listener<R> told = listener;
-      if (told != null) {
-        time.in(0, () -> told.onClose(status, trailers));
+      Listener<R> startedListener = listener;
+      if (startedListener != null) {
+        time.in(0, () -> startedListener.onClose(status, trailers));
       }
     }
 
@@ -422,14 +422,14 @@ public final class SimulatedNetwork {
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
       if (!ended) {
-        tellServer(Inbound::cancelled);
+        sendToServer(Inbound::cancelled);
         end(Status.CANCELLED.withDescription(message), new Metadata());
       }
     }
 
     @Override
     public void halfClose() {
-      tellServer(Inbound::halfClosed);
+      sendToServer(Inbound::halfClosed);
     }
 
     @Override
@@ -438,7 +438,7 @@ public final class SimulatedNetwork {
         return;
       }
       byte[] bytes = bytes(method.streamRequest(message));
-      tellServer(server -> server.message(bytes));
+      sendToServer(server -> server.message(bytes));
     }
 
     private void toClient(Runnable delivery) {
@@ -455,12 +455,12 @@ public final class SimulatedNetwork {
 
     @Override
     public void headers(Metadata answered) {
-      toClient(() -> told().onHeaders(answered));
+      toClient(() -> startedListener().onHeaders(answered));
     }
 
     @Override
     public void message(byte[] response) {
-      toClient(() -> told().onMessage(method.parseResponse(new ByteArrayInputStream(response))));
+      toClient(() -> startedListener().onMessage(method.parseResponse(new ByteArrayInputStream(response))));
     }
 
     @Override
@@ -468,7 +468,7 @@ public final class SimulatedNetwork {
       toClient(() -> end(status, trailers));
     }
 
-    private Listener<R> told() {
+    private Listener<R> startedListener() {
       if (listener == null) {
         throw new IllegalStateException("not started");
       }

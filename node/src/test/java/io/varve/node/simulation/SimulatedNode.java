@@ -35,9 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node's way for appends, from its API to Raft, as one process that can be killed and started.
- */
+/** A node's append path, from API to Raft, as a process that can be killed and restarted. */
 public final class SimulatedNode {
 
   private static final ByteString LOG_IDENTITY = ByteString.copyFromUtf8("simulated-log-16");
@@ -56,10 +54,10 @@ public final class SimulatedNode {
   private int responses;
 
   /**
-   * A node whose process does not run.
+   * Creates a stopped node.
    *
    * @param id its id, also its address
-   * @param between what stands between its pipeline and Raft, to seed a bug there
+   * @param between wraps the replicator, for example to seed a bug
    */
   public SimulatedNode(
       String id,
@@ -111,7 +109,7 @@ public final class SimulatedNode {
     network.kill(id);
   }
 
-  /** One run of the process. What it had still to do when it was killed is not done. */
+  /** One incarnation of the process. Killing it discards its pending tasks. */
   private final class Life implements SimulatedNetwork.Server, RoutingClock {
     private final AppendRouter router;
 
@@ -199,7 +197,7 @@ public final class SimulatedNode {
       return response.build();
     }
 
-    private Metadata namingTheLeader() {
+    private Metadata leaderHeaders() {
       Metadata headers = new Metadata();
       router.leader().ifPresent(leader -> headers.put(LEADER, leader.address()));
       return headers;
@@ -211,9 +209,9 @@ public final class SimulatedNode {
         @Override
         public void message(byte[] request) {
           if (life == Life.this) {
-            answers.headers(namingTheLeader());
+            answers.headers(leaderHeaders());
             answers.message(response.toByteArray());
-            answers.close(Status.OK, namingTheLeader());
+            answers.close(Status.OK, leaderHeaders());
           }
         }
 
@@ -237,7 +235,7 @@ public final class SimulatedNode {
 
       Stream(Metadata headers, SimulatedNetwork.Outbound answers) {
         this.answers = answers;
-        // The first member is of a release that knows no frames.
+        // The first member simulates a release without frame support.
         this.frames = Feature.FRAMES.isAnnouncedIn(headers) && !id.equals(members.get(0));
         this.session = router.open(this, headers.containsKey(Forwarding.FORWARDED), 1_024);
       }
@@ -306,7 +304,7 @@ public final class SimulatedNode {
         responses++;
         if (!headersSent) {
           headersSent = true;
-          answers.headers(frames ? Feature.announceAll(namingTheLeader()) : namingTheLeader());
+          answers.headers(frames ? Feature.announceAll(leaderHeaders()) : leaderHeaders());
         }
         if (gathered == null) {
           gathered = response.toBuilder();
@@ -328,12 +326,12 @@ public final class SimulatedNode {
 
       @Override
       public void ended() {
-        answers.close(Status.OK, namingTheLeader());
+        answers.close(Status.OK, leaderHeaders());
       }
 
       @Override
       public void failed() {
-        answers.close(Status.INTERNAL, namingTheLeader());
+        answers.close(Status.INTERNAL, leaderHeaders());
       }
     }
   }

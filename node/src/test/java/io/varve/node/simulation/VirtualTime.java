@@ -5,10 +5,10 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/** Time that passes only when nothing is left to do at the present moment. Not thread-safe. */
+/** A simulated clock that advances only when no task is due. Not thread-safe. */
 public final class VirtualTime {
 
-  /** Something that will happen. */
+  /** A scheduled task. */
   public static final class Task implements Comparable<Task> {
     private final long at;
     private final long number;
@@ -21,7 +21,6 @@ public final class VirtualTime {
       this.work = work;
     }
 
-    /** Keeps it from happening. */
     public void cancel() {
       cancelled = true;
     }
@@ -47,7 +46,7 @@ public final class VirtualTime {
   private long now;
   private long number;
 
-  /** Begins at any point of a clock that may wrap around. */
+  /** Starts at a random time, sometimes just before overflow. */
   public VirtualTime(long seed) {
     this.random = new Random(seed);
     this.now =
@@ -59,19 +58,19 @@ public final class VirtualTime {
     return now;
   }
 
-  /** The one source of chance. */
+  /** Returns the simulation's only source of randomness. */
   public Random random() {
     return random;
   }
 
-  /** Runs a task after so many nanoseconds; tasks of one moment run in the order they came. */
+  /** Schedules a task after a delay. Tasks due at the same time run in submission order. */
   public Task in(long nanos, Runnable work) {
     Task task = new Task(now + Math.max(0, nanos), number++, work);
     tasks.add(task);
     return task;
   }
 
-  /** Lets time pass. */
+  /** Advances the clock, running the tasks that become due. */
   public void pass(Duration duration) {
     runUntil(() -> false, duration);
   }

@@ -1,7 +1,7 @@
 /**
- * A cluster in one thread: the way of appends through real clients and nodes, over a network, a
- * clock and a Raft group that are models. A seed decides everything that happens, so a run that
- * fails can be repeated exactly. Thousands of schedules take a minute.
+ * Single-threaded simulation of the append path: real client and node code on models of the
+ * network, the clock and Raft. A seed determines each run, so failures can be replayed exactly.
+ * Thousands of schedules take a minute.
  */
 @NullMarked
 package io.varve.node.simulation;

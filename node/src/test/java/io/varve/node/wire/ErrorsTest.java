@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 class ErrorsTest {
 
-  /** A client of an earlier release takes a code that it does not know for a fault of Varve's. */
+  /** Older clients treat an unknown code as an internal error. */
   @Test
-  void theCodeIsOneThatEveryReleasedClientKnows() {
+  void storageFullIsSentAsOverloadedWithPreciseCode() {
     Error full = Errors.of(ErrorCode.ERROR_CODE_STORAGE_FULL, "no room");
 
     assertThat(full.getCode()).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);

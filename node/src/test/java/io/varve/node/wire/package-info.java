@@ -1,4 +1,4 @@
-/** Tests of what callers are told. */
+/** Tests of the errors returned to clients. */
 @NullMarked
 package io.varve.node.wire;
 
