@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the client's public API with {@code api.txt}, which holds all that was promised. {@code
- * -Dvarve.api=accept} promises what is new.
+ * Compares the client's public API with {@code api.txt}. {@code -Dvarve.api=accept} adds new
+ * declarations to that baseline.
  */
 class ApiBaselineTest {
   private static final Path BASELINE = Path.of("api.txt");
 
   @Test
-  void everythingThatWasPromisedIsThere() throws Exception {
+  void publicApiMatchesBaseline() throws Exception {
     TreeSet<String> now = new TreeSet<>();
     for (Class<?> type : PublicApiTest.publicTypes()) {
       describe(type, now);

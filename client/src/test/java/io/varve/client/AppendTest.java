@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Appends: names, order, retries, what is said when the answer is lost, and the bounds. */
+/** Tests append ids, ordering, retries, lost responses and limits. */
 @StartsFirst
 @Tag("integration")
 class AppendTest extends ScriptedClusterTest {
@@ -38,7 +38,7 @@ class AppendTest extends ScriptedClusterTest {
   // ---- outcomes ----
 
   @Test
-  void tellsAnAppendThatLandedFromAConflict() {
+  void distinguishesCommitFromConflict() {
     VarveClient client = client(leader("n1"));
 
     AppendResult.Appended first =
@@ -80,7 +80,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void handsOnWhatTheServerRefusesWithItsField() {
+  void serverRejectionCarriesInvalidField() {
     VarveClient client = client(leader("n1"));
 
     Throwable refused = failure(client.appendAsync(AppendRequest.builder().build()));
@@ -95,7 +95,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void refusesAnAppendThatWouldBreakTheConnection() {
+  void oversizedAppendIsRejectedBeforeSending() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
 
@@ -106,10 +106,10 @@ class AppendTest extends ScriptedClusterTest {
     appended(client.appendAsync(event("s", "small")));
   }
 
-  // ---- names ----
+  // ---- append ids ----
 
   @Test
-  void namesEveryAppendWithAHeadItKnew() {
+  void generatesUniqueAppendIdsWithKnownHead() {
     log.fill("before", 5);
     FakeNode node = leader("n1");
     VarveClient client = client(node);
@@ -120,7 +120,7 @@ class AppendTest extends ScriptedClusterTest {
     assertThat(node.received).hasSize(2);
     assertThat(node.received)
         .extracting(r -> r.getAppend().getAppendId().getKnownPosition())
-        .containsExactly(5L, 6L); // the head it asked for; the position of its own append
+        .containsExactly(5L, 6L); // the fetched head, then its own append's position
     assertThat(node.received)
         .extracting(r -> r.getAppend().getAppendId().getId())
         .doesNotHaveDuplicates()
@@ -131,7 +131,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void usesTheCallersAppendIdAsItIs() {
+  void usesCallerSuppliedAppendIdUnchanged() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     AppendId id = new AppendId(new UUID(1, 2), 0);
@@ -157,7 +157,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void takesANewNameWhenTheHeadItKnewIsOlderThanTheWindow() {
+  void renewsAppendIdWhenKnownHeadIsOutsideDedupWindow() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     client.append(event("s", "a")).orThrow();
@@ -177,14 +177,14 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void neverRenewsTheNameOfAnAppendThatMayHaveLanded() {
+  void neverRenewsIdOfPossiblyCommittedAppend() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     client.append(event("s", "a")).orThrow();
     node.script =
         (n, request) -> {
           if (n == 1) {
-            // It lands; then others append so much that its id is forgotten before it is repeated.
+            // The append commits, and its id leaves the dedup window before the retry.
             log.decide(request.getAppend());
             log.window = 1;
             log.forget();
@@ -199,13 +199,13 @@ class AppendTest extends ScriptedClusterTest {
     assertThat(payloads()).containsOnlyOnce("b");
   }
 
-  // ---- answers that are lost ----
+  // ---- lost responses ----
 
   @ParameterizedTest
   @EnumSource(
       value = Reaction.class,
       names = {"APPLY_AND_CUT", "APPLY_AND_UNKNOWN", "APPLY_AND_FAIL"})
-  void learnsTheOriginalAnswerWhenTheFirstWasLost(Reaction reaction) {
+  void retryAfterLostResponseReplaysOriginalResult(Reaction reaction) {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 0 ? reaction : Reaction.ANSWER;
     VarveClient client = client(node);
@@ -223,7 +223,7 @@ class AppendTest extends ScriptedClusterTest {
   @EnumSource(
       value = Reaction.class,
       names = {"CUT", "UNKNOWN", "OVERLOADED", "UNAVAILABLE"})
-  void sendsAgainWhatDidNotLand(Reaction reaction) {
+  void retriesUncommittedAppendUnchanged(Reaction reaction) {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n < 3 ? reaction : Reaction.ANSWER;
     VarveClient client = client(node);
@@ -239,7 +239,7 @@ class AppendTest extends ScriptedClusterTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void landsEachAppendOnceAndInOrderWhateverIsLost(long seed) {
+  void commitsExactlyOnceAndInOrderDespiteLostMessages(long seed) {
     FakeNode node = leader("n1");
     Random random = new Random(seed);
     Reaction[] faults = {
@@ -269,7 +269,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void landsEachAppendOnceThoughNodesTurnSomeAway() {
+  void commitsExactlyOnceDespiteRetriableRejections() {
     FakeNode node = leader("n1");
     Random random = new Random(11);
     node.script =
@@ -294,7 +294,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void saysSoWhenTheDeadlineEndsWithoutAnAnswer() {
+  void deadlineWithoutResponseReportsUnknownOutcome() {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 1 ? Reaction.APPLY_AND_STALL : Reaction.ANSWER;
     VarveClient client = client(node);
@@ -306,7 +306,7 @@ class AppendTest extends ScriptedClusterTest {
     AppendId id = ((OutcomeUnknownException) unknown).appendId().orElseThrow();
     Eventually.holds("landed", () -> log.head() == 2);
     assertThat(client.getAppend(id).appended()).isPresent();
-    // Sending it again yields the truth; by another client, as after a restart.
+    // A retry reveals the outcome, even from another client, as after a restart.
     try (VarveClient other = builder(node).build()) {
       AppendResult.Appended replayed =
           other
@@ -318,27 +318,27 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void recoversFromANodeThatOwesAnswers() {
+  void replacesStalledAppendStream() {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 1 ? Reaction.STALL : Reaction.ANSWER;
-    // Long enough that no stream is given up because it opens slowly.
+    // Long enough that a slowly opening stream does not time out.
     VarveClient client = client(builder(node).connectTimeout(TIMEOUT));
     client.append(event("s", "warm")).orThrow();
 
     assertThat(failure(client.appendAsync(expiring(event("s", "a")))))
         .isInstanceOf(OutcomeUnknownException.class);
-    // The stream that owes an answer is given up in the end, and another one opened.
+    // The stalled stream is eventually replaced.
     appended(client.appendAsync(event("s", "b")));
     assertThat(node.streams).hasValue(2);
   }
 
-  /** Long enough to be sent on a stream that is open, short enough to be waited for. */
+  /** Builds a request with a short deadline that still allows sending it on an open stream. */
   private static AppendRequest expiring(NewEvent event) {
     return AppendRequest.builder().event(event).deadline(Duration.ofMillis(1_500)).build();
   }
 
   @Test
-  void tellsTheNodeToGiveUpALittleEarlier() {
+  void serverTimeoutIsShorterThanClientDeadline() {
     FakeNode node = leader("n1");
     VarveClient client = client(builder(node).deadline(Duration.ofSeconds(10)));
 
@@ -351,7 +351,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aFaultOfTheNodesOwnLeavesTheOutcomeUnknown() {
+  void internalErrorReportsUnknownOutcomeWithoutRetry() {
     FakeNode node = leader("n1");
     node.script = (n, request) -> Reaction.INTERNAL;
     VarveClient client = client(node);
@@ -363,7 +363,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void anAnswerThatMakesNoSenseIsStillAnEnd() {
+  void malformedResponseReportsUnknownOutcome() {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 0 ? Reaction.APPLY_AND_GARBLE : Reaction.ANSWER;
     VarveClient client = client(node);
@@ -373,13 +373,13 @@ class AppendTest extends ScriptedClusterTest {
     appended(client.appendAsync(event("s", "b")));
   }
 
-  // ---- without a name ----
+  // ---- without an append id ----
 
   @ParameterizedTest
   @EnumSource(
       value = Reaction.class,
       names = {"CUT", "APPLY_AND_CUT", "UNKNOWN", "APPLY_AND_UNKNOWN", "OVERLOADED", "UNAVAILABLE"})
-  void neverSendsAnAppendWithoutANameTwice(Reaction reaction) {
+  void appendWithoutIdIsNeverRetried(Reaction reaction) {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 1 ? reaction : Reaction.ANSWER;
     VarveClient client = client(node);
@@ -407,7 +407,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void anAppendWithoutANameWaitsForANodeButIsSentOnce() {
+  void appendWithoutIdWaitsForNodeAndIsSentOnce() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(node);
@@ -424,7 +424,7 @@ class AppendTest extends ScriptedClusterTest {
   // ---- no node ----
 
   @Test
-  void saysThatNothingWasAppendedWhenNoNodeCouldBeReached() {
+  void unreachableClusterReportsUnavailableAtDeadline() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(builder(node).deadline(Duration.ofSeconds(3)));
@@ -438,7 +438,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void asksOnlyAsOftenAsThePolicySays() {
+  void doesNotRetryWhenRetriesAreDisabled() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(builder(node).retry(RetryPolicy.none()));
@@ -458,7 +458,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void waitsAsLongAsAnOverloadedNodeAsks() {
+  void honorsRetryAfterOfOverloadedNode() {
     FakeNode node = leader("n1");
     List<Long> times = Collections.synchronizedList(new ArrayList<>());
     node.overloadedFor = Duration.ofMillis(400);
@@ -476,7 +476,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void tellsAtOnceThatTheClusterHasNoRoom() {
+  void storageFullFailsWithoutRetry() {
     FakeNode node = leader("n1");
     node.overloadedFor = Duration.ofMillis(900);
     node.script = (n, request) -> n == 0 ? Reaction.STORAGE_FULL : Reaction.ANSWER;
@@ -484,7 +484,7 @@ class AppendTest extends ScriptedClusterTest {
 
     Throwable full = failure(client.appendAsync(event("s", "a")));
 
-    // Programs that know only what there was before catch it as what it is a kind of.
+    // Callers that only catch OverloadedException must catch this too.
     assertThat(full)
         .isInstanceOf(OverloadedException.class)
         .isInstanceOfSatisfying(
@@ -498,7 +498,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void anAppendWhoseAnswerWasLostIsNotSaidToBeRefusedForWantOfRoom() {
+  void storageFullAfterLostResponseReportsUnknownOutcome() {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 0 ? Reaction.APPLY_AND_CUT : Reaction.STORAGE_FULL;
     VarveClient client = client(node);
@@ -514,7 +514,7 @@ class AppendTest extends ScriptedClusterTest {
   // ---- leaders ----
 
   @Test
-  void goesToTheLeaderThatAFollowerNames() {
+  void followsLeaderHintFromFollower() {
     FakeNode leader = leader("n1");
     FakeNode follower = node("n2");
     follower.leader = leader::address;
@@ -527,7 +527,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void findsTheLeaderByDescriptionWhenAnswersDoNotNameIt() {
+  void discoversLeaderByDescribeWithoutLeaderHint() {
     FakeNode leader = node("n1");
     leader.leaderId = "n1";
     FakeNode follower = node("n2");
@@ -545,10 +545,10 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesThroughAFollowerWhenOnlyThatReachesTheLeader() {
+  void appendsThroughFollowerWhenLeaderIsUnreachable() {
     FakeNode hidden = leader("n1");
     String hiddenAddress = hidden.address();
-    hidden.kill(); // its address, as far as this client can tell
+    hidden.kill(); // simulates a leader that only this client cannot reach
     FakeNode follower = node("n2");
     follower.leader = () -> hiddenAddress;
     follower.leaderId = "n1";
@@ -578,7 +578,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesOnWithTheNextLeaderWhenOneDies() {
+  void failsOverInOrderWhenLeaderDies() {
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
     two.leader = one::address;
@@ -599,7 +599,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void leavesASilentLeaderOnceAnotherOneLeads() {
+  void failsOverFromUnresponsiveLeader() {
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
     two.leader = one::address;
@@ -618,7 +618,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void movesInOrderToANewLeaderItHearsOf() {
+  void switchesToHintedLeaderPreservingOrder() {
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
     two.leader = one::address;
@@ -627,7 +627,7 @@ class AppendTest extends ScriptedClusterTest {
 
     one.leader = two::address;
     two.leader = two::address;
-    client.head(); // any answer names the new leader
+    client.head(); // every response carries the leader hint
     List<CompletableFuture<AppendResult>> futures = new ArrayList<>();
     int count = 0;
     while (two.received.isEmpty() && count < 1_000_000) {
@@ -642,14 +642,14 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void noticesThatItsNodeNoLongerLeadsThoughNothingFails() {
+  void detectsLeaderChangeWhileAppendsSucceed() {
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
     two.leader = one::address;
     VarveClient client = client(one, two);
     client.append(event("s", "first")).orThrow();
 
-    // The node steps down and forwards: to the client, appends go on as before.
+    // The node steps down and forwards appends, so the client sees no error.
     one.leader = two::address;
     two.leader = two::address;
 
@@ -662,7 +662,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesThroughOtherNodesWhenToldNotToLearnAddresses() {
+  void usesOnlyConfiguredTargetsWhenAddressLearningIsOff() {
     FakeNode leader = node("n1");
     leader.leaderId = "n1";
     FakeNode follower = node("n2");
@@ -676,15 +676,15 @@ class AppendTest extends ScriptedClusterTest {
 
     assertThat(follower.received).hasSize(1);
     assertThat(leader.received).isEmpty();
-    // But where the leader itself is a target, it is found.
+    // A leader that is a configured target is still used directly.
     client(builder(follower, leader).learnAddresses(false)).append(event("s", "b")).orThrow();
     assertThat(leader.received).hasSize(1);
   }
 
-  // ---- bounds ----
+  // ---- limits ----
 
   @Test
-  void keepsToItsWindowAndQueue() {
+  void enforcesAppendWindowAndQueueLimits() {
     FakeNode node = leader("n1");
     VarveClient client = client(builder(node).appendWindow(4).appendQueue(6));
     client.append(event("s", "warm")).orThrow();
@@ -699,12 +699,12 @@ class AppendTest extends ScriptedClusterTest {
     assertThat(failure(beyond)).isInstanceOf(OverloadedException.class);
     Eventually.holds("the window is used", () -> node.received.size() == 5);
     assertThat(futures).noneMatch(CompletableFuture::isDone);
-    client.headAsync(ReadConsistency.local()).join(); // a round trip later still no more
+    client.headAsync(ReadConsistency.local()).join(); // allow a round trip for further sends
     assertThat(node.received).hasSize(5);
   }
 
   @Test
-  void boundsTheBytesItSendsAhead() {
+  void limitsInFlightAndQueuedBytes() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     client.append(event("s", "warm")).orThrow();
@@ -724,7 +724,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void makesRoomAsAppendsAreAnswered() {
+  void completedAppendsFreeQueueCapacity() {
     FakeNode node = leader("n1");
     VarveClient client = client(builder(node).appendWindow(4).appendQueue(4));
 
@@ -740,14 +740,14 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void makesRoomWhenAppendsExpire() {
+  void expiredAppendsFreeQueueCapacity() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client =
         client(builder(node).appendWindow(1).appendQueue(1).deadline(Duration.ofMillis(200)));
 
     for (int i = 0; i < 3; i++) {
-      // The latter if even the first search for a node has not ended by then.
+      // DeadlineExceededException if the first node discovery is still running.
       assertThat(failure(client.appendAsync(event("s", "n" + i))))
           .isInstanceOfAny(UnavailableException.class, DeadlineExceededException.class);
     }
@@ -756,7 +756,7 @@ class AppendTest extends ScriptedClusterTest {
   // ---- futures and threads ----
 
   @Test
-  void doesNotSendWhatWasCancelledInTime() {
+  void cancelledQueuedAppendIsNotSent() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(node);
@@ -783,7 +783,7 @@ class AppendTest extends ScriptedClusterTest {
           .thenAccept(result -> thread.set(Thread.currentThread().getName()))
           .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 
-      // Unless it was complete before thenAccept, which then runs here.
+      // If the future has already completed, thenAccept runs on this thread.
       assertThat(thread.get()).isIn("callers own", Thread.currentThread().getName());
     } finally {
       executor.shutdown();
@@ -791,14 +791,14 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void appendsFromCompletionsButRefusesToWaitThere() {
+  void callbackAllowsAsyncAppendButRejectsBlockingAppend() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     client.append(event("s", "warm")).orThrow();
     CompletableFuture<Void> composed = new CompletableFuture<>();
     node.script =
         (n, request) -> {
-          get(composed); // answered before, the completion would run on this test's thread
+          get(composed); // an earlier response would run the callback on the test thread
           return Reaction.ANSWER;
         };
     AtomicReference<Throwable> refused = new AtomicReference<>();
@@ -823,7 +823,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void anInterruptedCallerLearnsThatTheOutcomeIsUnknown() throws Exception {
+  void interruptedAppendReportsUnknownOutcome() throws Exception {
     FakeNode node = leader("n1");
     node.script = (n, request) -> Reaction.STALL;
     VarveClient client = client(node);
@@ -846,7 +846,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void closingAnswersEverybody() {
+  void closeFailsInFlightQueuedAndLaterCalls() {
     FakeNode node = leader("n1");
     VarveClient client = client(builder(node).appendWindow(1));
     client.append(event("s", "warm")).orThrow();
@@ -862,7 +862,7 @@ class AppendTest extends ScriptedClusterTest {
     assertThat(failure(client.appendAsync(event("s", "after"))))
         .isInstanceOf(ClientClosedException.class);
     assertThatThrownBy(client::head).isInstanceOf(ClientClosedException.class);
-    client.close(); // again does nothing
+    client.close(); // idempotent
   }
 
   @Test
@@ -880,7 +880,7 @@ class AppendTest extends ScriptedClusterTest {
   // ---- identity ----
 
   @Test
-  void noticesAReplacedCluster() {
+  void logIdentityMismatchFailsCallsUntilIdentityIsReset() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     client.append(event("s", "a")).orThrow();
@@ -923,7 +923,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void unaryCallsTurnToAnotherNode() {
+  void unaryCallsFailOverFromDeadNode() {
     FakeNode dead = node("n1");
     FakeNode alive = leader("n2");
     dead.leader = alive::address;
@@ -937,7 +937,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void unaryCallsLeaveANodeThatSaysNothing() {
+  void unaryCallsFailOverFromUnresponsiveNode() {
     FakeNode mute = leader("n1");
     mute.silent = true;
     FakeNode other = node("n2");
@@ -947,7 +947,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void appendIdsOfCallersCarryTheHead() {
+  void newAppendIdIsUniqueAndCarriesHead() {
     log.fill("s", 3);
     VarveClient client = client(leader("n1"));
 
@@ -958,7 +958,7 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void theWireCarriesEveryLabel() {
+  void allEventFieldsSurviveAppendAndRead() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     NewEvent full =

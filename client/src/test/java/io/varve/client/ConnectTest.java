@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Connecting ahead of the first use. */
+/** Tests connecting before the first call. */
 class ConnectTest extends ScriptedClusterTest {
 
   @Test
-  void theFirstAppendFindsItsStreamOpen() {
+  void connectOpensStreamThatFirstAppendReuses() {
     FakeNode follower = node("n1");
     FakeNode leader = leader("n2");
     follower.leader = leader::address;
@@ -28,7 +28,7 @@ class ConnectTest extends ScriptedClusterTest {
   }
 
   @Test
-  void waitsForAClusterThatComesLater() {
+  void waitsForClusterToStart() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     node.kill();
@@ -41,7 +41,7 @@ class ConnectTest extends ScriptedClusterTest {
   }
 
   @Test
-  void failsWhenTheDeadlineEnds() {
+  void failsAtDeadlineWhenClusterIsDown() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(builder(node).deadline(Duration.ofMillis(200)));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A field that is added to an event fails here until every copy and every form has it. */
+/** Fails if a new event field is missing from a copy method or a serialized form. */
 class EventFieldsTest {
   private static final NewEvent FULL =
       new NewEvent(
@@ -29,7 +29,7 @@ class EventFieldsTest {
           "id");
 
   @Test
-  void theSampleSetsEveryField() throws ReflectiveOperationException {
+  void sampleEventSetsEveryField() throws ReflectiveOperationException {
     NewEvent bare = NewEvent.builder("", "").build();
     for (RecordComponent field : NewEvent.class.getRecordComponents()) {
       assertThat(field.getAccessor().invoke(FULL))
@@ -39,7 +39,7 @@ class EventFieldsTest {
   }
 
   @Test
-  void noCopyAndNoFormLosesOne() {
+  void copiesAndEncodingsPreserveEveryField() {
     Event recorded = FULL.recordedAt(3, 2, Instant.EPOCH, "c", "b", 1);
 
     assertThat(FULL.toBuilder().build()).isEqualTo(FULL);

@@ -25,12 +25,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A log as plain as can be, shared by the {@link FakeNode}s of a test. Thread-safe. */
+/** A minimal in-memory log, shared by the {@link FakeNode}s of a test. Thread-safe. */
 final class FakeLog {
 
   final ByteString identity;
 
-  /** For how many positions append ids are remembered. */
+  /** The dedup window, in positions. */
   volatile long window = Long.MAX_VALUE;
 
   private final List<RecordedEvent> events = new ArrayList<>();
@@ -64,7 +64,7 @@ final class FakeLog {
     return found == null ? null : found.answer.toBuilder().setReplayed(true).build();
   }
 
-  /** Forgets every append id, as the window would in time. */
+  /** Forgets every append id, as if it had left the dedup window. */
   synchronized void forget() {
     appends.clear();
   }
@@ -77,7 +77,7 @@ final class FakeLog {
     listeners.remove(listener);
   }
 
-  /** Appends events of one source, to have something to read. */
+  /** Appends {@code count} events to a source. */
   void fill(String source, int count) {
     for (int i = 0; i < count; i++) {
       decide(
@@ -91,7 +91,7 @@ final class FakeLog {
     }
   }
 
-  /** Decides as the state machine would. */
+  /** Commits or rejects an append as the state machine would. */
   AppendStreamResponse decide(Append append) {
     AppendStreamResponse answer;
     synchronized (this) {
@@ -101,12 +101,12 @@ final class FakeLog {
     return answer;
   }
 
-  /** The highest number of a buffer that has landed. */
+  /** Returns a buffer's highest committed sequence number. */
   synchronized long lastSequence(String client, String buffer) {
     return origins.getOrDefault(client + "/" + buffer, 0L);
   }
 
-  /** A run, cut to what is new of it, as the state machine would decide it. */
+  /** Applies an append with an origin, skipping sequence numbers that are already committed. */
   private AppendStreamResponse decideRun(Append append) {
     AppendStreamResponse.Builder answer =
         AppendStreamResponse.newBuilder().setLogIdentity(identity);

@@ -85,8 +85,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's API as a test scripts it, on real sockets: what it answers, what it loses, and when it
- * dies. Several share one {@link FakeLog}.
+ * A scripted node on real sockets. The test controls its responses, message loss and crashes.
+ * Several nodes share one {@link FakeLog}.
  */
 final class FakeNode implements AutoCloseable {
 
@@ -99,7 +99,7 @@ final class FakeNode implements AutoCloseable {
   private static final Metadata.Key<String> LAGGING =
       Metadata.Key.of("varve-lagging", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Kept so that it stays silenced: a node that is meant to die says so at length. */
+  /** Loggers that are noisy when a node is killed. The strong references keep them silenced. */
   private static final List<Logger> NOISE =
       List.of(
           Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler"),
@@ -112,17 +112,15 @@ final class FakeNode implements AutoCloseable {
 
   /** What a node does with one append on a stream. */
   enum Reaction {
-    /** Decides and answers. */
+    /** Applies the append and responds. */
     ANSWER,
-    /** Decides, and cuts the stream instead of answering. */
+    /** Applies the append, then breaks the stream without responding. */
     APPLY_AND_CUT,
-    /** Cuts the stream without deciding. */
+    /** Breaks the stream without applying the append. */
     CUT,
-    /**
-     * Decides, and says that the outcome is unknown; turns away what is behind; ends the stream.
-     */
+    /** Applies the append, reports an unknown outcome, and rejects later appends on the stream. */
     APPLY_AND_UNKNOWN,
-    /** Says that the outcome is unknown without deciding; the rest likewise. */
+    /** Like {@link #APPLY_AND_UNKNOWN}, but does not apply the append. */
     UNKNOWN,
     /** Refuses: the log has moved. */
     MOVED,
@@ -130,23 +128,25 @@ final class FakeNode implements AutoCloseable {
     FATE_UNKNOWN,
     /** Refuses: overloaded. */
     OVERLOADED,
-    /** Refuses: no majority has room on its disks. */
+    /** Refuses: no majority has disk space. */
     STORAGE_FULL,
     /** Refuses: no majority. */
     UNAVAILABLE,
     /** Refuses: an event breaks a limit or a schema. */
     INVALID_ARGUMENT,
-    /** Adds an event to the source of the first expected version, then decides and answers. */
+    /**
+     * Adds an event to the source of the first expected version, then acts like {@link #ANSWER}.
+     */
     OVERTAKE,
-    /** Decides but never answers. */
+    /** Applies the append but never responds. */
     APPLY_AND_STALL,
-    /** Neither decides nor answers. */
+    /** Neither applies the append nor responds. */
     STALL,
-    /** Says that it is at fault. */
+    /** Responds with an internal error. */
     INTERNAL,
-    /** Decides, and ends the stream saying that it is at fault. */
+    /** Applies the append, then ends the stream with an internal error. */
     APPLY_AND_FAIL,
-    /** Decides, and answers what makes no sense. */
+    /** Applies the append and sends a malformed response. */
     APPLY_AND_GARBLE
   }
 
@@ -182,16 +182,16 @@ final class FakeNode implements AutoCloseable {
 
   volatile Script script = (n, request) -> Reaction.ANSWER;
 
-  /** Whom the node names as the leader; null = nobody. */
+  /** The address in the leader hint; null = no hint. */
   volatile Supplier<@Nullable String> leader = () -> null;
 
-  /** The header by which the node tells of the members; null = it does not. */
-  volatile @Nullable String toldMembers;
+  /** The value of the members header; null = no header. */
+  volatile @Nullable String membersHeader;
 
   volatile List<Member> members = List.of();
   volatile String leaderId = "";
 
-  /** What an overloaded node asks callers to wait. */
+  /** The retry-after delay of rejected appends. */
   volatile Duration overloadedFor = Duration.ZERO;
 
   /** The error that unary calls, reads and subscriptions get; empty = they are served. */
@@ -203,7 +203,7 @@ final class FakeNode implements AutoCloseable {
   /** Like {@link #silent}, but probes are answered. */
   volatile boolean slow;
 
-  /** What the node says about its lag; null = nothing, like a release before 0.6. */
+  /** The value of the lagging header; null = no header, like a release before 0.6. */
   volatile @Nullable Boolean lagging = false;
 
   /** Answers batches of reads; null = the node announces no features. */
@@ -212,16 +212,16 @@ final class FakeNode implements AutoCloseable {
   /** Events in one response. */
   volatile int batch = 10;
 
-  /** How long it looks before it says so. */
-  static final Duration LOOK = Duration.ofMillis(50);
+  /** The pause after each scan progress message. */
+  static final Duration SCAN_INTERVAL = Duration.ofMillis(50);
 
-  /** How often it says, one time after the other, that it has looked at more, before it answers. */
-  volatile int looks;
+  /** The number of scan progress messages that precede a read's results. */
+  volatile int scanSteps;
 
   /** After how many responses of one call reads and subscriptions are cut; 0 = never. */
   volatile int cutAfterBatches;
 
-  /** How far this node has applied; it shows nothing behind it. */
+  /** The applied position. The node serves no later events. */
   volatile long applied = Long.MAX_VALUE;
 
   private final AtomicInteger appends = new AtomicInteger();
@@ -242,7 +242,7 @@ final class FakeNode implements AutoCloseable {
     start();
   }
 
-  /** Starts it, always at the same port. */
+  /** Starts the node, always on the same port. */
   void start() {
     try {
       server =
@@ -264,7 +264,7 @@ final class FakeNode implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  /** Dies at once: every connection breaks. */
+  /** Stops the node immediately, breaking every connection. */
   void kill() {
     Server dying = server;
     if (dying != null) {
@@ -337,9 +337,9 @@ final class FakeNode implements AutoCloseable {
               if (named != null) {
                 to.put(LEADER, named);
               }
-              String told = toldMembers;
-              if (told != null) {
-                to.put(MEMBERS, told);
+              String header = membersHeader;
+              if (header != null) {
+                to.put(MEMBERS, header);
               }
               Boolean lags = lagging;
               if (lags != null) {
@@ -513,7 +513,7 @@ final class FakeNode implements AutoCloseable {
             GetPositionResponse.newBuilder()
                 .setLogIdentity(log.identity)
                 .setHead(head())
-                .setPosition(request.getRecorded().getSeconds()) // to show that it arrived
+                .setPosition(request.getRecorded().getSeconds()) // echoes the request
                 .build());
         to.onCompleted();
       }
@@ -574,14 +574,14 @@ final class FakeNode implements AutoCloseable {
         return;
       }
       long head = head();
-      for (int look = 1; look <= looks; look++) {
+      for (int step = 1; step <= scanSteps; step++) {
         to.onNext(
             ReadResponse.newBuilder()
                 .setLogIdentity(log.identity)
                 .setHead(head)
-                .setLookedAt(look)
+                .setLookedAt(step)
                 .build());
-        LockSupport.parkNanos(LOOK.toNanos());
+        LockSupport.parkNanos(SCAN_INTERVAL.toNanos());
       }
       List<RecordedEvent> selected = new ArrayList<>();
       for (RecordedEvent event : log.events()) {
@@ -653,7 +653,7 @@ final class FakeNode implements AutoCloseable {
     private final StreamObserver<AppendStreamResponse> to;
     private boolean ended;
     private boolean stalled;
-    private boolean turningAway;
+    private boolean rejecting;
 
     AppendStream(StreamObserver<AppendStreamResponse> to) {
       this.to = to;
@@ -665,7 +665,7 @@ final class FakeNode implements AutoCloseable {
       if (ended) {
         return;
       }
-      if (turningAway) {
+      if (rejecting) {
         refuse(ErrorCode.ERROR_CODE_UNAVAILABLE);
         return;
       }
@@ -687,11 +687,11 @@ final class FakeNode implements AutoCloseable {
         }
         case APPLY_AND_UNKNOWN -> {
           log.decide(request.getAppend());
-          turningAway = true;
+          rejecting = true;
           refuse(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
         }
         case UNKNOWN -> {
-          turningAway = true;
+          rejecting = true;
           refuse(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN);
         }
         case MOVED ->
@@ -730,7 +730,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     private void answer(AppendStreamResponse response) {
-      if (!stalled) { // answers come in order: nothing after one that never comes
+      if (!stalled) { // responses are ordered, so a stall blocks all later ones
         to.onNext(response);
       }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FixedTargetsTest {
 
   @Test
-  void hundredsOfLogsFindTheLeaderAtOnce(@TempDir Path directory) {
+  void hundredsOfLogsFindLeaderConcurrently(@TempDir Path directory) {
     List<String> logs = IntStream.range(0, 600).mapToObj(i -> "tenant-" + i).toList();
     NewEvent event = NewEvent.builder("s", "T").build();
     try (TestCluster cluster =

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The snippets of {@code docs/java-client.md}: they compile, they run, and the page shows exactly
- * them ({@link SnippetPage}).
+ * Runs the snippets of {@code docs/java-client.md} and compares them with the page ({@link
+ * SnippetPage}).
  */
 class JavaClientDocTest extends ScriptedClusterTest {
 
@@ -26,7 +26,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   private static final Path SOURCE =
       Path.of("src", "test", "java", "io", "varve", "client", "JavaClientDocTest.java");
 
-  /** For what only a real log decides. */
+  /** For conditions that the fake log does not evaluate. */
   @RegisterExtension static final RealNode NODE = new RealNode();
 
   private final List<String> printed = new ArrayList<>();
@@ -36,7 +36,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageMatchesSnippets() throws IOException {
     SnippetPage.assertShows(PAGE, SOURCE);
   }
 
@@ -74,7 +74,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void makesATransferOnce() {
+  void repeatedTransferConflicts() {
     VarveClient client = NODE.client();
     client.append(
         NewEvent.builder("account/bob", "MoneyDeposited").data("{\"amount\": 9}").build());
@@ -109,7 +109,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void decides() {
+  void readDecideAppendLoopCommits() {
     VarveClient client = client(leader("n1"));
     log.fill("counter", 3);
     // snippet: read-decide-append
@@ -158,7 +158,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void listens() throws InterruptedException {
+  void listenerReceivesEventsAfterStoredPosition() throws InterruptedException {
     VarveClient client = client(leader("n1"));
     log.fill("s", 2);
     long stored = 1;
@@ -185,7 +185,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void follows() {
+  void followIteratesUntilCaughtUp() {
     VarveClient client = client(leader("n1"));
     log.fill("s", 2);
     // snippet: follow
@@ -203,7 +203,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void publishes() {
+  void publisherDeliversRequestedEvents() {
     VarveClient client = client(leader("n1"));
     log.fill("s", 2);
     Flow.Subscriber<SubscriptionItem> subscriber =
@@ -240,7 +240,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void survivesARestart() {
+  void retryWithStoredAppendIdIsReplayed() {
     VarveClient client = client(leader("n1"));
     NewEvent event = NewEvent.builder("s", "Happened").build();
     // snippet: outbox
@@ -281,7 +281,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void readsTheLatest() {
+  void readsLatestEventPerKey() {
     VarveClient client = client(leader("n1"));
     client.append(NewEvent.builder("board", "Drawn").key("4:2").data("red").build());
     client.append(NewEvent.builder("board", "Drawn").key("4:2").data("blue").build());
@@ -301,7 +301,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   }
 
   @Test
-  void readsAPageAndFollows() {
+  void readsPageWithItsHead() {
     VarveClient client = client(leader("n1"));
     log.fill("board", 2);
     // snippet: page

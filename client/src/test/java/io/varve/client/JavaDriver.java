@@ -70,8 +70,8 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
     for (CompletableFuture<AppendResult> answer : answers) {
       try {
         results.add(
-            answer.join() instanceof AppendResult.Appended landed
-                ? (landed.replayed() ? "replayed " : "appended ") + landed.firstPosition()
+            answer.join() instanceof AppendResult.Appended appended
+                ? (appended.replayed() ? "replayed " : "appended ") + appended.firstPosition()
                 : "CONFLICT");
       } catch (CompletionException failed) {
         results.add(codeOf(Objects.requireNonNull(failed.getCause())));

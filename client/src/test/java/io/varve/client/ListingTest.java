@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Newest events per key, sources, and single questions about the log. */
+/** Tests latest-per-key reads, source listings, and position and chain hash lookups. */
 class ListingTest extends ScriptedClusterTest {
 
   private VarveClient filled(FakeNode... nodes) {
@@ -34,7 +34,7 @@ class ListingTest extends ScriptedClusterTest {
       latest.forEach(event -> keys.add(event.key() + "=" + event.data().toUtf8()));
     }
     assertThat(keys).hasSize(24).isSorted().contains("k10=50", "k34=49").doesNotContain("k12=52");
-    // In pages of ten, and the later ones name the state of the first and where they go on.
+    // Pages hold ten keys. Later requests carry the first page's position and the last key seen.
     assertThat(node.latestRequests).hasSize(3);
     assertThat(node.latestRequests.get(0).getAsOf()).isZero();
     assertThat(node.latestRequests.get(1).getAsOf()).isEqualTo(61);
@@ -62,7 +62,7 @@ class ListingTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesOnWithAnotherNode() {
+  void pagingFailsOverAtSameAsOfPosition() {
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
     VarveClient client = filled(one, two);
@@ -103,7 +103,7 @@ class ListingTest extends ScriptedClusterTest {
   }
 
   @Test
-  void refusalsReachWhoeverIterates() {
+  void serverErrorIsThrownWhenListingIsConsumed() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
     node.refuse = Optional.of(FakeLog.error(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "no"));
@@ -127,7 +127,7 @@ class ListingTest extends ScriptedClusterTest {
   }
 
   @Test
-  void asksForPositionsAndChainHashes() {
+  void looksUpPositionByTimeAndChainHash() {
     VarveClient client = client(leader("n1"));
     log.fill("s", 4);
     assertThat(client.positionAt(Instant.ofEpochSecond(3))).isEqualTo(3);

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Runs of local-first events: each number lands once and in order, whatever is lost on the way. */
+/**
+ * Tests that appends with an origin commit each sequence number once and in order, despite faults.
+ */
 class OriginTest extends ScriptedClusterTest {
 
   private static AppendRequest run(long first, int events) {
@@ -29,7 +31,7 @@ class OriginTest extends ScriptedClusterTest {
   }
 
   @Test
-  void sendsARunAndTellsWhereItsNumbersLanded() {
+  void overlappingAppendsAreDeduplicatedAndReportPositions() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
 
@@ -47,9 +49,9 @@ class OriginTest extends ScriptedClusterTest {
   }
 
   @Test
-  void voidsTakeNumbersWithoutEvents() {
+  void voidsConsumeSequenceNumbersWithoutEvents() {
     VarveClient client = client(leader("n1"));
-    AppendResult.Appended landed =
+    AppendResult.Appended result =
         client
             .append(
                 AppendRequest.builder()
@@ -57,13 +59,13 @@ class OriginTest extends ScriptedClusterTest {
                     .event(event("s", "number 2"))
                     .build())
             .orThrow();
-    assertThat(landed.originPositions()).containsExactly(0L, 1L, 0L);
+    assertThat(result.originPositions()).containsExactly(0L, 1L, 0L);
     assertThat(client.originProgress("client", "buffer").nextSequence()).isEqualTo(4);
     assertThat(client.originProgress("client", "another").lastSequence()).isZero();
   }
 
   @Test
-  void aRunWhoseAnswerIsLostIsSentAgain() {
+  void lostResponseIsRetriedWithoutDuplicates() {
     FakeNode node = leader("n1");
     node.script =
         (n, request) -> n == 1 ? FakeNode.Reaction.APPLY_AND_CUT : FakeNode.Reaction.ANSWER;
@@ -80,11 +82,11 @@ class OriginTest extends ScriptedClusterTest {
   }
 
   @Test
-  void runsBehindOneThatWasTurnedAwayKeepTheirOrder() {
+  void pipelinedAppendsKeepOrderAfterOverloadRejection() {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 2 ? FakeNode.Reaction.OVERLOADED : FakeNode.Reaction.ANSWER;
     VarveClient client = client(node);
-    // Handed in at once, so that those behind the third are on their way when it is turned away.
+    // Pipelined, so that later appends are in flight when the third is rejected.
     List<CompletableFuture<AppendResult>> futures = new ArrayList<>();
     for (int first = 1; first <= 20; first++) {
       futures.add(client.appendAsync(run(first, 1)));
@@ -94,7 +96,7 @@ class OriginTest extends ScriptedClusterTest {
   }
 
   @Test
-  void gapsAndDivergenceAreErrorsOfTheirOwn() {
+  void sequenceGapAndDivergenceThrowDistinctExceptions() {
     VarveClient client = client(leader("n1"));
     client.append(run(1, 2));
     assertThatThrownBy(() -> client.append(run(7, 1)))
@@ -113,7 +115,7 @@ class OriginTest extends ScriptedClusterTest {
   }
 
   @Test
-  void mistakesAreFoundBeforeAnythingIsSent() {
+  void invalidOriginIsRejectedOnConstruction() {
     assertThatThrownBy(() -> Origin.of("", "b", 1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> Origin.of("c", "", 1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> Origin.of("c", "b", 0)).isInstanceOf(IllegalArgumentException.class);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class PackageCyclesTest {
   @Test
-  void noneGoesThroughTheClient() {
+  void clientPackagesHaveNoCycles() {
     PackageCycles.assertNone("io.varve.client");
   }
 }

@@ -110,7 +110,7 @@ class PlainProgramTest {
   }
 
   @Test
-  void closingTheClientNamesTheWorkThatItStops() throws Exception {
+  void closeWarnsAboutRunningConsumersAndProjections() throws Exception {
     assertThat(warnings("close"))
         .anyMatch(line -> line.contains("group mailer") && line.contains("done().join()"))
         .anyMatch(line -> line.contains("projection balances"));
@@ -118,7 +118,7 @@ class PlainProgramTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"return", "exit"})
-  void exitNamesTheWorkThatIsStillRunning(String how) throws Exception {
+  void exitWarnsAboutRunningConsumersAndProjections(String how) throws Exception {
     assertThat(warnings(how))
         .filteredOn(line -> line.contains("the process exits"))
         .satisfiesExactlyInAnyOrder(

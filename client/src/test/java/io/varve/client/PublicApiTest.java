@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What callers can see: types of the JDK and of the public packages, and what callers hand in to
- * have JSON and metrics their way; nothing else.
+ * Checks that the public API exposes only JDK types, its own public types, and the types that
+ * configure JSON and metrics.
  */
 class PublicApiTest {
 
@@ -51,7 +51,7 @@ class PublicApiTest {
   }
 
   @Test
-  void namesNoTypeOfGrpcProtobufOrTheInsides() throws Exception {
+  void exposesNoGrpcProtobufOrInternalTypes() throws Exception {
     Set<String> leaks = new TreeSet<>();
     List<Class<?>> types = publicTypes();
     assertThat(types)
@@ -71,25 +71,25 @@ class PublicApiTest {
   }
 
   @Test
-  void theCheckItselfFindsLeaks() {
+  void detectsSeededTypeLeak() {
     assertThat(signatureTypes(Leaky.class))
         .anyMatch(type -> rawTypes(type).contains(io.grpc.Status.class));
     assertThat(allowed(io.grpc.Status.class)).isFalse();
   }
 
-  /** What must be found. */
+  /** A seeded leak that the check must detect. */
   @SuppressWarnings("unused")
   public interface Leaky {
     List<? extends Set<io.grpc.Status[]>> leak();
   }
 
   @Test
-  void everyErrorHasItsCode() throws Exception {
+  void exceptionsAreFinalOrSealedAndCoverEveryErrorCode() throws Exception {
     Set<ErrorCode> codes = new TreeSet<>();
     for (Class<?> type : publicTypes()) {
       if (VarveException.class.isAssignableFrom(type) && type != VarveException.class) {
         assertThat(type.getSimpleName()).endsWith("Exception");
-        // Nobody else can make another kind.
+        // Applications cannot add subclasses.
         assertThat(Modifier.isFinal(type.getModifiers()) || type.isSealed())
             .as(type.getName())
             .isTrue();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Holds both Python APIs to {@code client/scenarios}, and to their baseline. */
+/** Checks both Python APIs against {@code client/scenarios} and their baseline. */
 @Tag("system")
 @Tag("sample")
 class PythonScenariosTest {

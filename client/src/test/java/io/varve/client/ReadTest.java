@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads: what they select, how they survive lost nodes, and how little they hold. */
+/** Tests read selection, failover and buffer limits. */
 @Tag("integration")
 class ReadTest extends ScriptedClusterTest {
 
@@ -77,7 +77,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesOnBehindTheLastEventWhenCut() {
+  void resumesAfterLastEventWhenStreamBreaks() {
     log.fill("s", 100);
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
@@ -90,7 +90,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesOnBehindTheLastEventWhateverTheSelection() {
+  void resumesSourceFilteredBackwardAndLimitedReads() {
     log.fill("a", 40);
     log.fill("b", 40);
     FakeNode node = leader("n1");
@@ -116,7 +116,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void endsAtTheSameHeadAlsoAfterAChangeOfNodes() {
+  void resumedReadEndsAtOriginalHead() {
     log.fill("s", 100);
     FakeNode node = leader("n1");
     node.cutAfterBatches = 2;
@@ -140,7 +140,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void asksForTheConsistencyItWasTold() {
+  void sendsRequestedConsistencyLevel() {
     FakeNode node = leader("n1");
     VarveClient client = client(node);
 
@@ -154,7 +154,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void holdsOnlyAFewBatchesWhileNobodyReads() {
+  void prefetchIsBoundedWhileReaderPauses() {
     byte[] large = new byte[100_000];
     VarveClient client = client(leaderWithLargeEvents(large, 300));
     FakeNode node = nodeOfLargeEvents;
@@ -162,7 +162,7 @@ class ReadTest extends ScriptedClusterTest {
     try (EventStream events = client.read(ReadOptions.wholeLog())) {
       Iterator<Event> iterator = events.iterator();
       iterator.next();
-      // Settled: what is fetched ahead has been fetched.
+      // Wait for prefetching to stop.
       Eventually.holds("fetched ahead", () -> node.batchesSent.get() >= 3);
       settle(node);
       int ahead = node.batchesSent.get();
@@ -178,7 +178,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aReaderThatPausesIsInNobodysWay() {
+  void pausedReadersDoNotBlockOtherCalls() {
     byte[] large = new byte[100_000];
     VarveClient client = client(leaderWithLargeEvents(large, 300));
     List<EventStream> paused = new ArrayList<>();
@@ -227,7 +227,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void handsOnRefusals() {
+  void propagatesServerRejection() {
     FakeNode node = leader("n1");
     node.refuse =
         Optional.of(
@@ -246,9 +246,11 @@ class ReadTest extends ScriptedClusterTest {
     }
   }
 
-  /** It sees a filter without items, and answers with no event that was not asked for. */
+  /**
+   * An older node sees a filter without items, so it fails instead of returning excluded events.
+   */
   @Test
-  void saysThatANodeIsTooOldToLeaveOutTypes() {
+  void filterUnsupportedByOlderNodeFailsAsUnimplemented() {
     FakeNode node = leader("n1");
     node.refuse =
         Optional.of(
@@ -274,13 +276,13 @@ class ReadTest extends ScriptedClusterTest {
     }
   }
 
-  /** Looking through events that are left out takes its time, and is no silence. */
+  /** A node that reports progress while skipping excluded events is not unresponsive. */
   @Test
-  void waitsForANodeThatLooksAtEventsAndFindsNone() {
+  void scanProgressKeepsReadAlivePastDeadline() {
     log.fill("s", 30);
     FakeNode node = leader("n1");
-    node.looks = 24;
-    Duration deadline = FakeNode.LOOK.multipliedBy(12);
+    node.scanSteps = 24;
+    Duration deadline = FakeNode.SCAN_INTERVAL.multipliedBy(12);
     VarveClient client = client(builder(node).deadline(deadline));
 
     long begin = System.nanoTime();
@@ -290,7 +292,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void givesUpWithinItsDeadline() {
+  void unresponsiveNodeIsRetriedThenReportedUnavailable() {
     FakeNode node = leader("n1");
     node.silent = true;
     VarveClient client = client(builder(node).deadline(Duration.ofSeconds(2)));
@@ -303,7 +305,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void givesUpWhenNoNodeIsThere() {
+  void failsAsUnavailableWhenNodeIsDown() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(builder(node).deadline(Duration.ofMillis(300)));
@@ -313,7 +315,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void leavesANodeThatSaysNothing() {
+  void failsOverFromUnresponsiveNode() {
     log.fill("s", 10);
     FakeNode mute = node("n1");
     mute.silent = true;
@@ -325,7 +327,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void isConsumedOnce() {
+  void streamCanBeConsumedOnlyOnce() {
     log.fill("s", 10);
     VarveClient client = client(leader("n1"));
 
@@ -348,7 +350,7 @@ class ReadTest extends ScriptedClusterTest {
     try (Stream<Event> events = client.read(ReadOptions.wholeLog()).stream()) {
       assertThat(events.limit(3).map(Event::position).toList()).containsExactly(1L, 2L, 3L);
     }
-    // Its connection is free again: another read works (and hundreds more would).
+    // Closing releases the read's slot, so hundreds of further reads succeed.
     for (int i = 0; i < 300; i++) {
       try (EventStream events = client.read(ReadOptions.builder().limit(1).build())) {
         assertThat(events.iterator().next().position()).isEqualTo(1);
@@ -357,7 +359,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void boundsHowManyReadsAreOpen() {
+  void limitsNumberOfOpenReads() {
     log.fill("s", 10);
     FakeNode node = leader("n1");
     node.silent = true;
@@ -373,10 +375,10 @@ class ReadTest extends ScriptedClusterTest {
     open.forEach(EventStream::close);
     node.silent = false;
     // A read counts until the network thread has ended it.
-    assertThat(firstThatIsLetIn(client)).isEqualTo(range(1, 10));
+    assertThat(readOnceAdmitted(client)).isEqualTo(range(1, 10));
   }
 
-  private static List<Long> firstThatIsLetIn(VarveClient client) {
+  private static List<Long> readOnceAdmitted(VarveClient client) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
@@ -405,9 +407,9 @@ class ReadTest extends ScriptedClusterTest {
         .isInstanceOf(ClientClosedException.class);
   }
 
-  /** Nobody would be there any more to make the next attempt. */
+  /** A closed client never runs the scheduled retries. */
   @Test
-  void closingTheClientEndsCallsThatWaitForTheirNextAttempt() {
+  void closingClientFailsCallsInBackoff() {
     FakeNode node = leader("n1");
     node.refuse =
         Optional.of(
@@ -431,7 +433,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void collectsShortReads() {
+  void readAsyncCollectsEventsAndRequiresLimit() {
     log.fill("s", 100);
     FakeNode node = leader("n1");
     node.cutAfterBatches = 3;
@@ -445,7 +447,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aPageSaysAtWhichHeadItWasRead() {
+  void pageReportsHeadAndRequiresValidLimit() {
     log.fill("a", 30);
     log.fill("b", 30);
     VarveClient client = client(leader("n1"));
@@ -481,7 +483,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void pagesFollowEachOtherWhateverTheSelection() {
+  void pagesAreContiguousForEverySelector() {
     log.fill("a", 30);
     log.fill("b", 30);
     VarveClient client = client(leader("n1"));
@@ -500,7 +502,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aPageThatIsReadInPartsEndsAtTheHeadOfTheFirst() {
+  void resumedPageEndsAtItsReportedHead() {
     log.fill("s", 40);
     FakeNode one = leader("n1");
     one.cutAfterBatches = 1;
@@ -515,7 +517,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aCollectedReadHasADeadline() {
+  void readAsyncFailsAtDeadline() {
     FakeNode node = leader("n1");
     node.silent = true;
     VarveClient client = client(node);
@@ -528,7 +530,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   @Test
-  void noticesAnswersFromAnotherLog() {
+  void readFailsOnLogIdentityMismatch() {
     log.fill("s", 10);
     FakeNode node = leader("n1");
     FakeLog other = new FakeLog("two");

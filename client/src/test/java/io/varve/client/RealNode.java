@@ -16,9 +16,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A real node, the only one of its cluster, with Ratis and RocksDB in a directory of its own:
- * started once for a test class that has it as a static field with {@link RegisterExtension}. Tests
- * of one class share its log, so they take names of their own ({@link #unique}).
+ * A single-node cluster with Ratis and RocksDB in a temporary directory. It starts once per test
+ * class, as a static {@link RegisterExtension} field. The tests share its log, so they need {@link
+ * #unique} names.
  */
 public final class RealNode implements BeforeAllCallback, AfterAllCallback {
 
@@ -28,12 +28,12 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
   private String address = "";
 
-  /** A node with the usual settings. */
+  /** Creates a node with default settings. */
   public RealNode() {
     this(config -> config);
   }
 
-  /** A node with other settings. */
+  /** Creates a node with customized settings. */
   public RealNode(UnaryOperator<NodeConfig> change) {
     this.change = change;
   }
@@ -46,7 +46,7 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
     address = cluster.start().awaitReady().target();
   }
 
-  /** Where the node serves clients. */
+  /** Returns the node's client address. */
   public String address() {
     return address;
   }
@@ -62,7 +62,7 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
     return prefix + "-" + NAMES.incrementAndGet();
   }
 
-  /** Closes something after the last test. */
+  /** Closes a resource after the last test. */
   public synchronized <T extends AutoCloseable> T closeLater(T closeable) {
     toClose.push(closeable);
     return closeable;

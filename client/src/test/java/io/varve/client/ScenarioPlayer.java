@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Plays a {@link Scenario} with scripted nodes against a client, and fails if the client errs. */
+/** Runs a {@link Scenario} with scripted nodes, and fails if the client deviates from it. */
 final class ScenarioPlayer {
 
   private record Attempt(Append append, long nanos) {}
@@ -82,7 +82,7 @@ final class ScenarioPlayer {
       case "members" -> {
         String members =
             texts(value).stream().map(one -> node(one).address()).collect(joining(","));
-        nodes.values().forEach(node -> node.toldMembers = step.required("version") + " " + members);
+        nodes.values().forEach(node -> node.membersHeader = step.required("version") + " " + members);
       }
       case "kill" -> node(value.asText()).kill();
       case "fill" -> log.fill(step.path("source").asText("s"), value.asInt());

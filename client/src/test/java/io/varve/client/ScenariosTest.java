@@ -12,21 +12,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Holds the Java client to {@code client/scenarios}, and shows that they find wrong clients. */
+/**
+ * Checks the Java client against {@code client/scenarios}, and that the scenarios detect faulty
+ * clients.
+ */
 @Tag("integration")
 class ScenariosTest {
 
   @ParameterizedTest
   @MethodSource("io.varve.client.Scenario#all")
-  void theJavaClientPasses(Scenario scenario) throws Exception {
+  void javaClientPassesScenario(Scenario scenario) throws Exception {
     try (JavaDriver driver = new JavaDriver(UnaryOperator.identity())) {
       ScenarioPlayer.play(scenario, driver);
     }
   }
 
   @Test
-  void aClientThatRepeatsAnAppendUnderANewIdIsFound() throws IOException {
-    isFound(
+  void detectsNewAppendIdAfterLostResponse() throws IOException {
+    assertDetected(
         "an append whose answer is lost lands once",
         builder -> builder.retry(RetryPolicy.none()),
         client ->
@@ -38,17 +41,17 @@ class ScenariosTest {
   }
 
   @Test
-  void aClientThatTakesANewIdOnlyAfterARefusalIsFound() throws IOException {
-    isFound(
+  void detectsNewAppendIdAfterRejection() throws IOException {
+    assertDetected(
         "an overloaded leader keeps its callers",
         builder -> builder.retry(RetryPolicy.none()),
-        ScenariosTest::repeatingAtOnce,
+        ScenariosTest::retryingImmediately,
         "the append ids of 'one'");
   }
 
   @Test
-  void aClientThatEndsAReadAtACutIsFound() throws IOException {
-    isFound(
+  void detectsReadTruncatedByBrokenStream() throws IOException {
+    assertDetected(
         "a read goes on behind each cut",
         builder -> builder.retry(RetryPolicy.none()),
         client -> call -> client.perform(call).stream().filter(one -> one.matches("\\d+")).toList(),
@@ -56,8 +59,8 @@ class ScenariosTest {
   }
 
   @Test
-  void aClientThatSubscribesAnewFromTheFirstEventIsFound() throws IOException {
-    isFound(
+  void detectsSubscriptionRestartingFromFirstEvent() throws IOException {
+    assertDetected(
         "a subscription goes on behind each cut",
         UnaryOperator.identity(),
         client ->
@@ -71,15 +74,15 @@ class ScenariosTest {
   }
 
   @Test
-  void aClientThatIgnoresNewMembersIsFound() throws IOException {
-    isFound(
+  void detectsClientIgnoringNewMembers() throws IOException {
+    assertDetected(
         "a client goes on when all nodes that it was started with are gone",
         builder -> builder.learnAddresses(false).retry(RetryPolicy.none()),
         client -> client,
         "UNAVAILABLE");
   }
 
-  private static Scenario.Driver repeatingAtOnce(Scenario.Driver client) {
+  private static Scenario.Driver retryingImmediately(Scenario.Driver client) {
     return call -> {
       List<String> results = client.perform(call);
       while (results.contains("OVERLOADED")) {
@@ -89,7 +92,7 @@ class ScenariosTest {
     };
   }
 
-  private static void isFound(
+  private static void assertDetected(
       String name,
       UnaryOperator<VarveClient.Builder> settings,
       Function<Scenario.Driver, Scenario.Driver> fault,

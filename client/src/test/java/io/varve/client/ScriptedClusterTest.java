@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 
-/** What tests against scripted nodes share. */
+/** Base class for tests against scripted nodes. */
 abstract class ScriptedClusterTest {
 
   static final Duration TIMEOUT = Eventually.TIMEOUT;
@@ -18,12 +18,12 @@ abstract class ScriptedClusterTest {
   final FakeLog log = new FakeLog("one");
   private final List<AutoCloseable> toClose = new ArrayList<>();
 
-  /** A node that nobody calls the leader. */
+  /** Starts a node that sends no leader hint. */
   FakeNode node(String name) {
     return closeLater(new FakeNode(name, log));
   }
 
-  /** A node that says of itself that it leads. */
+  /** Starts a node that reports itself as leader. */
   FakeNode leader(String name) {
     FakeNode node = node(name);
     node.leader = node::address;
@@ -38,7 +38,10 @@ abstract class ScriptedClusterTest {
     return closeLater(builder.build());
   }
 
-  /** The deadline is one a busy machine keeps, and ends before {@link #TIMEOUT} hides why. */
+  /**
+   * Sets a deadline long enough for a busy machine, which expires before {@link #TIMEOUT} can mask
+   * the cause.
+   */
   static VarveClient.Builder builder(FakeNode... nodes) {
     VarveClient.Builder builder = VarveClient.builder().deadline(Duration.ofMinutes(1));
     for (FakeNode node : nodes) {

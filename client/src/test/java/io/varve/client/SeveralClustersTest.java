@@ -39,7 +39,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
   }
 
   @Test
-  void appendsFollowInOrderAndALostAnswerLandsOnce() {
+  void appendsFollowMovedLogInOrderAndExactlyOnce() {
     first.listed.put(LOG, "");
     first.script =
         (n, request) -> {
@@ -63,7 +63,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
   }
 
   @Test
-  void appendThatMayHaveLandedIsUnknownIfItCannotFollow() {
+  void lostResponseReportsUnknownOutcomeIfMovedLogIsNotFound() {
     first.listed.put(LOG, "");
     first.script =
         (n, request) -> {
@@ -107,7 +107,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
   }
 
   @Test
-  void silentClusterStopsNoOtherLogAndNothingIsNotFound() {
+  void unresponsiveClusterMakesOnlyUnlocatedLogsUnavailable() {
     first.silent = true;
     second.listed.put(LOG, "");
     client(both().connectTimeout(Duration.ofSeconds(1))).append(event("s", "a")).orThrow();
@@ -127,7 +127,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
   }
 
   @Test
-  void nameOpenInTwoClustersIsRefused() {
+  void logPresentInTwoClustersIsRejectedAsAmbiguous() {
     first.listed.put(LOG, "");
     second.listed.put(LOG, "");
 
@@ -196,7 +196,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
   }
 
   @Test
-  void prefixesNeedTheClientOfOneCluster() {
+  void prefixOperationsRequireSingleClusterClient() {
     VarveClient client = client(both());
     assertThat(
             List.<Runnable>of(
@@ -216,7 +216,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
   }
 
   @Test
-  void targetOfTwoClustersIsRefused() {
+  void targetSharedByTwoClustersIsRejected() {
     assertThatThrownBy(() -> both().target(second.address()).build())
         .hasMessageContaining("two clusters");
   }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Small reads go in batches to nodes that take them, and alone whenever a batch does not help. */
+/** Tests batching of small reads, and the fallback to individual calls. */
 class SmallReadsTest extends ScriptedClusterTest {
   private final FakeNode node = leader("n1");
   private final VarveClient client = client(node);
@@ -27,7 +27,7 @@ class SmallReadsTest extends ScriptedClusterTest {
   private void announce() {
     appended(client.appendAsync(AppendRequest.of(List.of(event("a", "1")), List.of())));
     node.batches = SmallReadsTest::lengths;
-    // An answer from before may still be on its way.
+    // An earlier response may still be in flight.
     Eventually.holds("a first batch", () -> version("a") == 1 && node.batchCalls.get() > 0);
   }
 
@@ -35,7 +35,7 @@ class SmallReadsTest extends ScriptedClusterTest {
     return client.source(source, ReadConsistency.linearizable()).version();
   }
 
-  /** Says of each source that its version is the length of its name, and leaves events out. */
+  /** Reports each source's name length as its version, and leaves event reads unanswered. */
   private static void lengths(ReadBatchRequest request, StreamObserver<ReadBatchResponse> to) {
     ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
     for (SmallRead read : request.getReadsList()) {
@@ -49,13 +49,13 @@ class SmallReadsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aNodeThatAnnouncesNothingGetsNoBatch() {
+  void readsAreNotBatchedUnlessNodeAdvertisesSupport() {
     assertThat(version("a") + version("a")).isZero();
     assertThat(node.batchCalls).hasValue(0);
   }
 
   @Test
-  void everyReadGetsItsOwnAnswer() {
+  void batchedReadsGetMatchingResults() {
     announce();
     List<CompletableFuture<SourceState>> reads =
         IntStream.rangeClosed(1, 300)
@@ -68,21 +68,21 @@ class SmallReadsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void whatIsLeftOutIsReadAlone() {
+  void readUnansweredInBatchFallsBackToSingleCall() {
     announce();
     assertThat(get(client.readAsync(ReadOptions.builder().limit(1).build()))).hasSize(1);
     assertThat(node.reads).hasValue(1);
   }
 
   @Test
-  void aNodeThatWentBackToAnOlderReleaseStillServes() {
+  void readsFallBackAfterNodeDowngrade() {
     announce();
     node.batches = null;
     assertThat(version("none")).isZero();
   }
 
   @Test
-  void aBatchWithoutAnAnswerIsGivenUpInTimeOrFailsWhenTheClientCloses() {
+  void stalledBatchFallsBackOrFailsOnClientClose() {
     announce();
     node.batches = (request, to) -> {};
     assertThat(version("none")).isZero();
@@ -97,7 +97,7 @@ class SmallReadsTest extends ScriptedClusterTest {
   @Test
   void shortDeadlineDoesNotEndTheBatchOfOtherReads() {
     announce();
-    // A batch with a hurried read gets no response. Only a batch reports version 4.
+    // A batch with a short-deadline read gets no response. Only a batch reports version 4.
     node.batches =
         (request, to) -> {
           if (request.getReadsList().stream().noneMatch(SmallRead::hasEvents)) {
@@ -135,7 +135,7 @@ class SmallReadsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void eventsWithAGapAreNotHandedOn() {
+  void positionGapInResponseFailsRead() {
     announce();
     answerWith(false, 1, 3);
 

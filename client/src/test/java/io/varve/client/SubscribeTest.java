@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Subscriptions: without a gap or a duplicate, whatever dies; and never faster than asked. */
+/** Tests that subscriptions have no gaps or duplicates across failures, and apply backpressure. */
 class SubscribeTest extends ScriptedClusterTest {
 
   private static List<Long> range(long first, long last) {
@@ -46,7 +46,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void catchesUpSaysSoAndFollows() {
+  void deliversHistoryThenCaughtUpThenLiveEvents() {
     log.fill("s", 25);
     VarveClient client = client(leader("n1"));
 
@@ -59,7 +59,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void startsWhereItIsTold() {
+  void startsAfterPositionVersionOrHead() {
     log.fill("a", 10);
     log.fill("b", 10);
     VarveClient client = client(leader("n1"));
@@ -80,7 +80,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesOnWithoutAGapOrADuplicateWhenCut() {
+  void resumesWithoutGapsOrDuplicatesWhenStreamBreaks() {
     log.fill("s", 100);
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
@@ -97,7 +97,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void goesOnWithoutAGapOrADuplicateWhenNodesDieAndReturn() {
+  void resumesWithoutGapsOrDuplicatesAcrossNodeRestarts() {
     FakeNode one = leader("n1");
     FakeNode two = node("n2");
     VarveClient client = client(one, two);
@@ -109,7 +109,7 @@ class SubscribeTest extends ScriptedClusterTest {
                 log.fill("s", 1);
                 Thread.onSpinWait();
                 try {
-                  TimeUnit.MICROSECONDS.sleep(200); // a pace, not a wait
+                  TimeUnit.MICROSECONDS.sleep(200); // throttles the writer
                 } catch (InterruptedException interrupted) {
                   return;
                 }
@@ -122,7 +122,7 @@ class SubscribeTest extends ScriptedClusterTest {
       for (int round = 0; round < 6; round++) {
         FakeNode victim = round % 2 == 0 ? one : two;
         FakeNode other = round % 2 == 0 ? two : one;
-        // Follow until the victim is the one that serves, by killing the other.
+        // Kill the other node to move the subscription to the victim.
         other.kill();
         for (int i = 0; i < 100; i++) {
           assertThat(take(items, 1)).containsExactly(next++);
@@ -144,7 +144,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void resumesBehindCheckpointsAndWhatItCaughtUpTo() {
+  void filteredSubscriptionResumesAfterCheckpoint() {
     log.fill("s", 50);
     FakeNode node = leader("n1");
     VarveClient client = client(node);
@@ -161,7 +161,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aSubscriptionAfterTheHeadSkipsNothingWhenResumedAtOnce() {
+  void afterHeadIsResolvedToPositionBeforeSubscribing() {
     log.fill("s", 10);
     FakeNode node = leader("n1");
     VarveClient client = client(node);
@@ -178,7 +178,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void bySourceItResumesBehindTheLastVersion() {
+  void sourceSubscriptionResumesAfterLastVersion() {
     log.fill("a", 10);
     log.fill("b", 20);
     FakeNode node = leader("n1");
@@ -193,14 +193,14 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void waitsForANodeThatLagsBehindWhatAnotherHasShown() {
+  void retriesUntilLaggingNodeReachesResumePosition() {
     log.fill("s", 20);
     FakeNode one = leader("n1");
     VarveClient client = client(one);
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 20)).isEqualTo(range(1, 20));
       one.kill();
-      one.applied = 5; // as if another, slower one stood at this address
+      one.applied = 5; // simulates a lagging replica at this address
       one.start();
       Eventually.holds("refused as out of range", () -> one.subscriptions.get() >= 3);
       one.applied = Long.MAX_VALUE;
@@ -210,15 +210,15 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void leavesANodeThatIsCutOffFromItsPeers() {
+  void failsOverFromPartitionedNode() {
     log.fill("s", 5);
     FakeNode cutOff = node("n1");
-    // Longer than the other node may take from having an event to sending it.
+    // Longer than the other node's delivery latency.
     VarveClient client = client(builder(cutOff).subscriptionSilence(Duration.ofMillis(500)));
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 5)).isEqualTo(range(1, 5));
       assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(5));
-      // It stays connected to this client and answers, but learns nothing more.
+      // The node still responds to this client, but stops replicating.
       cutOff.applied = 5;
       FakeNode leader = leader("n2");
       cutOff.leader = leader::address;
@@ -232,11 +232,11 @@ class SubscribeTest extends ScriptedClusterTest {
 
   @Tag("integration")
   @Test
-  void maximumOfSubscriptionsLeavesALaggingNodeWithoutRetries() {
+  void allSubscriptionsLeaveLaggingNodeWithRetriesDisabled() {
     log.fill("s", 1);
     FakeNode lagging = leader("n1");
     FakeNode other = node("n2");
-    lagging.toldMembers = "1 " + lagging.address() + "," + other.address();
+    lagging.membersHeader = "1 " + lagging.address() + "," + other.address();
     VarveClient client = client(builder(lagging).retry(RetryPolicy.none()));
     List<SubscriptionStream> streams = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
@@ -254,10 +254,10 @@ class SubscribeTest extends ScriptedClusterTest {
 
   @Tag("integration")
   @Test
-  void staysWithANodeThatHasNothingToSay() {
+  void idleSubscriptionStaysOnHealthyNode() {
     log.fill("s", 5);
     FakeNode node = leader("n1");
-    // Longer than the node may take from having an event to sending it.
+    // Longer than the node's delivery latency.
     VarveClient client = client(builder(node).subscriptionSilence(Duration.ofMillis(500)));
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 5)).isEqualTo(range(1, 5));
@@ -273,17 +273,17 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aConsumerThatPausesIsNotBuriedByResumption() {
+  void resumptionRespectsBackpressureOfPausedConsumer() {
     log.fill("s", 200);
     FakeNode node = leader("n1");
     node.cutAfterBatches = 1;
     VarveClient client = client(node);
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 1)).containsExactly(1L);
-      // Every attempt brings one response and breaks; three are kept, the fourth waits unread.
+      // Each attempt delivers one response and breaks. Three are buffered; the fourth stays unread.
       Eventually.holds("four attempts", () -> node.subscriptions.get() == 4);
       for (int i = 0; i < 100; i++) {
-        client.head(); // time for more, if there were more
+        client.head(); // allow time for further attempts
       }
       assertThat(node.subscriptions).hasValue(4);
       assertThat(take(items, 199)).isEqualTo(range(2, 200));
@@ -291,7 +291,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void refusesAPositionOfAnotherHistory() {
+  void startPositionBeyondHeadIsRejected() {
     log.fill("s", 20);
     VarveClient client = client(leader("n1"));
 
@@ -302,7 +302,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void pollingGivesUpInTimeAndClosingWakes() throws Exception {
+  void pollTimesOutAndCloseUnblocksIterator() throws Exception {
     VarveClient client = client(leader("n1"));
     SubscriptionStream items = client.follow(SubscribeOptions.wholeLog());
     assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(0));
@@ -318,7 +318,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void givesUpAfterAsManyFailuresInARowAsThePolicySays() {
+  void failsAsUnavailableAfterMaxAttempts() {
     FakeNode node = leader("n1");
     node.kill();
     VarveClient client = client(builder(node).retry(RetryPolicy.defaults().withMaxAttempts(3)));
@@ -331,7 +331,7 @@ class SubscribeTest extends ScriptedClusterTest {
   // ---- callbacks ----
 
   @Test
-  void callsAListenerThatMayBlock() {
+  void listenerMayMakeBlockingCalls() {
     log.fill("s", 30);
     VarveClient client = client(leader("n1"));
     List<Long> positions = new CopyOnWriteArrayList<>();
@@ -359,10 +359,10 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aListenerThatThrowsEndsItsSubscription() {
+  void listenerExceptionEndsSubscription() {
     log.fill("s", 30);
     VarveClient client = client(leader("n1"));
-    AtomicReference<Throwable> told = new AtomicReference<>();
+    AtomicReference<Throwable> reported = new AtomicReference<>();
     IllegalStateException mine = new IllegalStateException("mine");
 
     Subscription subscription =
@@ -376,12 +376,12 @@ class SubscribeTest extends ScriptedClusterTest {
 
               @Override
               public void onError(Throwable error) {
-                told.set(error);
+                reported.set(error);
               }
             });
 
     assertThat(failure(subscription.done())).isSameAs(mine);
-    assertThat(told.get()).isSameAs(mine);
+    assertThat(reported.get()).isSameAs(mine);
   }
 
   @Test
@@ -455,7 +455,7 @@ class SubscribeTest extends ScriptedClusterTest {
     }
     recorder.subscription.request(7);
     Eventually.holds("delivered", () -> recorder.items.size() == 67);
-    client.head(); // a round trip later still no more
+    client.head(); // allow a round trip for further items
     assertThat(recorder.items).hasSize(67);
     recorder.subscription.request(Long.MAX_VALUE);
     recorder.subscription.request(Long.MAX_VALUE);
@@ -471,7 +471,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aSubscriberThatAsksForNothingStopsTheServer() {
+  void subscriberWithoutDemandBackpressuresServer() {
     FakeNode node = leader("n1");
     node.batch = 1;
     VarveClient client = client(node);
@@ -495,7 +495,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void eachSubscriberGetsItsOwn() {
+  void subscribersGetIndependentSubscriptions() {
     log.fill("s", 10);
     VarveClient client = client(leader("n1"));
     Flow.Publisher<SubscriptionItem> publisher = client.subscribe(SubscribeOptions.wholeLog());
@@ -521,7 +521,7 @@ class SubscribeTest extends ScriptedClusterTest {
     recorder.subscription.request(100);
     log.fill("s", 10);
     client.head();
-    client.close(); // ends what is open, of which this is none
+    client.close(); // completes only open subscriptions, not the cancelled one
 
     assertThat(recorder.items).hasSize(5);
     assertThat(recorder.completed).isFalse();
@@ -548,7 +548,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void requestingNothingIsAnError() {
+  void requestOfZeroSignalsError() {
     VarveClient client = client(leader("n1"));
     Recorder recorder = new Recorder(0);
     client.subscribe(SubscribeOptions.wholeLog()).subscribe(recorder);
@@ -560,7 +560,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void errorsReachTheSubscriberAfterWhatCameBefore() {
+  void outOfRangeErrorReachesSubscriber() {
     log.fill("s", 20);
     VarveClient client = client(leader("n1"));
     Recorder recorder = new Recorder(Long.MAX_VALUE);
@@ -572,7 +572,7 @@ class SubscribeTest extends ScriptedClusterTest {
   }
 
   @Test
-  void publishesAcrossLostNodes() {
+  void publisherResumesWhenStreamBreaks() {
     log.fill("s", 100);
     FakeNode node = leader("n1");
     node.cutAfterBatches = 2;

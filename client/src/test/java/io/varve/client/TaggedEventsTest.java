@@ -31,16 +31,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What is asked of a store of tagged events: decisions over many alternatives and over all of busy
- * labels, and filters that leave out event types. The node decides scopes in few steps, so that few
- * events make a busy label.
+ * Tests filters with many alternatives, concurrency scopes over frequent labels, and excluded event
+ * types. The node has a low step limit for scopes, so few events exceed it.
  */
 @Tag("integration")
 class TaggedEventsTest {
 
   private static final long STEPS = 1_000;
 
-  /** Events with one of two labels, which take more steps than that. */
+  /** The number of events with one of two labels; enough to exceed the step limit. */
   private static final int BUSY = 2_000;
 
   @RegisterExtension
@@ -67,9 +66,9 @@ class TaggedEventsTest {
     client.append(AppendRequest.of(busy, List.of())).orThrow();
   }
 
-  // ---- more alternatives than a filter takes ----
+  // ---- more alternatives than one request allows ----
 
-  /** The room of each number, some of them twice. */
+  /** Returns a filter with an item per room, and an overlapping one for every third room. */
   private static Filter rooms(String prefix, int rooms) {
     List<FilterItem> items = new ArrayList<>();
     for (int i = 0; i < rooms; i++) {
@@ -88,37 +87,37 @@ class TaggedEventsTest {
   }
 
   @Test
-  void readsAWideFilterInOrderAndOnce() {
+  void wideFilterReadsInOrderWithoutDuplicates() {
     String room = RealNode.unique("room") + ":";
-    List<Long> landed = new ArrayList<>();
+    List<Long> committed = new ArrayList<>();
     for (int i : new int[] {39, 0, 17, 3, 0, 25, 39}) {
-      landed.add(
+      committed.add(
           client
               .append(NewEvent.builder("hotel", "Booked").tags(room + i).build())
               .orThrow()
               .firstPosition());
     }
     Filter filter = rooms(room, 40);
-    List<Long> backward = new ArrayList<>(landed);
+    List<Long> backward = new ArrayList<>(committed);
     Collections.reverse(backward);
 
-    assertThat(positions(ReadOptions.matching(filter))).isEqualTo(landed);
+    assertThat(positions(ReadOptions.matching(filter))).isEqualTo(committed);
     assertThat(positions(ReadOptions.builder().filter(filter).backward().build()))
         .isEqualTo(backward);
     assertThat(
             positions(
-                ReadOptions.builder().filter(filter).fromPosition(landed.get(1)).limit(3).build()))
-        .isEqualTo(landed.subList(1, 4));
+                ReadOptions.builder().filter(filter).fromPosition(committed.get(1)).limit(3).build()))
+        .isEqualTo(committed.subList(1, 4));
     EventsPage page =
         client.readPageAsync(ReadOptions.builder().filter(filter).limit(5).build()).join();
-    assertThat(page.events()).extracting(Event::position).isEqualTo(landed.subList(0, 5));
+    assertThat(page.events()).extracting(Event::position).isEqualTo(committed.subList(0, 5));
     assertThat(client.readPageAsync(page.next().orElseThrow()).join().events())
         .extracting(Event::position)
-        .isEqualTo(landed.subList(5, 7));
+        .isEqualTo(committed.subList(5, 7));
   }
 
   @Test
-  void aWideReadEndsAtOneHead() {
+  void wideFilterReadEndsAtSingleHead() {
     String room = RealNode.unique("room") + ":";
     Filter filter = rooms(room, 40);
     NewEvent first = NewEvent.builder("hotel", "Booked").tags(room + 1).build();
@@ -132,7 +131,7 @@ class TaggedEventsTest {
   }
 
   @Test
-  void aReadOfTooManyAlternativesIsRefusedWithTheLimitAndTheNumber() {
+  void tooManyAlternativesAreRejectedWithCountAndLimit() {
     Filter filter =
         new Filter(
             IntStream.range(0, 1_025)
@@ -146,7 +145,7 @@ class TaggedEventsTest {
   @EventType("Booked")
   record Booked(EventSourceId hotel) {}
 
-  /** Books if none of the rooms is taken; a rival may come in between. */
+  /** Books if no room is taken. The rival runs between the read and the append. */
   @Command
   record BookAll(EventSourceId hotel, Filter rooms, Runnable rival) {
     Object handle(Decision decision) {
@@ -159,7 +158,7 @@ class TaggedEventsTest {
   }
 
   @Test
-  void aCommandDecidesOverManyAlternatives() {
+  void commandDetectsConflictOnWideFilter() {
     String room = RealNode.unique("room") + ":";
     Filter rooms = rooms(room, 40);
     EventSourceId hotel = EventSourceId.of("hotel");
@@ -179,10 +178,10 @@ class TaggedEventsTest {
     assertThat(late).isInstanceOf(CommandResult.Rejected.class);
   }
 
-  // ---- all but some types ----
+  // ---- excluded types ----
 
   @Test
-  void aFilterMayLeaveOutTypes() {
+  void readsAndSubscriptionsSkipExcludedTypes() {
     String tag = RealNode.unique("tag");
     List<Long> kept = new ArrayList<>();
     long first = 0;
@@ -200,7 +199,7 @@ class TaggedEventsTest {
     assertThat(positions(ReadOptions.matching(tagged.except("Busy", "Kept")))).isEmpty();
     assertThat(positions(ReadOptions.matching(Filter.anyEvent())))
         .isEqualTo(positions(ReadOptions.wholeLog()));
-    // The busy stretch before them takes several looks.
+    // Skipping the preceding Busy events takes several scan steps.
     assertThat(positions(ReadOptions.matching(Filter.anyEvent().except("Busy"))))
         .isEqualTo(
             client.read(ReadOptions.wholeLog()).stream()
@@ -237,7 +236,7 @@ class TaggedEventsTest {
   }
 
   @Test
-  void aWideFilterMayLeaveOutTypesToo() {
+  void wideFilterSkipsExcludedTypes() {
     String room = RealNode.unique("room") + ":";
     client.append(NewEvent.builder("hotel", "Viewed").tags(room + 39).build()).orThrow();
     long booked =
@@ -251,7 +250,7 @@ class TaggedEventsTest {
   }
 
   @Test
-  void noConditionLeavesOutTypes() {
+  void excludedTypesAreRejectedInScopesAndEmptyFilters() {
     Filter filter = Filter.tags("a").except("Busy");
     assertThatThrownBy(() -> new ConcurrencyScope(filter, 0))
         .isInstanceOf(IllegalArgumentException.class)
@@ -265,10 +264,10 @@ class TaggedEventsTest {
         .hasMessageContaining("anyEvent");
   }
 
-  // ---- never before, over busy labels ----
+  // ---- scopes from position 0, over frequent labels ----
 
   @Test
-  void aNodeAloneRefusesToDecideABusyGuard() {
+  void nodeRejectsRawScopeExceedingStepLimit() {
     ManagedChannel channel = ManagedChannelBuilder.forTarget(NODE.address()).usePlaintext().build();
     try {
       Append.Builder append = Append.newBuilder();
@@ -292,13 +291,13 @@ class TaggedEventsTest {
   }
 
   @Test
-  void aGuardThatNeverAnythingMatchedIsDecidedOverBusyLabels() {
+  void appendEnforcesScopeExceedingStepLimit() {
     String source = RealNode.unique("once");
     NewEvent both = NewEvent.builder(source, "Both").tags("half:0", "half:1").build();
     Condition never = ConcurrencyScope.never(Filter.tags("half:0", "half:1"));
 
     AppendResult.Appended first = client.append(both, never).orThrow();
-    // Many more, so that the log would not find it by itself.
+    // Enough later events that the node cannot find the match within its step limit.
     client.append(
         AppendRequest.of(
             IntStream.range(0, BUSY)
@@ -320,11 +319,11 @@ class TaggedEventsTest {
   }
 
   private static Optional<AppendResult.ConflictingEvent> newest(
-      AppendResult.Appended landed, String source) {
-    return Optional.of(new AppendResult.ConflictingEvent(landed.firstPosition(), source, "Both"));
+      AppendResult.Appended committed, String source) {
+    return Optional.of(new AppendResult.ConflictingEvent(committed.firstPosition(), source, "Both"));
   }
 
-  /** Only the first of these may ever land. */
+  /** A command that may commit only once. */
   @Command
   @EventSourceType(value = "Even", concurrency = true)
   @EventStreamType(value = "Odd", concurrency = true)
@@ -335,7 +334,7 @@ class TaggedEventsTest {
   }
 
   @Test
-  void soIsACommand() {
+  void commandEnforcesScopeExceedingStepLimit() {
     Commands never = commands.withBoundary(Boundary.of(() -> 0));
     EventSourceId source = EventSourceId.of(RealNode.unique("once"));
 

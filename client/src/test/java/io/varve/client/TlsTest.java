@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encrypted connections, with certificates made on the spot. */
+/** Tests TLS connections with generated certificates. */
 class TlsTest extends ScriptedClusterTest {
 
   @TempDir static Path directory;
@@ -39,7 +39,7 @@ class TlsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void speaksToANodeWhoseCertificateItTrusts() throws IOException {
+  void connectsToNodeWithTrustedCertificate() throws IOException {
     FakeNode node = secured(TlsServerCredentials.create(certificate.toFile(), key.toFile()));
     VarveClient client = client(builder(node).tls(TlsOptions.trusting(certificate)));
 
@@ -50,7 +50,7 @@ class TlsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void presentsItsOwnCertificate() throws IOException {
+  void mutualTlsRequiresClientCertificate() throws IOException {
     FakeNode node =
         secured(
             TlsServerCredentials.newBuilder()
@@ -74,7 +74,7 @@ class TlsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void refusesANodeItDoesNotTrust() throws IOException, GeneralSecurityException {
+  void untrustedCertificateOrPlaintextClientFailsToConnect() throws IOException, GeneralSecurityException {
     FakeNode node = secured(TlsServerCredentials.create(certificate.toFile(), key.toFile()));
     for (TlsOptions tls :
         new TlsOptions[] {TlsOptions.trusting(otherCertificate), TlsOptions.systemTrust()}) {
@@ -87,7 +87,7 @@ class TlsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void aPlaintextNodeIsNotSpokenToInTheClear() {
+  void tlsClientNeverFallsBackToPlaintext() {
     FakeNode node = secured(InsecureServerCredentials.create());
     VarveClient client =
         client(builder(node).tls(TlsOptions.trusting(certificate)).deadline(Duration.ofSeconds(1)));

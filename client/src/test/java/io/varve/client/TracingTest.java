@@ -150,7 +150,7 @@ class TracingTest {
   }
 
   @Test
-  void ownIdsOriginsCopiesAndUntracedAppendsGetNoContext() {
+  void explicitIdOriginCopiedAndUntracedAppendsGetNoContext() {
     client.append(event);
     inRequest(() -> NODE.client().append(event));
     assertThat(exporter.getFinishedSpanItems())
@@ -179,7 +179,7 @@ class TracingTest {
   }
 
   @Test
-  void redeliveredReactionLandsOnceAndSpansHoldNoContent() {
+  void redeliveredReactionCommitsOnceAndSpansOmitEventContent() {
     client.logs().create("reactions");
     VarveClient log = client.log("reactions");
     inRequest(() -> log.append(event));
@@ -286,7 +286,7 @@ class TracingTest {
         .contains("handled Happened", "projected Happened");
   }
 
-  /** Passes every tracing hook. */
+  /** A program that exercises every tracing hook. */
   static final class Plain {
     private Plain() {}
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the TypeScript client's unit tests, and holds it to {@code client/scenarios}. Its build also
- * provides the tool that compares both npm packages with their API baselines.
+ * Runs the TypeScript client's unit tests and {@code client/scenarios}. Its build also provides the
+ * tool that compares both npm packages with their API baselines.
  */
 @Tag("system")
 @Tag("sample")
@@ -32,7 +32,7 @@ class TypeScriptClientTest {
   }
 
   @Test
-  void itsUnitTestsPass() {
+  void unitTestsPass() {
     assertThat(Programs.run(List.of("npm", "--prefix", built.toString(), "run", "test:built")))
         .containsPattern("# pass [1-9]")
         .contains("# fail 0", "# skipped 0");
@@ -55,7 +55,7 @@ class TypeScriptClientTest {
 
   @ParameterizedTest
   @MethodSource("io.varve.client.Scenario#all")
-  void itPasses(Scenario scenario) throws Exception {
+  void clientPassesScenario(Scenario scenario) throws Exception {
     String program = built.resolve("target/test/scenario-driver.js").toString();
     try (ProcessDriver driver = new ProcessDriver(directory.resolve("errors"), "node", program)) {
       ScenarioPlayer.play(scenario, driver);

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
-/** A subscription that ends by an error says so in the log if its listener does not ask. */
+/** A subscription's error is logged if its listener does not override {@code onError}. */
 class UnheardErrorTest {
 
   @RegisterExtension static final RealNode NODE = new RealNode();
 
   @Test
-  void theErrorIsLogged() {
+  void unhandledListenerErrorIsLogged() {
     Logger logger = (Logger) LoggerFactory.getLogger(SubscriptionListener.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Annotated handlers of groups, in an application against a node. */
+/** Tests {@code @GroupHandler} methods in an application connected to a node. */
 @VarveTest
 class GroupHandlerTest {
   @EnableAutoConfiguration
@@ -67,7 +67,7 @@ class GroupHandlerTest {
   }
 
   @Test
-  void aHandlerRunsWithItsApplicationAndItsEndIsReported(EmbeddedVarve varve) {
+  void handlerStopsWithContextAndHealthReportsFailedConsumer(EmbeddedVarve varve) {
     VarveClient shop = varve.client().log("shop");
     varve.client().logs().create("shop");
     shop.append(NewEvent.builder("order-1", "OrderPlaced").data("{\"total\":40}").build());
@@ -143,7 +143,7 @@ class GroupHandlerTest {
   }
 
   @Test
-  void whatCannotWorkStopsTheStart(EmbeddedVarve varve) {
+  void invalidHandlerOrUnknownGroupPropertyFailsStartup(EmbeddedVarve varve) {
     application(varve, Wrong.class)
         .run(
             context ->

@@ -45,7 +45,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 
-/** However Spring wraps, defers, scopes or hides a handler's bean, it works or the start fails. */
+/** A proxied, lazy, scoped or hidden handler bean must either work or fail startup. */
 @VarveTest
 class HandlerBeansTest {
   @EnableAutoConfiguration
@@ -259,13 +259,13 @@ class HandlerBeansTest {
 
   @ParameterizedTest
   @MethodSource("refused")
-  void handlerThatCannotWorkFailsTheStart(Class<?> beans, String error, EmbeddedVarve varve) {
+  void unsupportedHandlerBeanFailsStartup(Class<?> beans, String error, EmbeddedVarve varve) {
     application(varve, beans)
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining(error));
   }
 
   @Test
-  void handlersOfAParentWorkAndLateOnesAreRefused(EmbeddedVarve varve) {
+  void parentContextHandlersWorkAndLateHandlersAreRejected(EmbeddedVarve varve) {
     try (var parent = new AnnotationConfigApplicationContext(Plain.class)) {
       assertWorks(varve, "parent", application(varve).withParent(parent));
     }
@@ -351,7 +351,7 @@ class HandlerBeansTest {
   }
 
   @Test
-  void variableThatFitsTwoGroupsIsRefused() {
+  void environmentVariableMatchingTwoGroupsIsRejected() {
     assertThatThrownBy(
             () -> bind(Map.of("VARVE_GROUPS_AB_ENABLED", "false"), Map.of(), "a-b", "a.b"))
         .hasMessageContaining("matches the groups");

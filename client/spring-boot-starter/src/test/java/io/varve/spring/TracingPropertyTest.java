@@ -94,7 +94,7 @@ class TracingPropertyTest {
   }
 
   @Test
-  void enabledWithoutOpenTelemetryStopsTheStart(EmbeddedVarve varve) {
+  void tracingWithoutOpenTelemetryFailsStartup(EmbeddedVarve varve) {
     // Only the starter, because the actuator of Spring Boot 3 would supply a bean.
     ApplicationContextRunner enabled =
         new ApplicationContextRunner()

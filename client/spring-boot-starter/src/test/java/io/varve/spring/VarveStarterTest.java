@@ -31,21 +31,21 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** The starter in an application. Run once with each Spring Boot that it supports. */
+/** Tests the starter in an application. Runs once per supported Spring Boot version. */
 @VarveTest
 class VarveStarterTest {
 
   @EnableAutoConfiguration
   static class Application {}
 
-  /** One without anything of Spring Boot's own; a file of the same name lists what it has. */
+  /** An application with only the auto-configurations listed in the resource of the same name. */
   @ImportAutoConfiguration
   static class Alone {}
 
   private ApplicationContextRunner application;
 
   @BeforeEach
-  void anApplicationThatKnowsTheNode(EmbeddedVarve varve) {
+  void configureApplication(EmbeddedVarve varve) {
     application =
         new ApplicationContextRunner()
             .withUserConfiguration(Application.class)
@@ -53,12 +53,12 @@ class VarveStarterTest {
   }
 
   @Test
-  void thisIsTheSpringBootThatTheBuildMeans() {
+  void springBootVersionMatchesBuildProperty() {
     assertThat(SpringBootVersion.getVersion()).isEqualTo(System.getProperty("spring-boot.version"));
   }
 
   @Test
-  void aClientIsConnectedWhenTheApplicationHasStartedAndClosedWithIt() {
+  void clientConnectsAtStartupAndClosesWithContext() {
     AtomicReference<VarveClient> seen = new AtomicReference<>();
     application.run(
         context -> {
@@ -74,7 +74,7 @@ class VarveStarterTest {
   }
 
   @Test
-  void theApplicationsOwnClientStands(EmbeddedVarve varve) {
+  void userDefinedClientOverridesAutoConfiguration(EmbeddedVarve varve) {
     VarveClient own = varve.client();
     application
         .withBean("own", VarveClient.class, () -> own, bean -> bean.setDestroyMethodName(""))
@@ -105,7 +105,7 @@ class VarveStarterTest {
   }
 
   @Test
-  void itsHealthIsThatOfTheCluster() {
+  void healthIndicatorReportsUpAndCanBeDisabled() {
     application.run(context -> assertThat(health(context)).startsWith("UP").contains("head"));
     application
         .withPropertyValues("management.health.varve.enabled=false")
@@ -113,7 +113,7 @@ class VarveStarterTest {
   }
 
   @Test
-  void itsHealthKnowsOfProjectionsThatHaveEnded() {
+  void failedProjectionTurnsHealthDownUnlessExcluded() {
     for (boolean counted : List.of(true, false)) {
       (counted ? application : application.withPropertyValues("varve.health.projections=false"))
           .run(
@@ -189,7 +189,7 @@ class VarveStarterTest {
   }
 
   @Test
-  void anApplicationWithoutHealthHasAClientToo(EmbeddedVarve varve) {
+  void clientIsConfiguredWithoutActuator(EmbeddedVarve varve) {
     new ApplicationContextRunner()
         .withUserConfiguration(Alone.class)
         .withPropertyValues("varve.target=" + varve.target())
@@ -204,7 +204,7 @@ class VarveStarterTest {
   }
 
   @Test
-  void aClusterThatIsAwayFailsTheStartOnlyIfItIsRequired() {
+  void unreachableClusterFailsStartupOnlyIfWarmUpIsRequired() {
     ApplicationContextRunner alone =
         application.withPropertyValues(
             "varve.target=127.0.0.1:" + Ports.reserve(),
@@ -224,7 +224,7 @@ class VarveStarterTest {
                     .hasStackTraceContaining("the Varve cluster is not available"));
   }
 
-  /** As text: the types of the two Spring Boots have nothing in common but that. */
+  /** Returns the health as text, because the Spring Boot versions share no health type. */
   private static String health(ApplicationContext context) {
     Object indicator = context.getBean("varveHealthIndicator");
     try {

@@ -89,12 +89,12 @@ class AggregatesTest {
   }
 
   @Test
-  void aSourceWithoutEventsIsInItsInitialState() {
+  void emptySourceLoadsInitialState() {
     assertThat(accounts.load(account)).isEqualTo(new AggregateState<>(account, 0, 0, 0));
   }
 
   @Test
-  void anUpdateReadsDecidesAndAppends() {
+  void updateAppendsEventsAndReturnsNewState() {
     UpdateResult.Updated<Integer> result =
         updated(
             accounts.update(
@@ -110,7 +110,7 @@ class AggregatesTest {
   }
 
   @Test
-  void whatOthersAppendedIsSeenByTheNextLoad() {
+  void loadSeesEventsOfOtherWriters() {
     deposit(account, 5);
     assertThat(accounts.load(account).state()).isEqualTo(5);
     deposit(account, 6);
@@ -118,7 +118,7 @@ class AggregatesTest {
   }
 
   @Test
-  void onlyWhatIsNewIsFolded() {
+  void cachedLoadFoldsOnlyNewEvents() {
     for (int i = 0; i < 10; i++) {
       deposit(account, 1);
     }
@@ -130,7 +130,7 @@ class AggregatesTest {
   }
 
   @Test
-  void anUpdateOnAStaleCacheCatchesUpAfterTheConflict() {
+  void updateOnStaleCacheRetriesAfterConflict() {
     accounts.load(account);
     deposit(account, 5);
     List<Integer> seen = new ArrayList<>();
@@ -148,7 +148,7 @@ class AggregatesTest {
   }
 
   @Test
-  void nothingIsConcludedFromAStaleCache() {
+  void noOpOrExceptionOnStaleCacheIsRetriedOnFreshState() {
     accounts.load(account);
     deposit(account, 5);
     // On the cached state there would be nothing to do, or a refusal.
@@ -170,7 +170,7 @@ class AggregatesTest {
   }
 
   @Test
-  void aDecisionThatAppendsNothingLeavesItUnchanged() {
+  void decisionWithoutEventsReturnsUnchanged() {
     deposit(account, 5);
     UpdateResult<Integer> result = accounts.update(account, balance -> List.of());
     assertThat(result).isInstanceOf(UpdateResult.Unchanged.class);
@@ -179,7 +179,7 @@ class AggregatesTest {
   }
 
   @Test
-  void whatADecisionThrowsReachesTheCaller() {
+  void decisionExceptionPropagatesToCaller() {
     IllegalStateException refusal = new IllegalStateException("closed");
     assertThatThrownBy(
             () ->
@@ -193,7 +193,7 @@ class AggregatesTest {
   }
 
   @Test
-  void anUpdateThatIsAlwaysTooLateEndsWithTheConflict() {
+  void updateReturnsConflictAfterMaxAttempts() {
     Aggregates<Integer> thrice =
         Aggregates.builder(client, TYPES, balance)
             .retry(RetryPolicy.defaults().withMaxAttempts(3))
@@ -213,8 +213,8 @@ class AggregatesTest {
   }
 
   @Test
-  void manyWhoUpdateOneSourceLoseNothing() throws Exception {
-    Aggregates<Integer> patient =
+  void concurrentUpdatesAreNotLost() throws Exception {
+    Aggregates<Integer> retrying =
         Aggregates.builder(client, TYPES, balance).retry(RetryPolicy.defaults()).build();
     ExecutorService threads = Executors.newFixedThreadPool(8);
     try {
@@ -224,7 +224,7 @@ class AggregatesTest {
             CompletableFuture.runAsync(
                 () -> {
                   for (int n = 0; n < 10; n++) {
-                    updated(patient.update(account, balance -> List.of(new Deposited(1))));
+                    updated(retrying.update(account, balance -> List.of(new Deposited(1))));
                   }
                 },
                 threads));
@@ -235,12 +235,12 @@ class AggregatesTest {
     } finally {
       threads.shutdownNow();
     }
-    assertThat(patient.load(account).state()).isEqualTo(80);
+    assertThat(retrying.load(account).state()).isEqualTo(80);
     assertThat(client.version(account)).isEqualTo(80);
   }
 
   @Test
-  void anUnknownEventIsNotLost() {
+  void unknownEventTypeIsPassedToApplyUnknown() {
     List<String> unknown = new ArrayList<>();
     Aggregates<Integer> watching =
         Aggregates.of(
@@ -272,7 +272,7 @@ class AggregatesTest {
   }
 
   @Test
-  void anEventOfANewerProgramStopsWhoeverWouldMissIt() {
+  void newerEventGenerationFailsLoadAndUpdate() {
     deposit(account, 5);
     assertThat(accounts.load(account).state()).isEqualTo(5);
     depositByANewerProgram(account);
@@ -281,7 +281,7 @@ class AggregatesTest {
         .hasMessageContaining("event type 'Deposited' has generation 2")
         .hasMessageContaining("(source '" + account + "', version 2)")
         .hasMessageContaining("the newest that this program knows is 1");
-    // First decided on the cached state, which the log does not take.
+    // The first attempt uses the cached state and conflicts.
     assertThatThrownBy(() -> accounts.update(account, state -> List.of(new Withdrawn(state))))
         .isInstanceOf(NewerEventException.class);
     assertThatThrownBy(
@@ -293,7 +293,7 @@ class AggregatesTest {
   }
 
   @Test
-  void anAggregateMaySayWhatAnEventOfANewerProgramDoes() {
+  void applyUnknownCanHandleNewerEventGeneration() {
     Aggregates<Integer> watching =
         Aggregates.of(
             client,
@@ -310,7 +310,7 @@ class AggregatesTest {
   }
 
   @Test
-  void aFunctionIsEnough() {
+  void aggregateCanBeDefinedByFoldFunction() {
     Aggregates<Integer> counts =
         Aggregates.of(client, TYPES, Aggregate.of(0, (count, event) -> count + 1));
     deposit(account, 5);
@@ -340,7 +340,7 @@ class AggregatesTest {
   }
 
   @Test
-  void updateWithAnAppendIdLandsOnce() {
+  void updateWithAppendIdIsIdempotent() {
     AppendId id = client.newAppendId();
     Function<Integer, List<?>> once = state -> state == 0 ? List.of(new Deposited(5)) : List.of();
     // The retry overtakes the first attempt, after that has read the state.
@@ -365,7 +365,7 @@ class AggregatesTest {
   }
 
   @Test
-  void copiesForOtherLogsKeepStatesApart() {
+  void forLogIsolatesStatePerLog() {
     String log = RealNode.unique("tenant");
     client.logs().create(log);
 
@@ -448,7 +448,7 @@ class AggregatesTest {
   // ---- the cache ----
 
   @Test
-  void theCacheIsBounded() {
+  void cacheSizeIsBounded() {
     StateCache<Integer> cache = new StateCache<>(2);
     Optional<UUID> log = Optional.of(UUID.randomUUID());
     for (String source : List.of("a", "b", "c")) {
@@ -461,7 +461,7 @@ class AggregatesTest {
   }
 
   @Test
-  void theCacheKeepsTheNewerStateAndForgetsAnotherLogs() {
+  void cacheKeepsNewerVersionAndMissesOnOtherLogIdentity() {
     StateCache<Integer> cache = new StateCache<>(2);
     Optional<UUID> log = Optional.of(UUID.randomUUID());
     cache.put(new StateCache.Entry<>(new AggregateState<>("a", 2, 2, 2), log, 0));
@@ -472,7 +472,7 @@ class AggregatesTest {
   }
 
   @Test
-  void aSourceThatFellOutOfTheCacheIsFoldedAgain() {
+  void evictedSourceIsFoldedAgain() {
     Aggregates<Integer> one = Aggregates.builder(client, TYPES, balance).cacheSize(1).build();
     deposit(account, 5);
     one.load(account);
@@ -514,7 +514,7 @@ class AggregatesTest {
   }
 
   @Test
-  void aSnapshotSparesFoldingWhatIsBeforeIt() {
+  void loadFoldsOnlyEventsAfterSnapshot() {
     Snapshots store = new Snapshots();
     Aggregates<Integer> writing = snapshotting(store, balance);
     for (int i = 0; i < 12; i++) {
@@ -529,7 +529,7 @@ class AggregatesTest {
   }
 
   @Test
-  void aSnapshotOfAnotherFoldOrAnotherLogIsNotUsed() {
+  void snapshotOfOtherFoldVersionOrLogIsIgnored() {
     Snapshots store = new Snapshots();
     for (int i = 0; i < 6; i++) {
       deposit(account, 1);
@@ -553,7 +553,7 @@ class AggregatesTest {
   }
 
   @Test
-  void aStoreThatFailsCostsTimeAndNothingElse() {
+  void loadSucceedsWhenSnapshotStoreFails() {
     Snapshots store = new Snapshots();
     store.broken = true;
     for (int i = 0; i < 6; i++) {
@@ -563,7 +563,7 @@ class AggregatesTest {
   }
 
   @Test
-  void boundsAreChecked() {
+  void zeroCacheSizeOrSnapshotIntervalIsRejected() {
     Aggregates.Builder<Integer> builder = Aggregates.builder(client, TYPES, balance);
     assertThatThrownBy(() -> builder.cacheSize(0)).hasMessageContaining("1 to 10000000: 0");
     assertThatThrownBy(() -> builder.snapshots(new Snapshots(), 0))
@@ -571,7 +571,7 @@ class AggregatesTest {
   }
 
   @Test
-  void rejectionAmongEventsAppendsNothingAndIsDecidedOnTheLog() {
+  void rejectionAmongEventsAppendsNothingAndUsesFreshState() {
     accounts.update(account, any -> List.of(new Deposited(1)));
     deposit(account, 2);
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An aggregate appends only what it can fold, and then has the state that a load would give. */
+/** An aggregate appends only events that it can fold, and its cached state equals a fresh load. */
 class FoldBeforeAppendTest {
 
   @RegisterExtension static final RealNode NODE = new RealNode();
@@ -54,7 +54,7 @@ class FoldBeforeAppendTest {
   }
 
   @Test
-  void anEventThatTheFoldThrowsOnDoesNotLand() {
+  void foldExceptionPreventsAppend() {
     assertThatThrownBy(
             () ->
                 accounts().update(account, sum -> List.of(new Deposited(1L), new Deposited(null))))
@@ -63,14 +63,14 @@ class FoldBeforeAppendTest {
   }
 
   @Test
-  void anEventThatCountsNowAndWouldNotAfterALoadDoesNotLand() {
+  void unregisteredEventThatChangesStateIsNotAppended() {
     assertThatThrownBy(() -> accounts().update(account, sum -> List.of(new Bonus(5))))
         .hasMessageContaining("Bonus changes the aggregate's state");
     assertThat(client.version(account)).isZero();
   }
 
   @Test
-  void theCachedStateIsTheLoadedOne() {
+  void cachedStateEqualsFreshLoad() {
     Aggregates<Long> cached = accounts();
     cached.update(
         account,
@@ -81,7 +81,7 @@ class FoldBeforeAppendTest {
   }
 
   @Test
-  void anEventOfAKnownTypeThatCannotBeReadStopsTheLoad() {
+  void undecodableEventOfKnownTypeFailsLoad() {
     client
         .append(
             NewEvent.builder(account, "Deposited")

@@ -80,7 +80,7 @@ class MutableStateTest {
   }
 
   @Test
-  void sharedInitialObjectIsRefusedDespiteTheDeclaration() {
+  void sharedInitialStateIsRejectedEvenIfDeclaredMutable() {
     Account shared = new Account();
     assertRefused(of(Aggregate.mutable(() -> shared, Account::apply)), "Account.balance");
   }
@@ -100,7 +100,7 @@ class MutableStateTest {
   }
 
   @Test
-  void changeAfterManyEventsWithoutEffectIsDetected() {
+  void mutationAfterManyNoOpEventsIsDetected() {
     var accounts = of(Aggregate.of(new Account(), Account::apply));
     accounts.update(
         RealNode.unique("idle"), any -> Stream.generate(() -> new Moved(0)).limit(200).toList());
@@ -226,7 +226,7 @@ class MutableStateTest {
   }
 
   @Test
-  void declaredStateNeedsNoDetectionIfTheDecisionAppliesItsEvent() {
+  void declaredMutableStateDoesNotApplyEventTwice() {
     var sums =
         of(
             Aggregate.mutable(

@@ -29,7 +29,7 @@ class SnapshotJsonTest {
   }
 
   @Test
-  void nullIsNotMissing() throws IOException {
+  void nullFieldsRoundTrip() throws IOException {
     Cart cart = new Cart(Set.of(new Line(1, null), new Line(2, "gift")), Optional.empty());
     String json = SnapshotJson.write(cart, Cart.class);
 
@@ -40,7 +40,7 @@ class SnapshotJsonTest {
   }
 
   @Test
-  void missingFieldIsNamed() {
+  void missingFieldErrorNamesTheField() {
     assertThatThrownBy(() -> read("{'note':null}", Cart.class)).hasMessageContaining("[lines]");
     assertThatThrownBy(() -> read("{'lines':[]}", Cart.class)).hasMessageContaining("[note]");
     assertThatThrownBy(() -> read("{'lines':[{'count':1}],'note':'a'}", Cart.class))

@@ -47,7 +47,7 @@ class AppendingDocTest extends DocTest {
   // end
 
   @Test
-  void reservesASeatOnceAndReadsItBackAnywhere() {
+  void reservesSeatOnceAndReadsOwnWrite() {
     EventSourceId seat = id("seat");
     for (int time = 1; time <= 2; time++) {
       // snippet: execute
@@ -76,7 +76,7 @@ class AppendingDocTest extends DocTest {
   }
 
   @Test
-  void ofTwoAtTheSameMomentOneGetsTheSeat() {
+  void exactlyOneConcurrentReservationCommits() {
     EventSourceId seat = id("seat");
     List<CompletableFuture<CommandResult>> results =
         Stream.of("Ada", "Grace", "Edsger", "Barbara")
@@ -89,7 +89,7 @@ class AppendingDocTest extends DocTest {
   }
 
   @Test
-  void appendsByHand() {
+  void rawAppendConflictsWhenSourceExists() {
     String seat = RealNode.unique("seat");
     List<AppendResult> results = new ArrayList<>();
     for (int time = 1; time <= 2; time++) {
@@ -116,14 +116,14 @@ class AppendingDocTest extends DocTest {
     }
   }
 
-  private void somebodyElse(EventSourceId show) {
+  private void appendConflicting(EventSourceId show) {
     client.append(NewEvent.builder(show.value(), "SeatHeld").data("{\"seat\":1}").build());
   }
 
   @Test
-  void looksAtTheConflict() {
+  void violationReportsConflictingEvent() {
     EventSourceId show = id("show");
-    HoldSeat command = new HoldSeat(show, 1, () -> somebodyElse(show));
+    HoldSeat command = new HoldSeat(show, 1, () -> appendConflicting(show));
     // snippet: look
     CommandResult result = commands.execute(command);
 
@@ -139,7 +139,7 @@ class AppendingDocTest extends DocTest {
   }
 
   @Test
-  void decidesAgain() {
+  void commandIsRetriedAfterConflict() {
     EventSourceId show = id("show");
     AtomicInteger times = new AtomicInteger();
     HoldSeat command =
@@ -148,7 +148,7 @@ class AppendingDocTest extends DocTest {
             2,
             () -> {
               if (times.getAndIncrement() == 0) {
-                somebodyElse(show);
+                appendConflicting(show);
               }
             });
     // snippet: retry
@@ -173,7 +173,7 @@ class AppendingDocTest extends DocTest {
   private record Message(String id, PlaceOrder command) {}
 
   @Test
-  void aMessageThatIsDeliveredTwiceLandsOnce() {
+  void redeliveredMessageCommitsOnce() {
     Map<String, AppendId> inbox = new HashMap<>();
     EventSourceId order = id("order");
     AtomicInteger handled = new AtomicInteger();
@@ -192,7 +192,7 @@ class AppendingDocTest extends DocTest {
   }
 
   @Test
-  void anUnknownOutcomeIsCleared() {
+  void unknownOutcomeSnippetCommitsWithoutFaults() {
     EventSourceId order = id("order");
     PlaceOrder command = new PlaceOrder(order, new AtomicInteger());
     // snippet: unknown

@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** All events of a command land, adjacent and in order, or none does. */
+/** A command's events commit contiguously and in order, or not at all. */
 class AtomicityTest extends CommandTest {
 
   @EventType
   record Moved(int number) {}
 
-  /** Whatever the test wants. */
+  /** A command whose handler the test supplies. */
   @Command
   record Run(EventSourceId source, Supplier<Object> body) {
     Object handle() {
@@ -50,7 +50,7 @@ class AtomicityTest extends CommandTest {
     return EventForEventSourceId.of(source, new Moved(number));
   }
 
-  private List<String> landed(CommandResult.Appended appended) {
+  private List<String> committedEvents(CommandResult.Appended appended) {
     long count = appended.lastPosition() - appended.firstPosition() + 1;
     try (EventStream events =
         client.read(
@@ -69,16 +69,16 @@ class AtomicityTest extends CommandTest {
         .orThrow();
   }
 
-  private void nothingLanded(EventSourceId... sources) {
+  private void assertNothingCommitted(EventSourceId... sources) {
     for (EventSourceId source : sources) {
       assertThat(client.version(source.value())).as(source.value()).isZero();
     }
   }
 
-  // ---- adjacent and in order ----
+  // ---- contiguity and order ----
 
   @Test
-  void eventsOfSeveralSourcesLandAdjacentAndInOrderWhileOthersWriteToo() {
+  void multiSourceEventsStayContiguousAndOrderedUnderConcurrency() {
     List<CompletableFuture<CommandResult>> running = new ArrayList<>();
     List<List<String>> expected = new ArrayList<>();
     for (int command = 0; command < 200; command++) {
@@ -89,14 +89,14 @@ class AtomicityTest extends CommandTest {
       expected.add(IntStream.range(0, 7).mapToObj(n -> line(sources.get(n % 3), n)).toList());
     }
     for (int command = 0; command < running.size(); command++) {
-      assertThat(landed(appended(get(running.get(command))))).isEqualTo(expected.get(command));
+      assertThat(committedEvents(appended(get(running.get(command))))).isEqualTo(expected.get(command));
     }
   }
 
-  // ---- or none ----
+  // ---- all or nothing ----
 
   @Test
-  void oneConditionOfSeveralThatFailsKeepsAllEventsOut() {
+  void oneFailedConditionAbortsWholeAppend() {
     EventSourceId one = id("one");
     EventSourceId two = id("two");
     EventSourceId three = id("three");
@@ -122,35 +122,35 @@ class AtomicityTest extends CommandTest {
               assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(readOnly.value(), 0));
               assertThat(failed.foundVersion()).isEqualTo(1);
             });
-    nothingLanded(one, two, three);
+    assertNothingCommitted(one, two, three);
   }
 
   @Test
-  void anEventThatCannotBeWrittenKeepsAllEventsOut() {
+  void nonEventReturnValueAbortsWholeAppend() {
     EventSourceId one = id("one");
     assertThatThrownBy(
             () ->
                 commands.execute(
                     new Run(one, () -> List.of(new Moved(1), new Moved(2), "no event"))))
         .isInstanceOf(CommandFailedException.class);
-    nothingLanded(one);
+    assertNothingCommitted(one);
   }
 
   @Test
-  void anEventThatTheLogRefusesKeepsAllEventsOut() {
+  void serverRejectionOfOneEventAbortsWholeAppend() {
     EventSourceId one = id("one");
     EventSourceId tooLong = EventSourceId.of("x".repeat(513));
     assertThatThrownBy(
             () -> commands.execute(new Run(one, () -> List.of(moved(one, 1), moved(tooLong, 2)))))
         .isInstanceOf(io.varve.client.InvalidArgumentException.class)
         .hasMessageContaining("512");
-    nothingLanded(one);
+    assertNothingCommitted(one);
   }
 
-  // ---- commands in commands ----
+  // ---- nested commands ----
 
   @Test
-  void aCommandExecutedInACommandJoinsTheOuterAppend() {
+  void nestedCommandJoinsOuterAppend() {
     EventSourceId inner1 = id("inner1");
     EventSourceId inner2 = id("inner2");
     EventSourceId outer = id("outer");
@@ -172,12 +172,12 @@ class AtomicityTest extends CommandTest {
         .containsExactly(
             new CommandResult.Joined(List.of(), java.util.Optional.of(inner1), 1),
             new CommandResult.Joined(List.of(), java.util.Optional.of(inner2), 2));
-    assertThat(landed(appended))
+    assertThat(committedEvents(appended))
         .containsExactly(line(inner1, 1), line(inner2, 2), line(inner2, 3), line(outer, 4));
   }
 
   @Test
-  void whatAJoinedCommandChecksIsCheckedForAll() {
+  void nestedCommandConditionsApplyToWholeAppend() {
     EventSourceId inner = id("inner");
     EventSourceId outer = id("outer");
     AtomicReference<CommandResult> joined = new AtomicReference<>();
@@ -208,7 +208,7 @@ class AtomicityTest extends CommandTest {
   }
 
   @Test
-  void aJoinedCommandIsCheckedFromTheOuterBoundaryOn() {
+  void nestedCommandUsesOuterBoundary() {
     EventSourceId inner = id("inner");
     CommandResult result =
         commands.execute(
@@ -222,11 +222,11 @@ class AtomicityTest extends CommandTest {
                       : List.of();
                 }));
     assertThat(violation(result).failed()).hasSize(1);
-    nothingLanded(inner);
+    assertNothingCommitted(inner);
   }
 
   @Test
-  void anOuterCommandThatFailsTakesTheJoinedOnesWithIt() {
+  void outerFailureOrRejectionDiscardsNestedEvents() {
     EventSourceId inner = id("inner");
     assertThatThrownBy(
             () ->
@@ -247,14 +247,14 @@ class AtomicityTest extends CommandTest {
                   return Rejection.because("no");
                 }));
     assertThat(rejected).isInstanceOf(CommandResult.Rejected.class);
-    nothingLanded(inner);
-    // And the thread is free again.
+    assertNothingCommitted(inner);
+    // The next command on this thread is not nested.
     assertThat(commands.execute(new Run(inner, () -> new Moved(1))))
         .isInstanceOf(CommandResult.Appended.class);
   }
 
   @Test
-  void aJoinedCommandThatIsRejectedOrFailsAddsNothingAndTheOuterOneDecides() {
+  void outerCommandCommitsWithoutFailedOrRejectedNestedCommands() {
     EventSourceId rejected = id("rejected");
     EventSourceId failed = id("failed");
     EventSourceId deep = id("deep");
@@ -287,14 +287,14 @@ class AtomicityTest extends CommandTest {
                       .hasMessage("no");
                   return new Moved(4);
                 }));
-    assertThat(landed(appended(result))).containsExactly(line(outer, 4));
-    // The outer decision rests on the rejection, so what led to it is checked.
+    assertThat(committedEvents(appended(result))).containsExactly(line(outer, 4));
+    // The outer decision depends on the rejection, so the rejected command's reads are checked.
     assertThat(result.checks()).containsExactly(ExpectedVersion.exactly(read.value(), 0));
-    nothingLanded(rejected, failed, deep);
+    assertNothingCommitted(rejected, failed, deep);
   }
 
   @Test
-  void anOuterCommandWithoutEventsOfItsOwnStillAppendsTheJoinedOnes() {
+  void outerCommandWithoutEventsAppendsNestedEvents() {
     EventSourceId inner = id("inner");
     CommandResult.Appended appended =
         appended(
@@ -305,11 +305,11 @@ class AtomicityTest extends CommandTest {
                   return List.of();
                 }));
     assertThat(appended.eventSourceId().map(EventSourceId::value)).contains(inner.value());
-    assertThat(landed(appended)).containsExactly(line(inner, 1));
+    assertThat(committedEvents(appended)).containsExactly(line(inner, 1));
   }
 
   @Test
-  void commandsThatExecuteEachOtherWithoutEndAreStopped() {
+  void recursiveCommandFailsAtDepthLimit() {
     AtomicReference<Run> self = new AtomicReference<>();
     self.set(new Run(id("loop"), () -> List.of(commands.execute(self.get()))));
     assertThatThrownBy(() -> commands.execute(self.get()))
@@ -318,7 +318,7 @@ class AtomicityTest extends CommandTest {
   }
 
   @Test
-  void aCommandOfAnotherClientCannotJoin() {
+  void nestedCommandOfAnotherClientFails() {
     VarveClient other = node.client();
     assertThatThrownBy(
             () ->
@@ -331,7 +331,7 @@ class AtomicityTest extends CommandTest {
   }
 
   @Test
-  void aJoinedCommandHasNoAppendIdOfItsOwn() {
+  void nestedCommandWithAppendIdFails() {
     assertThatThrownBy(
             () ->
                 commands.execute(
@@ -344,9 +344,9 @@ class AtomicityTest extends CommandTest {
         .hasMessageContaining("append id");
   }
 
-  /** A pool's worker that waits runs other tasks meanwhile: they have nothing to do with it. */
+  /** A waiting fork-join worker runs unrelated tasks, which must not count as nested. */
   @Test
-  void whatAWorkerRunsWhileHandleWaitsDoesNotJoin() {
+  void poolTaskRunWhileHandleWaitsIsNotNested() {
     EventSourceId other = id("other");
     AtomicReference<CommandResult> foreign = new AtomicReference<>();
     CommandResult outer =
@@ -370,8 +370,8 @@ class AtomicityTest extends CommandTest {
   }
 
   @Test
-  void everythingStaysAdjacentUnderManyWriters() {
-    // Writers in between would show as gaps: the head moves by more than the command's own events.
+  void nestedEventsStayContiguousUnderConcurrency() {
+    // An interleaved write would make the position range larger than the event count.
     List<CompletableFuture<CommandResult>> running = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       EventSourceId a = id("a");

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Mistakes in a declaration fail at first sight: no log is needed to see them. */
+/** Invalid command declarations fail without contacting a node. */
 class CommandDeclarationTest {
 
-  /** Nobody answers there; whoever asked would wait for the deadline. */
+  /** Nothing listens on this port, so any call would block until its deadline. */
   private final VarveClient client = VarveClient.builder().target("127.0.0.1:9").build();
 
   private final Commands commands = Commands.of(client);
@@ -53,7 +53,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withoutTheAnnotation() {
+  void rejectsMissingCommandAnnotation() {
     fails(new Unmarked(), "not annotated with @Command", "add it");
   }
 
@@ -65,7 +65,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void aClassThatIsNoRecord() {
+  void rejectsNonRecordClass() {
     fails(new NotARecord(), "not a record", "make it one");
   }
 
@@ -79,7 +79,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withoutHandle() {
+  void rejectsMissingHandleMethod() {
     fails(new WithoutHandle(), "no method handle()", "add one");
   }
 
@@ -95,7 +95,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withTwoHandles() {
+  void rejectsOverloadedHandleMethod() {
     fails(new TwoHandles(), "2 handle methods", "keep one");
   }
 
@@ -107,7 +107,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withAStaticHandle() {
+  void rejectsStaticHandleMethod() {
     fails(new StaticHandle(), "static", "instance method");
   }
 
@@ -119,7 +119,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withAHandleThatTakesSomethingElse() {
+  void rejectsHandleParameterOtherThanDecision() {
     fails(
         new HandleWithDependencies(),
         VarveClient.class.getName(),
@@ -172,7 +172,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withAHandleThatReturnsNoEvent() {
+  void rejectsNonEventReturnType() {
     fails(new ReturnsNoEvent(), NoEvent.class.getName(), "@EventType");
     fails(new ReturnsListOfNoEvent(), NoEvent.class.getName(), "@EventType");
     fails(new ReturnsPrimitive(), "int", "@EventType");
@@ -194,7 +194,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void withAnEventWhoseNameAnotherClassIsRegisteredWith() {
+  void rejectsEventNameRegisteredForAnotherClass() {
     Commands registered = Commands.builder(client).eventTypes(EventTypes.of(First.class)).build();
     assertThatThrownBy(() -> registered.declare(ReturnsTaken.class))
         .isInstanceOf(CommandDeclarationException.class)
@@ -220,7 +220,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void aConstantAndADynamicStreamIdAreAmbiguous() {
+  void rejectsBothConstantAndDynamicStreamId() {
     fails(new TwoStreamIds(), "@EventStreamId(\"constant\")", "CanProvideEventStreamId", "empty");
     assertThatThrownBy(() -> commands.execute(new TwoStreamIds()))
         .isInstanceOf(AmbiguousEventStreamIdException.class);
@@ -235,7 +235,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void aStreamIdThatNobodyGives() {
+  void rejectsStreamIdWithoutValueOrProvider() {
     fails(new NoStreamId(), "@EventStreamId has no value", "CanProvideEventStreamId");
   }
 
@@ -267,7 +267,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void aLabelThatCannotBeOne() {
+  void rejectsEmptyOrOversizedLabel() {
     fails(new EmptyStreamType(), "@EventStreamType has no value", "remove");
     fails(new EmptySourceType(), "@EventSourceType has no value", "remove");
     fails(new LongStreamType(), "@EventStreamType", "528 bytes", "at most 512");
@@ -297,7 +297,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void anEventSourceThatIsNotOne() {
+  void rejectsAmbiguousSourceOrUnsupportedKeyType() {
     fails(new TwoKeys("a", "b"), "[one, two]", "@Key");
     fails(new OddKey(List.of()), "key", "java.util.List", "UUID");
     fails(
@@ -308,7 +308,7 @@ class CommandDeclarationTest {
         "EventForEventSourceId");
   }
 
-  // ---- what is no mistake ----
+  // ---- valid declarations ----
 
   record Refused() implements Rejection {}
 
@@ -372,7 +372,7 @@ class CommandDeclarationTest {
   }
 
   @Test
-  void whatIsNoMistakePasses() {
+  void acceptsValidDeclarations() {
     List<Class<?>> fine = new ArrayList<>();
     for (Class<?> type : CommandDeclarationTest.class.getDeclaredClasses()) {
       if (type.getSimpleName().startsWith("Fine")) {

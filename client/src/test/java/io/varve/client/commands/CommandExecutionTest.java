@@ -29,7 +29,7 @@ class CommandExecutionTest extends CommandTest {
   @EventType
   record Added(int number) {}
 
-  /** Each takes the next number; the scope is one stream, whoever's source it is. */
+  /** A command scoped to one stream id, across all sources. */
   @Command
   @EventStreamId(concurrency = true)
   record Add(EventSourceId source, String scope, Runnable body) implements CanProvideEventStreamId {
@@ -55,10 +55,10 @@ class CommandExecutionTest extends CommandTest {
   // ---- the boundary ----
 
   @Test
-  void theBoundaryIsTheHeadReadAfreshBeforeHandle() {
+  void defaultBoundaryIsFreshlyFetchedHead() {
     String scope = RealNode.unique("scope");
     VarveClient other = node.client();
-    // Something the client itself has not learned of.
+    // An append that this client has not seen.
     long head =
         other
             .append(NewEvent.builder("other", "Other").streamId(scope).build())
@@ -70,24 +70,24 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void aKnownHeadSavesTheQuestionAndIsAsSafe() {
+  void knownBoundaryUsesCachedHeadAndStillDetectsConflicts() {
     String scope = RealNode.unique("scope");
     VarveClient fresh = node.client();
     Commands known = Commands.of(fresh).withBoundary(Boundary.known());
     assertThat(fresh.knownHead()).isEmpty();
-    // Nothing is known yet: asked for.
+    // No head is cached yet, so it is fetched.
     CommandResult first = known.execute(new Add(id("s"), scope, () -> {}));
     assertThat(first).isInstanceOf(CommandResult.Appended.class);
     assertThat(fresh.knownHead()).isEqualTo(OptionalLong.of(appended(first).lastPosition()));
-    // Known from the answer to the first.
+    // The head is cached from the first response.
     CommandResult second = known.execute(new Add(id("s"), scope, () -> {}));
     assertThat(after(second)).isEqualTo(appended(first).lastPosition());
     assertThat(second).isInstanceOf(CommandResult.Appended.class);
-    // An old one only adds conflicts.
+    // A stale head only causes extra conflicts.
     rival(scope);
     assertThat(known.execute(new Add(id("s"), scope, () -> {})))
         .isInstanceOf(CommandResult.ConcurrencyViolation.class);
-    // The conflict is made again with a head asked for.
+    // The retry fetches the head.
     rival(scope);
     CommandResult again =
         known
@@ -97,7 +97,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void aPositionOfTheApplicationsOwnIsTakenBeforeEveryHandle() {
+  void customBoundaryIsEvaluatedBeforeEveryAttempt() {
     String scope = RealNode.unique("scope");
     rival(scope);
     List<String> order = new ArrayList<>();
@@ -119,7 +119,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void aBoundaryThatIsNoneIsRefused() {
+  void negativeOrOutOfRangeBoundaryIsRejected() {
     String scope = RealNode.unique("scope");
     Add command = new Add(id("s"), scope, () -> {});
     assertThatThrownBy(() -> commands.withBoundary(Boundary.of(() -> -1)).execute(command))
@@ -138,17 +138,17 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void withoutAScopeNoBoundaryIsTaken() {
+  void unscopedCommandDoesNotEvaluateBoundary() {
     AtomicInteger asked = new AtomicInteger();
     Commands counting = commands.withBoundary(Boundary.of(asked::getAndIncrement));
     assertThat(appended(counting.execute(new Unscoped(id("s")))).checks()).isEmpty();
     assertThat(asked).hasValue(0);
   }
 
-  // ---- making the decision again ----
+  // ---- retries ----
 
   @Test
-  void aViolationIsNotRetriedUnlessAskedFor() {
+  void violationIsNotRetriedByDefault() {
     String scope = RealNode.unique("scope");
     AtomicInteger handled = new AtomicInteger();
     Add command =
@@ -164,7 +164,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void aRetryMakesTheDecisionAgainUntilItHolds() {
+  void retryRerunsHandleUntilCommit() {
     for (boolean async : new boolean[] {false, true}) {
       String scope = RealNode.unique("scope");
       EventSourceId source = id("s");
@@ -188,7 +188,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void aRetryThatNeverHoldsEndsWithTheViolation() {
+  void exhaustedRetriesReturnViolation() {
     for (boolean async : new boolean[] {false, true}) {
       String scope = RealNode.unique("scope");
       AtomicInteger handled = new AtomicInteger();
@@ -209,7 +209,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void manyCommandsThatContendAllLandWithRetries() {
+  void contendingCommandsAllCommitWithRetries() {
     String scope = RealNode.unique("scope");
     Commands retrying = commands.withRetry(RetryPolicy.defaults());
     List<CompletableFuture<CommandResult>> running = new ArrayList<>();
@@ -223,7 +223,7 @@ class CommandExecutionTest extends CommandTest {
   // ---- threads ----
 
   @Test
-  void handleRunsOnTheExecutorAndOnTheCallersThread() {
+  void handleRunsOnExecutorIfAsyncAndOnCallerThreadOtherwise() {
     ExecutorService own = Executors.newSingleThreadExecutor(task -> new Thread(task, "own"));
     try {
       Commands onOwn = Commands.builder(client).executor(own).build();
@@ -243,7 +243,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void anExecutorThatTakesNoMoreIsOverload() {
+  void executorRejectionFailsAsOverloaded() {
     Commands full =
         Commands.builder(client)
             .executor(
@@ -261,7 +261,7 @@ class CommandExecutionTest extends CommandTest {
   // ---- append ids ----
 
   @Test
-  void aCommandWithAnAppendIdLandsOnceAndIsNotHandledAgain() {
+  void repeatedAppendIdReplaysResultWithoutRunningHandle() {
     for (boolean async : new boolean[] {false, true}) {
       String scope = RealNode.unique("scope");
       EventSourceId source = id("s");
@@ -285,9 +285,9 @@ class CommandExecutionTest extends CommandTest {
     }
   }
 
-  /** The same command was delivered twice, and the other delivery lands while this one decides. */
+  /** A duplicate delivery commits while this one is in {@code handle()}. */
   @Test
-  void aCommandThatIsDeliveredTwiceAtOnceLandsOnce() {
+  void concurrentDuplicateCommandCommitsOnce() {
     for (boolean async : new boolean[] {false, true}) {
       EventSourceId source = id("s");
       AppendId id = client.newAppendId();
@@ -311,7 +311,7 @@ class CommandExecutionTest extends CommandTest {
   }
 
   @Test
-  void anAppendIdSurvivesAViolation() {
+  void appendIdIsReusableAfterViolation() {
     String scope = RealNode.unique("scope");
     AppendId id = client.newAppendId();
     AtomicInteger handled = new AtomicInteger();

@@ -55,7 +55,7 @@ class CommandMistakesTest {
   }
 
   @Test
-  void foldFromAnObjectThatAnEarlierDecisionChangedIsRefused() {
+  void foldRejectsInitialStateMutatedByEarlierDecision() {
     Commands commands = Commands.of(NODE.client());
     EventSourceId account = EventSourceId.of(RealNode.unique("account"));
     List<Object> shared = new ArrayList<>();

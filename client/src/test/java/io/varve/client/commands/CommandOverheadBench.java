@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What a command costs beside the raw append it makes, at 64 in flight, alternating in one run:
- * prints the median of each and how it compares, and holds it against its bar. Run by hand
- * (docs/performance.md); the name keeps it out of the build.
+ * Compares the median latency of commands with that of raw appends, at 64 in flight in alternating
+ * rounds, and checks the ratios against their limits. Run it manually (docs/performance.md); its
+ * name excludes it from the build.
  */
 class CommandOverheadBench {
 
   private static final int IN_FLIGHT = 64;
   private static final int ROUNDS = Integer.getInteger("varve.bench.rounds", 20);
-  private static final int APPENDS_A_ROUND = 4_000;
+  private static final int APPENDS_PER_ROUND = 4_000;
   private static final int WARMUP_ROUNDS = 5;
 
   @RegisterExtension static final RealNode NODE = new RealNode();
@@ -130,13 +130,13 @@ class CommandOverheadBench {
   }
 
   @Test
-  void measuresWithoutWaiting() {
-    measure("executeAsync and appendAsync", name -> roundAsync(name, APPENDS_A_ROUND));
+  void asyncOverheadIsWithinLimits() {
+    measure("executeAsync and appendAsync", name -> roundAsync(name, APPENDS_PER_ROUND));
   }
 
   @Test
-  void measuresWaiting() {
-    measure("execute and append on 64 threads", name -> roundBlocking(name, APPENDS_A_ROUND));
+  void blockingOverheadIsWithinLimits() {
+    measure("execute and append on 64 threads", name -> roundBlocking(name, APPENDS_PER_ROUND));
   }
 
   private interface Round {

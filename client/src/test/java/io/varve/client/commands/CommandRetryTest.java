@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** After which results a command is tried again. */
+/** Tests which results cause a command to be retried. */
 class CommandRetryTest {
 
   record Refused() implements Rejection {}
@@ -26,7 +26,7 @@ class CommandRetryTest {
         new CommandResult.Appended(
             List.of(), Optional.empty(), 0, 0, Map.of(), Optional.empty(), false);
     return Stream.of(
-        // the result, how many attempts the policy allows, whether another follows
+        // result, max attempts, retry expected
         Arguments.of(violation(1), 1, false),
         Arguments.of(violation(1), 3, true),
         Arguments.of(violation(2), 3, true),
@@ -38,7 +38,7 @@ class CommandRetryTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void followsAConcurrencyViolationOnly(CommandResult result, int allowed, boolean expected) {
+  void retriesOnlyConcurrencyViolationsUpToMaxAttempts(CommandResult result, int allowed, boolean expected) {
     DecisionRetry retries = new DecisionRetry(RetryPolicy.defaults().withMaxAttempts(allowed));
     assertThat(CommandExecution.isTriedAgain(result, retries)).isEqualTo(expected);
   }

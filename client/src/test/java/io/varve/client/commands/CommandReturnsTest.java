@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What {@code handle()} may return, and to which source it goes. */
+/** Tests the return values of {@code handle()} and how each event's source is resolved. */
 class CommandReturnsTest extends CommandTest {
 
   @EventType
@@ -38,10 +38,10 @@ class CommandReturnsTest extends CommandTest {
     return "{\"number\":" + number + "}";
   }
 
-  // ---- what ----
+  // ---- return types ----
 
   @Test
-  void oneEvent() {
+  void singleEventIsAppended() {
     EventSourceId board = id("board");
     CommandResult.Appended appended = appended(new Note(board, new Noted(1)));
     assertThat(appended.eventSourceId()).contains(board);
@@ -53,7 +53,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void severalEventsInAnyShape() {
+  void eventContainersAreFlattenedInOrder() {
     Object[] shapes = {
       List.of(new Noted(1), new Noted(2), new Noted(3)),
       Stream.of(new Noted(1), new Noted(2), new Noted(3)),
@@ -74,7 +74,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void nothingInAnyShapeAppendsNothingAndChecksNothing() {
+  void emptyContainerAppendsAndChecksNothing() {
     long head = client.head().position();
     for (Object shape :
         new Object[] {
@@ -98,7 +98,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void aHandleThatReturnsVoid() {
+  void voidHandleRunsAndAppendsNothing() {
     AtomicBoolean handled = new AtomicBoolean();
     assertThat(appended(new Ignore(handled)).firstPosition()).isZero();
     assertThat(handled).isTrue();
@@ -113,14 +113,14 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void anEventThatIsIterableIsAnEvent() {
+  void iterableEventIsNotFlattened() {
     EventSourceId board = id("board");
     appended(new Note(board, new Iterated(List.of(1, 2))));
     assertThat(events(board)).extracting(Event::type).containsExactly("Iterated");
   }
 
   @Test
-  void aStreamIsClosed() {
+  void returnedStreamIsClosed() {
     AtomicBoolean closed = new AtomicBoolean();
     appended(new Note(id("board"), Stream.of(new Noted(1)).onClose(() -> closed.set(true))));
     assertThat(closed).isTrue();
@@ -144,7 +144,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void aRejectionAppendsNothing() {
+  void rejectionAppendsNothing() {
     EventSourceId account = id("account");
     CommandResult rejected = commands.execute(new Withdraw(account, 5, 3));
     assertThat(rejected).isEqualTo(new CommandResult.Rejected(new NotEnough(2)));
@@ -166,7 +166,7 @@ class CommandReturnsTest extends CommandTest {
     assertThat(client.version(board.value())).isZero();
   }
 
-  // ---- to which source ----
+  // ---- source resolution, in order of precedence ----
 
   @Test
   void eventsMayNameTheirOwnSources() {
@@ -191,7 +191,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void anIdReturnedByHandleComesFirst() {
+  void returnedSourceIdOverridesComponent() {
     EventSourceId board = id("board");
     EventSourceId decided = id("decided");
     EventSourceId other = id("other");
@@ -219,7 +219,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void thenTheOneTheCommandProvides() {
+  void providedSourceIdOverridesComponent() {
     EventSourceId own = id("own");
     assertThat(appended(new Provided(id("component"), own)).eventSourceId()).contains(own);
   }
@@ -234,7 +234,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void thenTheComponentThatIsAnEventSourceId() {
+  void eventSourceIdComponentOverridesKeyComponent() {
     BoardId board = new BoardId(RealNode.unique("board"));
     assertThat(appended(new Typed("key", board)).eventSourceId()).contains(board);
   }
@@ -247,7 +247,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void ofSeveralTheOneThatIsMarked() {
+  void keyAnnotationSelectsAmongSourceIdComponents() {
     BoardId to = new BoardId(RealNode.unique("to"));
     assertThat(appended(new Marked(new BoardId("from"), to)).eventSourceId()).contains(to);
   }
@@ -285,7 +285,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void thenTheComponentThatIsTheKey() {
+  void keyComponentBecomesSourceId() {
     String name = RealNode.unique("name");
     UUID uuid = UUID.randomUUID();
     assertThat(appended(new KeyedByText(1, name)).versions()).containsKey(name);
@@ -302,7 +302,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void elseANewOneForAllEventsOfTheCommand() {
+  void commandWithoutSourceIdGeneratesOneForAllEvents() {
     CommandResult.Appended first = appended(new Anonymous());
     CommandResult.Appended second = appended(new Anonymous());
     assertThat(first.versions()).hasSize(1).containsValue(2L);
@@ -314,7 +314,7 @@ class CommandReturnsTest extends CommandTest {
     assertThat(appended(numbered.execute(new Anonymous())).eventSourceId()).contains(own);
   }
 
-  // ---- what fails ----
+  // ---- failures ----
 
   @Command
   @EventStreamId(concurrency = true)
@@ -331,7 +331,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void aFlaggedTagThatResolvesToNothingFailsTheCommand() {
+  void emptyStreamIdInScopeFailsBeforeHandle() {
     AtomicBoolean asked = new AtomicBoolean();
     assertThatThrownBy(() -> commands.execute(new IntoStream("", asked)))
         .isInstanceOf(CommandFailedException.class)
@@ -355,7 +355,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void anUnflaggedStreamIdMayBeMissing() {
+  void streamIdOutsideScopeMayBeEmpty() {
     assertThat(at(appended(new MaybeIntoStream("")).firstPosition()).streamId()).isEmpty();
     assertThat(at(appended(new MaybeIntoStream("s")).firstPosition()).streamId()).isEqualTo("s");
   }
@@ -372,7 +372,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void whatCannotBeAppendedFailsTheCommand() {
+  void invalidReturnValueFailsCommand() {
     fails(Arrays.asList(new Noted(1), null), "null", "Optional.empty()");
     fails(List.of(new Noted(1), new NoEvent()), NoEvent.class.getName(), "@EventType");
     fails(List.of(new Noted(1), "text"), "java.lang.String", "@EventType");
@@ -397,7 +397,7 @@ class CommandReturnsTest extends CommandTest {
 
   @Test
   @SuppressWarnings("NullAway")
-  void nullIsNamed() {
+  void nullResultOrSourceIdFailsWithSpecificMessage() {
     assertThatThrownBy(() -> commands.execute(new ReturnsNull()))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("returned null");
@@ -417,7 +417,7 @@ class CommandReturnsTest extends CommandTest {
   }
 
   @Test
-  void whatHandleThrowsReachesTheCaller() {
+  void handleExceptionsPropagateAndCheckedOnesAreWrapped() {
     IllegalStateException unchecked = new IllegalStateException("closed");
     IOException checked = new IOException("no disk");
     Throws throwsUnchecked =

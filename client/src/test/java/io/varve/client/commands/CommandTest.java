@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What tests of commands share: a real log, a client, commands. */
+/** Base class for command tests against a real node. */
 abstract class CommandTest {
 
   @RegisterExtension static final RealNodes NODES = new RealNodes();

@@ -53,7 +53,7 @@ class CommandsDocTest extends DocTest {
   }
 
   @Test
-  void executes() {
+  void depositCommitsWithDeclaredScope() {
     long amount = 9L;
     // snippet: execute
     Commands commands = Commands.of(client);
@@ -118,7 +118,7 @@ class CommandsDocTest extends DocTest {
   // end
 
   @Test
-  void withdrawsWhatIsThereAndNoMore() {
+  void withdrawalExceedingBalanceIsRejected() {
     AccountId account = account();
     appended(new PayBonus(account, account(), 10L));
     List<CommandResult> results = new ArrayList<>();
@@ -151,7 +151,7 @@ class CommandsDocTest extends DocTest {
   // end
 
   @Test
-  void joins() {
+  void nestedCommandsCommitTogether() {
     CommandResult.Appended appended =
         appended(
             new PayAll(List.of(new Deposit(account(), 1), new Deposit(account(), 10)), commands));
@@ -200,7 +200,7 @@ class CommandsDocTest extends DocTest {
   record Moved(String address, String country) {}
 
   @Test
-  void upcasts() {
+  void upcastsOlderGeneration() {
     EventSourceId person = id("person");
     client.append(
         EventCodec.json(EventTypes.none()).encode(person.value(), new MovedV1("Markt 1")).build());
@@ -225,7 +225,7 @@ class CommandsDocTest extends DocTest {
   }
 
   @Test
-  void readsWhatANewerProgramHasWritten() {
+  void readNewerDecodesNewerGeneration() {
     EventSourceId person = id("person");
     client.append(
         EventCodec.json(EventTypes.none())
@@ -246,7 +246,7 @@ class CommandsDocTest extends DocTest {
   }
 
   @Test
-  void updatesAnAggregateAsTheCommandWould() {
+  void aggregateUpdateSkipsWithdrawalExceedingBalance() {
     AccountId account = account();
     appended(new PayBonus(account, account(), 10L));
     long amount = 7L;

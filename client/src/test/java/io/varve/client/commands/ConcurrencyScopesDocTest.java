@@ -103,7 +103,7 @@ class ConcurrencyScopesDocTest extends DocTest {
   // end
 
   @Test
-  void eachIsCheckedAsThePageSays() {
+  void commandsCheckDocumentedScopes() {
     EventSourceId room = id("room");
     Table table = new Table();
     assertThat(appended(new BookInNovember(room, "21", table)).checks().toString())
@@ -120,9 +120,11 @@ class ConcurrencyScopesDocTest extends DocTest {
         .contains("streamId=25");
   }
 
-  /** At once, as long as the table is behind, and when it has come as far as the log. */
+  /**
+   * The second booking conflicts while the projection lags, and is rejected once it has caught up.
+   */
   @Test
-  void noneBooksARoomTwiceForOneDay() {
+  void everyScopePreventsDoubleBooking() {
     Table table = new Table();
     Commands commands = this.commands.withBoundary(Boundary.of(table::position));
     List<Function<EventSourceId, Object>> ways =
@@ -142,7 +144,7 @@ class ConcurrencyScopesDocTest extends DocTest {
   }
 
   @Test
-  void whatIsReadThroughTheDecisionIsDecidedForEachDay() {
+  void decisionReadRejectsOnlySameRoomAndDay() {
     EventSourceId room = id("room");
     appended(new BookIfFree(room, "24"));
     appended(new BookIfFree(room, "25"));
@@ -152,7 +154,7 @@ class ConcurrencyScopesDocTest extends DocTest {
   }
 
   @Test
-  void boundaries() {
+  void commandCommitsWithEveryKindOfBoundary() {
     Table bookings = new Table();
     bookings.catchUp();
     // snippet: boundary
@@ -167,7 +169,7 @@ class ConcurrencyScopesDocTest extends DocTest {
   }
 
   @Test
-  void aGiftIsSentOnce() {
+  void neverScopeAllowsOnlyFirstAppend() {
     String customer = RealNode.unique("customer");
     for (boolean first : new boolean[] {true, false}) {
       // snippet: never
@@ -180,7 +182,7 @@ class ConcurrencyScopesDocTest extends DocTest {
     }
   }
 
-  /** Comes as far as the log when it is told to. */
+  /** A projection that catches up only on demand. */
   private final class Table implements Bookings {
     private final Set<String> taken = new HashSet<>();
     private long position;

@@ -15,11 +15,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * The six ways to say what a command's append is checked against, and what each leaves unchecked.
+ * Tests the ways to declare a command's concurrency scope, and what each leaves unchecked.
  *
- * <p>In each, {@code rival} is a write that slips in while the command is being handled: after the
- * boundary was read, before the command's own events are appended. It is made from within {@code
- * handle()}, so that the interleaving is the same every time.
+ * <p>{@code rival} is a concurrent write between reading the boundary and appending the command's
+ * events. It runs inside {@code handle()}, so the interleaving is deterministic.
  */
 class ConcurrencyScopesTest extends CommandTest {
 
@@ -40,7 +39,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void aFlaggedStreamIdIsTheBoundary() {
+  void streamIdScopeConflictsOnlyOnSameStreamId() {
     EventSourceId account = id("account");
 
     CommandResult quiet = commands.execute(new PayIntoMonth(account, () -> {}));
@@ -71,7 +70,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void aFlaggedStreamTypeIsTheBoundary() {
+  void streamTypeScopeConflictsOnlyOnSameStreamType() {
     EventSourceId account = id("account");
 
     CommandResult quiet = commands.execute(new PayAsTransaction(account, () -> {}));
@@ -102,7 +101,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void aFlaggedSourceTypeIsTheBoundary() {
+  void sourceTypeScopeConflictsOnlyOnSameSourceType() {
     EventSourceId account = id("account");
 
     CommandResult quiet = commands.execute(new PayAsAccount(account, () -> {}));
@@ -133,7 +132,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void flaggedTagsAreAnded() {
+  void combinedScopeConflictsOnlyIfAllLabelsMatch() {
     EventSourceId account = id("account");
 
     CommandResult quiet = commands.execute(new PayCombined(account, () -> {}));
@@ -187,7 +186,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void aStreamIdKnownOnlyAtRunTimeIsTheBoundary() {
+  void dynamicStreamIdScopeConflictsOnlyOnSameStreamId() {
     EventSourceId account = id("account");
 
     CommandResult quiet = commands.execute(new PayIntoPeriod(account, "case5-1", () -> {}));
@@ -218,7 +217,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void theEventSourceIsTheComponentThatIsAnEventSourceId() {
+  void eventSourceIdComponentDeterminesSource() {
     AccountId account = new AccountId(RealNode.unique("account"));
 
     CommandResult.Appended appended = appended(new Pay(account, AMOUNT));
@@ -249,7 +248,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void anUnflaggedTagLabelsTheEventsAndDoesNotAffectConcurrency() {
+  void labelsWithoutConcurrencyFlagAreStoredButNotChecked() {
     EventSourceId account = id("account");
 
     CommandResult raced =
@@ -283,7 +282,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void anUnflaggedTagBesideAFlaggedOneIsNoPartOfTheScope() {
+  void labelWithoutConcurrencyFlagDoesNotNarrowScope() {
     CommandResult raced =
         commands.execute(
             new PayHalfFlagged(
@@ -294,10 +293,10 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void theEventSourceIdIsNoPartOfTheBoundary() {
+  void sourceIsNotPartOfScopeByDefault() {
     EventSourceId account = id("account");
 
-    // The same source, another stream type: no conflict. Another source, the same: a conflict.
+    // Only the stream type determines a conflict, whatever the source.
     CommandResult sameSource =
         commands.execute(new PayAsTransaction(account, () -> write(account, e -> {})));
     CommandResult otherSource =
@@ -318,7 +317,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void theEventSourceJoinsTheBoundaryWhenAsked() {
+  void sourceConcurrencyConflictsOnlyOnSameSource() {
     EventSourceId account = id("account");
 
     CommandResult quiet = commands.execute(new PayGuarded(account, () -> {}));
@@ -341,7 +340,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void theEventSourceThatJoinsIsAndedWithTheFlaggedTags() {
+  void sourceAndLabelScopeConflictsOnlyIfBothMatch() {
     EventSourceId account = id("account");
 
     CommandResult both =
@@ -371,7 +370,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void everySourceACommandWritesToJoinsTheBoundary() {
+  void sourceConcurrencyCoversEveryWrittenSource() {
     List<EventSourceId> accounts =
         java.util.stream.IntStream.range(0, 40).mapToObj(i -> id("account")).toList();
 
@@ -385,7 +384,7 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   @Test
-  void withoutAFlagThereIsNoScopeAndTwoRacingCommandsBothLand() {
+  void racingUnscopedCommandsBothCommit() {
     EventSourceId account = id("account");
     PayUnflagged second = new PayUnflagged(account, () -> {});
 
@@ -394,8 +393,8 @@ class ConcurrencyScopesTest extends CommandTest {
             new PayUnflagged(
                 account,
                 () -> {
-                  // On a thread of its own, or it would join this one.
-                  CommandResult slippedIn = elsewhere(second);
+                  // On another thread, or it would be a nested command.
+                  CommandResult slippedIn = executeOnOtherThread(second);
                   assertThat(slippedIn).isInstanceOf(CommandResult.Appended.class);
                 }));
 
@@ -403,10 +402,10 @@ class ConcurrencyScopesTest extends CommandTest {
     assertThat(events(account)).hasSize(2);
   }
 
-  // ---- what the violation says ----
+  // ---- violation details ----
 
   @Test
-  void aViolationSaysWhatWasExpectedAndWhatWasFound() {
+  void violationReportsScopeAndConflictingEvent() {
     EventSourceId other = id("other");
     long head = client.head().position();
 
@@ -432,7 +431,7 @@ class ConcurrencyScopesTest extends CommandTest {
             });
   }
 
-  private CommandResult elsewhere(Object command) {
+  private CommandResult executeOnOtherThread(Object command) {
     return get(java.util.concurrent.CompletableFuture.supplyAsync(() -> commands.execute(command)));
   }
 

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** What {@code handle(Decision)} reads is checked when its events are appended. */
+/** Reads through a {@code Decision} become conditions of the command's append. */
 class DecisionTest extends CommandTest {
 
   @EventType
@@ -24,7 +24,7 @@ class DecisionTest extends CommandTest {
   @EventType
   record Decided() {}
 
-  /** Reads, lets somebody slip in, decides. */
+  /** Runs a rival between its read and its append. */
   @Command
   record Decide(EventSourceId target, Function<Decision, Object> read, Runnable rival) {
     Decided handle(Decision d) {
@@ -34,15 +34,17 @@ class DecisionTest extends CommandTest {
     }
   }
 
-  private final Commands knowing =
+  private final Commands typedCommands =
       Commands.builder(client).eventTypes(EventTypes.of(Counted.class)).build();
 
   private void write(EventSourceId source) {
     client.append(NewEvent.builder(source.value(), "Counted").data("{\"number\":1}").build());
   }
 
-  /** Runs twice: undisturbed, and with somebody who changes what was read. */
-  private void caught(Function<Decision, Object> read, Runnable rival, Object... checks) {
+  /**
+   * Asserts that the command commits with these checks when alone, and conflicts with the rival.
+   */
+  private void assertConflictDetected(Function<Decision, Object> read, Runnable rival, Object... checks) {
     CommandResult quiet = commands.execute(new Decide(id("target"), read, () -> {}));
     assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
     assertThat(quiet.checks()).hasSize(checks.length);
@@ -55,30 +57,30 @@ class DecisionTest extends CommandTest {
   }
 
   @Test
-  void aVersionThatWasReadIsExpected() {
+  void versionReadConflictsWithConcurrentAppend() {
     EventSourceId source = id("source");
     write(source);
-    caught(d -> d.version(source), () -> write(source), ExpectedVersion.exactly(source.value(), 1));
+    assertConflictDetected(d -> d.version(source), () -> write(source), ExpectedVersion.exactly(source.value(), 1));
   }
 
   @Test
-  void aSourceThatWasReadMustNotHaveChanged() {
+  void sourceReadConflictsWithConcurrentAppend() {
     EventSourceId source = id("source");
     write(source);
     write(source);
-    caught(d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 2));
+    assertConflictDetected(d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 2));
   }
 
   @Test
-  void aSourceThatWasReadAsEmptyMustStillBe() {
+  void emptySourceReadConflictsWithFirstAppend() {
     EventSourceId source = id("source");
-    caught(d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 0));
+    assertConflictDetected(d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 0));
   }
 
   @Test
-  void existenceIsCheckedAndNotTheVersion() {
+  void existsChecksExistenceButNotVersion() {
     EventSourceId source = id("source");
-    caught(d -> d.exists(source), () -> write(source), ExpectedVersion.notExists(source.value()));
+    assertConflictDetected(d -> d.exists(source), () -> write(source), ExpectedVersion.notExists(source.value()));
     CommandResult more =
         commands.execute(new Decide(id("target"), d -> d.exists(source), () -> write(source)));
     assertThat(more).isInstanceOf(CommandResult.Appended.class);
@@ -86,11 +88,11 @@ class DecisionTest extends CommandTest {
   }
 
   @Test
-  void aFilterThatWasReadMustMatchNothingNew() {
+  void filterReadConflictsOnlyWithMatchingAppend() {
     EventSourceId source = id("source");
     Filter filter = Filter.anyOf(FilterItem.builder().source(source.value()).build());
     write(source);
-    caught(d -> d.events(filter), () -> write(source), filter);
+    assertConflictDetected(d -> d.events(filter), () -> write(source), filter);
     CommandResult besides =
         commands.execute(
             new Decide(id("target"), d -> d.events(filter), () -> write(id("besides"))));
@@ -98,7 +100,7 @@ class DecisionTest extends CommandTest {
   }
 
   @Test
-  void readsGiveWhatIsThereAsObjects() {
+  void readsReturnDecodedEvents() {
     EventSourceId source = id("source");
     write(source);
     write(source);
@@ -106,7 +108,7 @@ class DecisionTest extends CommandTest {
     List<Object> seen = new ArrayList<>();
     BiFunction<Integer, io.varve.client.serialization.DecodedEvent, Integer> sum =
         (total, event) -> total + event.as(Counted.class).orElseThrow().number();
-    knowing.execute(
+    typedCommands.execute(
         new Decide(
             id("target"),
             d -> {
@@ -124,7 +126,7 @@ class DecisionTest extends CommandTest {
   }
 
   @Test
-  void aReadThatIsRepeatedIsCheckedFromTheFirstTime() {
+  void repeatedReadIsCheckedAgainstFirstRead() {
     EventSourceId source = id("source");
     Filter filter = Filter.anyOf(FilterItem.builder().source(source.value()).build());
     for (Function<Decision, Object> read :
@@ -148,7 +150,7 @@ class DecisionTest extends CommandTest {
     }
   }
 
-  // ---- besides the declared scope ----
+  // ---- reads combined with a declared scope ----
 
   @Command
   @EventStreamType(value = "DecisionScope", concurrency = true)
@@ -206,7 +208,7 @@ class DecisionTest extends CommandTest {
   // ---- bounds and misuse ----
 
   @Test
-  void aDecisionIsOverWhenHandleHasReturned() {
+  void decisionIsUnusableAfterHandleReturns() {
     List<Decision> kept = new ArrayList<>();
     commands.execute(new Decide(id("target"), d -> kept.add(d), () -> {}));
     assertThatThrownBy(() -> kept.get(0).version(id("s")))
@@ -216,7 +218,7 @@ class DecisionTest extends CommandTest {
   }
 
   @Test
-  void aDecisionBelongsToItsThread() {
+  void decisionIsUnusableFromAnotherThread() {
     Decide command =
         new Decide(
             id("target"),
@@ -230,7 +232,7 @@ class DecisionTest extends CommandTest {
   }
 
   @Test
-  void moreChecksThanTheLogTakesFailTheCommandNamingTheLimit() {
+  void tooManyConditionsFailWithCountAndLimit() {
     Decide command =
         new Decide(
             id("target"),

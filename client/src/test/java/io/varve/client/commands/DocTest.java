@@ -16,11 +16,11 @@ abstract class DocTest extends CommandTest {
     printed.add(String.valueOf(what));
   }
 
-  /** The page's file name, without its ending. */
+  /** The page's file name, without its extension. */
   abstract String page();
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageMatchesSnippets() throws IOException {
     String path = getClass().getName().replace('.', '/') + ".java";
     SnippetPage.assertShows(
         Path.of("..", "docs", page() + ".md"), Path.of("src", "test", "java").resolve(path));

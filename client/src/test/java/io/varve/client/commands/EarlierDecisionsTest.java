@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Commands inside a command see what the earlier ones have decided. */
+/** Nested commands see the uncommitted events of earlier nested commands. */
 class EarlierDecisionsTest extends CommandTest {
 
   @EventType("Moved")
@@ -68,26 +68,26 @@ class EarlierDecisionsTest extends CommandTest {
   }
 
   @Test
-  void theSecondWithdrawalIsRejectedWhenItReadsTheSource() {
+  void sourceReadSeesEventsOfEarlierNestedCommand() {
     assertThat(withdrawTwice(typed, d -> d.events(account)))
         .isEqualTo(new CommandResult.Rejected(new No()));
     assertThat(events(account)).hasSize(2);
   }
 
   @Test
-  void theSecondWithdrawalIsRejectedWhenItReadsByAFilter() {
+  void filterReadSeesEventsOfEarlierNestedCommand() {
     assertThat(withdrawTwice(typed, d -> d.events(Filter.tags(account.value()))))
         .isEqualTo(new CommandResult.Rejected(new No()));
   }
 
   @Test
-  void aSwitchShowsOnlyWhatIsCommitted() {
+  void readCommittedOnlyHidesEventsOfNestedCommands() {
     assertThat(withdrawTwice(builder.readCommittedOnly(true).build(), d -> d.events(account)))
         .isInstanceOf(CommandResult.Joined.class);
   }
 
   @Test
-  void theOuterCommandSeesThemTooButNotThoseThatWereTakenBackOrDoNotMatch() {
+  void outerReadSeesMatchingNestedEventsExceptRejectedOnes() {
     List<Object> seen = new ArrayList<>();
     CommandResult.Appended result =
         appended(
@@ -123,7 +123,7 @@ class EarlierDecisionsTest extends CommandTest {
   }
 
   @Test
-  void aCommandSetsKeyTagsAndMetadata() {
+  void eventWithSetsKeyTagsAndMetadata() {
     Event event = at(appended(new Tagging(account)).firstPosition());
     assertThat(
             List.of(

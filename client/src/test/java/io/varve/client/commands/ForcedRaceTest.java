@@ -26,18 +26,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A writer slips in between the moment the boundary is taken and the moment the command is decided
- * by the log: 1,000 times for each kind of scope, each time in one of three places, and never
- * unnoticed. Nothing waits for luck: the writer's append is acknowledged before the command goes
- * on.
+ * Forces a write between a command's boundary read and its commit, 1,000 times per kind of scope,
+ * at one of three points. The race is deterministic: the write is acknowledged before the command
+ * continues.
  */
 @Tag("integration")
 class ForcedRaceTest extends CommandTest {
 
   private static final int TIMES = 1_000;
 
-  /** So many interleavings at once; each has its own writer, whom its own command must notice. */
-  private static final int AT_ONCE = 32;
+  /** The number of concurrent races. Each has its own rival, which its command must detect. */
+  private static final int CONCURRENCY = 32;
 
   private static final List<Intruder.Moment> MOMENTS = List.of(Intruder.Moment.values());
 
@@ -45,7 +44,7 @@ class ForcedRaceTest extends CommandTest {
 
   @BeforeAll
   static void start() {
-    threads = Executors.newFixedThreadPool(AT_ONCE);
+    threads = Executors.newFixedThreadPool(CONCURRENCY);
   }
 
   @AfterAll
@@ -53,8 +52,8 @@ class ForcedRaceTest extends CommandTest {
     threads.shutdownNow();
   }
 
-  private final VarveClient watched = Intruder.watch(client);
-  private final Commands raced = Commands.of(watched);
+  private final VarveClient intercepted = Intruder.watch(client);
+  private final Commands raced = Commands.of(intercepted);
 
   @EventType
   record Happened() {}
@@ -141,7 +140,7 @@ class ForcedRaceTest extends CommandTest {
   }
 
   /** A kind of scope: a command in it, and a rival's event that is in it too. */
-  @SuppressWarnings("ImmutableEnumChecker") // lambdas that hold nothing
+  @SuppressWarnings("ImmutableEnumChecker") // stateless lambdas
   enum Kind {
     STREAM_ID((source, rival) -> new InStreamId(source, rival), (e, n) -> e.streamId("race-month")),
     STREAM_TYPE(
@@ -175,7 +174,7 @@ class ForcedRaceTest extends CommandTest {
       this.rival = rival;
     }
 
-    /** What is read is noted when it is read, within handle(): somebody before is not missed. */
+    /** Whether the scope comes from a read in {@code handle()}, which sees all earlier writes. */
     boolean reads() {
       return this == READ_VERSION || this == READ_FILTER;
     }
@@ -183,7 +182,7 @@ class ForcedRaceTest extends CommandTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWriterThatSlipsInIsAlwaysCaught(Kind kind) {
+  void concurrentWriteInScopeAlwaysConflicts(Kind kind) {
     AtomicInteger caught = new AtomicInteger();
     repeat(
         time -> {
@@ -202,11 +201,11 @@ class ForcedRaceTest extends CommandTest {
     assertThat(caught).hasValue(TIMES);
   }
 
-  /** The scope of every one of them is empty until the rival's event, the first ever in it. */
+  /** Each scope is empty until the rival's event. */
   @Test
-  void theFirstAppendIntoAnEmptyScopeIsCheckedLikeEveryOther() {
+  void firstConcurrentWriteIntoEmptyScopeConflicts() {
     Commands atZero = raced.withBoundary(Boundary.of(() -> 0));
-    AtomicInteger landed = new AtomicInteger();
+    AtomicInteger committed = new AtomicInteger();
     repeat(
         time -> {
           EventSourceId source = id("first");
@@ -220,15 +219,15 @@ class ForcedRaceTest extends CommandTest {
                   () -> client.append(rival(Kind.DYNAMIC_STREAM_ID, source)).orThrow());
           assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
           assertThat(result).isInstanceOf(CommandResult.ConcurrencyViolation.class);
-          landed.incrementAndGet();
+          committed.incrementAndGet();
         });
-    assertThat(landed).hasValue(TIMES);
+    assertThat(committed).hasValue(TIMES);
   }
 
-  /** Two commands, neither of which is decided before both have been handled: exactly one lands. */
+  /** Neither command appends until both are in {@code handle()}. */
   @Test
-  void ofTwoCommandsThatRaceIntoOneScopeExactlyOneLands() {
-    ExecutorService others = Executors.newFixedThreadPool(AT_ONCE);
+  void exactlyOneOfTwoRacingCommandsCommits() {
+    ExecutorService others = Executors.newFixedThreadPool(CONCURRENCY);
     try {
       repeat(
           time -> {
@@ -257,9 +256,9 @@ class ForcedRaceTest extends CommandTest {
     }
   }
 
-  /** What these tests are worth: a boundary that is taken too late lets every rival through. */
+  /** Shows that the race tests would detect a boundary that is read too late. */
   @Test
-  void aBoundaryTakenTooLateWouldBeFoundOut() {
+  void seededLateBoundaryBugMissesConflicts() {
     Commands mistaken = Commands.of(Intruder.tooLate(client));
     for (int time = 0; time < 20; time++) {
       EventSourceId source = id("late");
@@ -273,10 +272,10 @@ class ForcedRaceTest extends CommandTest {
     }
   }
 
-  /** Without a rival in the scope all of them land: the ones above were not refused by chance. */
+  /** The control case: shows that the other tests' conflicts are not spurious. */
   @ParameterizedTest
   @EnumSource
-  void aWriterBesideTheScopeDisturbsNobody(Kind kind) {
+  void concurrentWriteOutsideScopeDoesNotConflict(Kind kind) {
     for (int time = 0; time < 100; time++) {
       EventSourceId source = id("quiet");
       CommandResult result =

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A client with somebody standing beside it who acts at a certain moment of a command: when the
- * head was answered, or when the append is about to be sent.
+ * Intercepts a client's calls to run an action during a command: after the head is read, or just
+ * before the append is sent.
  */
 final class Intruder {
 
@@ -21,7 +21,7 @@ final class Intruder {
 
   private Intruder() {}
 
-  /** The same client, watched. */
+  /** Returns a proxy of the client that runs the scheduled actions. */
   static VarveClient watch(VarveClient client) {
     return (VarveClient)
         Proxy.newProxyInstance(
@@ -47,7 +47,7 @@ final class Intruder {
             });
   }
 
-  /** The mistake that must be found: the boundary is taken when the append is about to be sent. */
+  /** Returns a client with a seeded bug: it reads the boundary just before sending the append. */
   static VarveClient tooLate(VarveClient client) {
     return (VarveClient)
         Proxy.newProxyInstance(
@@ -77,23 +77,23 @@ final class Intruder {
     }
   }
 
-  /** Acts once, on this thread's next command, when the boundary was taken. */
+  /** Runs an action once, after this thread's next boundary read. */
   static void afterBoundary(Runnable act) {
     AFTER_HEAD.set(act);
   }
 
-  /** Acts once, on this thread's next command, when it is about to be appended. */
+  /** Runs an action once, before this thread's next append. */
   static void beforeCommit(Runnable act) {
     BEFORE_APPEND.set(act);
   }
 
-  /** Nobody stands there any more. */
+  /** Cancels this thread's scheduled actions. */
   static void leave() {
     AFTER_HEAD.remove();
     BEFORE_APPEND.remove();
   }
 
-  /** What was planned and has not happened. */
+  /** Returns whether a scheduled action has yet to run. */
   static boolean waiting() {
     return AFTER_HEAD.get() != null || BEFORE_APPEND.get() != null;
   }
@@ -105,9 +105,9 @@ final class Intruder {
     BEFORE_COMMIT;
 
     /**
-     * Plans an act for this moment.
+     * Schedules an action for this moment.
      *
-     * @param withinHandle takes what handle() is to run
+     * @param withinHandle receives the action if {@code handle()} is to run it
      */
     void plan(Runnable act, Consumer<Runnable> withinHandle) {
       switch (this) {

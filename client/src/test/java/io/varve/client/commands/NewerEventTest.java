@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** An older program decides where a newer one has written. */
+/** Tests commands of an older release that read events written by a newer one. */
 class NewerEventTest extends CommandTest {
 
   @EventType("SeatTaken")
@@ -24,7 +24,7 @@ class NewerEventTest extends CommandTest {
 
   record Name(String first, String last) {}
 
-  /** As the newer program has it. */
+  /** The newer release's generation of the event. */
   @EventType(value = "SeatTaken", generation = 2)
   record NamedSeatTaken(Name name) {}
 
@@ -44,7 +44,7 @@ class NewerEventTest extends CommandTest {
 
   private final EventSourceId room = id("room");
 
-  private Commands knowing(EventTypes types) {
+  private Commands commandsWith(EventTypes types) {
     return Commands.builder(client).eventTypes(types).build();
   }
 
@@ -73,9 +73,9 @@ class NewerEventTest extends CommandTest {
   }
 
   @Test
-  void aCommandStopsAndSaysWhatToDo() {
+  void newerGenerationFailsCommandWithRemedy() {
     long newer = bothSeatsTaken();
-    Commands commands = knowing(EventTypes.of(SeatTaken.class));
+    Commands commands = commandsWith(EventTypes.of(SeatTaken.class));
     for (Function<Decision, List<DecodedEvent>> read : reads()) {
       TakeSeat command = new TakeSeat(room, read);
       assertThatThrownBy(() -> commands.execute(command))
@@ -101,10 +101,10 @@ class NewerEventTest extends CommandTest {
   }
 
   @Test
-  void aCommandDecidesByWhatTheProgramMakesOfIt() {
+  void commandUsesEventConvertedByReadNewer() {
     bothSeatsTaken();
     Commands commands =
-        knowing(
+        commandsWith(
             EventTypes.builder()
                 .readNewer(SeatTaken.class, event -> Optional.of(new SeatTaken("somebody")))
                 .build());
@@ -115,10 +115,10 @@ class NewerEventTest extends CommandTest {
   }
 
   @Test
-  void aCommandSeesItRawIfTheProgramSaysSo() {
+  void commandSeesRawEventIfReadNewerReturnsEmpty() {
     long newer = bothSeatsTaken();
     Commands commands =
-        knowing(EventTypes.builder().readNewer(SeatTaken.class, event -> Optional.empty()).build());
+        commandsWith(EventTypes.builder().readNewer(SeatTaken.class, event -> Optional.empty()).build());
     List<Long> raw = new java.util.ArrayList<>();
     for (Function<Decision, List<DecodedEvent>> read : reads()) {
       commands.execute(
@@ -135,12 +135,12 @@ class NewerEventTest extends CommandTest {
   }
 
   @Test
-  void aTypeThatTheProgramDoesNotKnowStopsNothing() {
+  void unknownEventTypeDoesNotFailCommand() {
     take(
         NewEvent.builder(room.value(), "SeatPainted")
             .data("{}")
             .metadata("{\"eventGeneration\":2}"));
-    Commands commands = knowing(EventTypes.of(SeatTaken.class));
+    Commands commands = commandsWith(EventTypes.of(SeatTaken.class));
     assertThat(commands.execute(new TakeSeat(room, d -> d.events(room))))
         .isInstanceOf(CommandResult.Appended.class);
   }

@@ -32,7 +32,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void replacesAllThatIsInAFileAndLeavesNothingElse() throws Exception {
+  void replacesContentAndLeavesNoTemporaryFile() throws Exception {
     Path file = directory.resolve("a");
     DurableFiles.replace(file, bytes("the first and longer one"));
     DurableFiles.replace(file, bytes("the second"));
@@ -41,7 +41,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void writesOverWhatACrashHasLeft() throws Exception {
+  void overwritesTemporaryFileLeftByCrash() throws Exception {
     Path file = directory.resolve("a");
     Files.writeString(directory.resolve("a.next"), "half of something longer");
     DurableFiles.replace(file, bytes("whole"));
@@ -50,7 +50,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void aFileHasItsModeWhateverACrashHasLeft() throws Exception {
+  void appliesPermissionsDespiteStaleTemporaryFile() throws Exception {
     Path file = directory.resolve("a");
     Files.writeString(directory.resolve("a.next"), "readable by all");
     DurableFiles.replace(file, bytes("secret"), OWNER_ONLY);
@@ -59,7 +59,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void keepsWhatThereWasWhenItCannotWrite() throws Exception {
+  void failedWriteKeepsOldContent() throws Exception {
     Path file = directory.resolve("a");
     DurableFiles.replace(file, bytes("old"));
     Files.createDirectory(directory.resolve("a.next"));

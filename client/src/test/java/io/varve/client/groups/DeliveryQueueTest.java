@@ -105,18 +105,18 @@ class DeliveryQueueTest {
   }
 
   /** Returns whether a handler was interrupted. */
-  private boolean pass(long millis) {
+  private boolean advanceClock(long millis) {
     nanos += TimeUnit.MILLISECONDS.toNanos(millis);
     queue.tick();
     return Thread.interrupted();
   }
 
   @Test
-  void timeInTheQueueDoesNotCountAndRenewalsAreNoAcknowledgements() throws Exception {
+  void timeoutExcludesQueueTimeAndRenewalReceiptsAreNotAcks() throws Exception {
     deliver(1, "a");
-    pass(900);
+    advanceClock(900);
     HeldDelivery held = queue.take().orElseThrow();
-    assertThat(List.of(pass(15_000), pass(15_000))).containsOnly(false);
+    assertThat(List.of(advanceClock(15_000), advanceClock(15_000))).containsOnly(false);
     finish(held);
     assertThat(sent).containsExactly(Answer.moreTime(1), Answer.moreTime(1), Answer.acknowledge(1));
     assertThat(receive(List.of(), 1L, 1L)).isEmpty();
@@ -126,10 +126,10 @@ class DeliveryQueueTest {
   }
 
   @Test
-  void workFinishedWithoutAStreamIsAnsweredOnTheNext() throws Exception {
+  void deliveryFinishedWhileDisconnectedIsAckedOnReconnect() throws Exception {
     HeldDelivery held = start(1, "a");
     queue.disconnected();
-    assertThat(pass(4_999)).isFalse();
+    assertThat(advanceClock(4_999)).isFalse();
     finish(held);
     assertThat(sent).isEmpty();
     join();
@@ -137,26 +137,26 @@ class DeliveryQueueTest {
   }
 
   @Test
-  void aHandlerCancelledAfterFiveSecondsAcknowledgesNothing() throws Exception {
+  void fiveSecondDisconnectCancelsHandlerWithoutAck() throws Exception {
     HeldDelivery held = start(1, "a");
     queue.disconnected();
-    assertThat(pass(5_000)).isTrue();
+    assertThat(advanceClock(5_000)).isTrue();
     join();
     finish(held);
     assertThat(sent).containsExactly(Answer.handBack(1, 0));
   }
 
   @Test
-  void aRedeliveryWaitsForTheCancelledHandlerOfItsSource() throws Exception {
+  void redeliveryWaitsForCancelledHandlerOfSameSource() throws Exception {
     HeldDelivery first = start(1, "a");
     queue.disconnected();
     join(1L);
     assertThat(Thread.interrupted()).isTrue();
     deliver(2, "a");
     assertThat(start(3, "b").number()).isEqualTo(3);
-    pass(2_000);
+    advanceClock(2_000);
     finish(first);
-    pass(0);
+    advanceClock(0);
     assertThat(queue.take().orElseThrow().number()).isEqualTo(2);
     assertThat(sent).isEmpty();
   }
@@ -165,7 +165,7 @@ class DeliveryQueueTest {
   void timedOutHandlersFreeTheirSlotsUpToALimit() throws Exception {
     for (int i = 0; i < 66; i++) {
       HeldDelivery held = start(i, "s" + i);
-      assertThat(pass(30_001)).isTrue();
+      assertThat(advanceClock(30_001)).isTrue();
       assertThat(credit).isOne();
       assertThat(sent).endsWith(Answer.refuse(i, 0, "the handler did not finish within 30000 ms"));
       if (i == 0) {
@@ -173,12 +173,12 @@ class DeliveryQueueTest {
       }
     }
     start(66, "last");
-    assertThatThrownBy(() -> pass(30_001)).hasMessageContaining("66 handlers have timed out");
+    assertThatThrownBy(() -> advanceClock(30_001)).hasMessageContaining("66 handlers have timed out");
     assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test
-  void aLoweredTimeoutDoesNotCutARunningHandlerShort() throws Exception {
+  void loweredTimeoutDoesNotApplyToRunningHandler() throws Exception {
     start(1, "a");
     queue.disconnected();
     group =
@@ -189,6 +189,6 @@ class DeliveryQueueTest {
             group.id(),
             group.settings().withTimeToAnswer(Duration.ofSeconds(1)));
     join();
-    assertThat(List.of(pass(30_000), pass(1))).containsExactly(false, true);
+    assertThat(List.of(advanceClock(30_000), advanceClock(1))).containsExactly(false, true);
   }
 }

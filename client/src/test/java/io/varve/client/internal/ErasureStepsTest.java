@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ErasureStepsTest {
   @Test
-  void reportCoversWhatAnUnansweredAttemptErased() {
+  void reportIncludesErasuresOfAttemptWithLostResponse() {
     EraseResponse planned =
         EraseResponse.newBuilder()
             .setErased(2)

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EventJsonTest {
 
   @Test
-  void writesEveryFieldUnderItsPromisedName() {
+  void writesEveryFieldUnderItsStableName() {
     Event event =
         new Event(
             42,
@@ -53,7 +53,7 @@ class EventJsonTest {
   }
 
   @Test
-  void leavesOutLabelsThatAreAbsent() {
+  void omitsAbsentLabels() {
     assertThat(EventJson.write(bare(Bytes.empty(), "")))
         .isEqualTo(
             "{\"position\":1,\"source\":\"s\",\"version\":1,\"type\":\"T\","
@@ -71,7 +71,7 @@ class EventJsonTest {
         "[true,{\"a\":\"\\u00e9\"}]",
         "{\"a\":1,\"a\":2}"
       })
-  void jsonPayloadsComeOutAsTheyWentIn(String payload) {
+  void jsonPayloadsRoundTrip(String payload) {
     String json = EventJson.write(bare(Bytes.utf8(payload), ""));
 
     NewEvent again = EventJson.read(json);
@@ -84,7 +84,7 @@ class EventJsonTest {
   }
 
   @Test
-  void linesStayLinesWhateverThePayload() {
+  void multilinePayloadIsWrittenOnOneLine() {
     String json = EventJson.write(bare(Bytes.utf8("{\n  \"a\": [\n1,\r\n2]\n}\n"), ""));
 
     assertThat(json).contains("\"data\":{\"a\":[1,2]}").doesNotContain("\n").doesNotContain("\r");
@@ -117,12 +117,12 @@ class EventJsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"application/json", "application/json; charset=utf-8", "x/y+JSON"})
-  void jsonContentTypesAreJson(String contentType) {
+  void jsonContentTypesEmbedPayloadAsJson(String contentType) {
     assertThat(EventJson.write(bare(Bytes.utf8("{}"), contentType))).contains("\"data\":{}");
   }
 
   @Test
-  void readsWhatItWrites() {
+  void eventRoundTrips() {
     NewEvent event =
         NewEvent.builder("order-17", "OrderPacked")
             .sourceType("Order")
@@ -165,7 +165,7 @@ class EventJsonTest {
         "{\"source\":\"s\",\"type\":\"T\",\"data\":{\"a\":    | end-of-input",
         "{\"source\":\"s\",\"type\":\"T\",\"metadata\":{\"a\":[1 | end-of-input",
       })
-  void refusesWhatIsNotAnEvent(String json, String why) {
+  void rejectsInvalidEventJson(String json, String why) {
     assertThatThrownBy(() -> EventJson.read(json))
         .isInstanceOf(JsonSyntaxException.class)
         .hasMessageContaining(why);

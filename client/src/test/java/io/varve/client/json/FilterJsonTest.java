@@ -33,7 +33,7 @@ class FilterJsonTest {
   }
 
   @Test
-  void scopesAreFiltersWithAfter() {
+  void scopeRoundTripsWithAfterPosition() {
     String json = EVERY_LABEL + ",\"after\":9223372036854775807}";
 
     ConcurrencyScope scope = FilterJson.readScope(json);
@@ -43,7 +43,7 @@ class FilterJsonTest {
   }
 
   @Test
-  void filtersOfReadsMayLeaveOutTypes() {
+  void filterAcceptsExceptTypes() {
     assertThat(FilterJson.readFilter(EVERY_LABEL + ",\"exceptTypes\":[\"Heartbeat\",\"Viewed\"]}"))
         .isEqualTo(EVERY_LABEL_FILTER.except("Heartbeat").except("Viewed"));
     assertThat(FilterJson.readFilter("{\"exceptTypes\":[\"Heartbeat\"]}"))
@@ -52,15 +52,13 @@ class FilterJsonTest {
   }
 
   @Test
-  void scopesMayNot() {
+  void scopeRejectsExceptTypes() {
     assertThatThrownBy(() -> FilterJson.readScope(EVERY_LABEL + ",\"exceptTypes\":[],\"after\":0}"))
         .isInstanceOf(JsonSyntaxException.class)
         .hasMessageContaining("a scope cannot have \"exceptTypes\"");
   }
 
-  /**
-   * Deciding whether that is valid is the log's part; here it must only not become something else.
-   */
+  /** The server validates the filter; parsing must not change its meaning. */
   @Test
   void emptyFiltersStayEmpty() {
     assertThat(FilterJson.readFilter("{\"anyOf\":[]}").anyOf()).isEmpty();
@@ -86,7 +84,7 @@ class FilterJsonTest {
         "{\"anyOf\":[],\"exceptTypes\":[]}         | leave it out for any event",
         "{\"exceptTypes\":\"x\"}                   | must be an array of strings",
       })
-  void refusesWhatIsNotAFilter(String json, String why) {
+  void rejectsInvalidFilterJson(String json, String why) {
     assertThatThrownBy(() -> FilterJson.readFilter(json))
         .isInstanceOf(JsonSyntaxException.class)
         .hasMessageContaining(why);

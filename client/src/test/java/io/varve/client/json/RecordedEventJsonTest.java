@@ -17,7 +17,7 @@ class RecordedEventJsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "{\"a\":1.50,\"b\":1e5}", "{ \"a\" : 1 }", "plain text", "\u0000"})
-  void everyFieldComesBack(String data) {
+  void everyFieldRoundTrips(String data) {
     Event event =
         new Event(
             7,
@@ -41,13 +41,13 @@ class RecordedEventJsonTest {
             9);
     assertThat(EventJson.readRecorded(EventJson.writeExactly(event))).isEqualTo(event);
 
-    NewEvent said = LocalCopy.of(event);
-    assertThat(EventJson.read(EventJson.writeExactly(said))).isEqualTo(said);
-    assertThat(EventJson.read(EventJson.writeExactly(event))).isEqualTo(said);
+    NewEvent newEvent = LocalCopy.of(event);
+    assertThat(EventJson.read(EventJson.writeExactly(newEvent))).isEqualTo(newEvent);
+    assertThat(EventJson.read(EventJson.writeExactly(event))).isEqualTo(newEvent);
   }
 
   @Test
-  void saysWhatIsMissingOrWrong() {
+  void errorNamesMissingOrInvalidField() {
     String start = "{\"source\":\"s\",\"type\":\"T\",";
     assertThatThrownBy(() -> EventJson.readRecorded(start + "\"position\":1,\"version\":1}"))
         .isInstanceOf(JsonSyntaxException.class)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ResultJsonTest {
 
   @Test
-  void appended() {
+  void writesAppendedResult() {
     Map<String, Long> versions = new LinkedHashMap<>();
     versions.put("z", 3L);
     versions.put("a", 1L);
@@ -68,7 +68,7 @@ class ResultJsonTest {
   }
 
   @Test
-  void errors() {
+  void writesErrorWithCodeMessageAndField() {
     assertThat(ResultJson.error("INVALID_ARGUMENT", "a \"message\"", "append.events[0].source"))
         .isEqualTo(
             "{\"outcome\":\"error\",\"code\":\"INVALID_ARGUMENT\",\"message\":\"a \\\"message\\\"\","

@@ -13,7 +13,7 @@ class BufferStatusTest {
   private static final LocalProblem NO_ANSWER = new LocalProblem("UNREACHABLE", "no answer");
   private static final LocalProblem FULL_DISK = new LocalProblem("STORE", "the disk is full");
 
-  private static BufferSnapshot facts(long pending, int rejected, boolean caughtUp) {
+  private static BufferSnapshot snapshot(long pending, int rejected, boolean caughtUp) {
     return new BufferSnapshot("buffer", Optional.empty(), pending, rejected, caughtUp);
   }
 
@@ -35,7 +35,7 @@ class BufferStatusTest {
     "2, 1, true,  UP,      UP,      REJECTED",
     "2, 1, false, DOWN,    DOWN,    REJECTED",
   })
-  void isOneWordForEverything(
+  void stateIsDerivedFromQueueAndConnectivity(
       long pending,
       int rejected,
       boolean caughtUp,
@@ -44,18 +44,18 @@ class BufferStatusTest {
       State expected) {
     LocalStatus status =
         BufferStatus.of(
-            facts(pending, rejected, caughtUp), link(push), link(pull), Optional.empty());
+            snapshot(pending, rejected, caughtUp), link(push), link(pull), Optional.empty());
     assertThat(status).isEqualTo(new LocalStatus(expected, pending, rejected, Optional.empty()));
   }
 
   @Test
-  void namesTheFilesProblemBeforeAGateways() {
-    BufferSnapshot facts = facts(0, 0, true);
+  void storeErrorTakesPrecedenceOverGatewayError() {
+    BufferSnapshot snapshot = snapshot(0, 0, true);
     GatewayConnectivity down = GatewayConnectivity.down(NO_ANSWER);
-    assertThat(BufferStatus.of(facts, GatewayConnectivity.UP, down, Optional.empty()).lastError())
+    assertThat(BufferStatus.of(snapshot, GatewayConnectivity.UP, down, Optional.empty()).lastError())
         .contains(NO_ANSWER);
     assertThat(
-            BufferStatus.of(facts, GatewayConnectivity.UP, down, Optional.of(FULL_DISK))
+            BufferStatus.of(snapshot, GatewayConnectivity.UP, down, Optional.of(FULL_DISK))
                 .lastError())
         .contains(FULL_DISK);
   }

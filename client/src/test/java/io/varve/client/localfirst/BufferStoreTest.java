@@ -19,11 +19,10 @@ class BufferStoreTest {
   @TempDir Path directory;
 
   /**
-   * Whatever a crash left of the newest write, the file opens as of a commit that is whole: with
-   * all that was committed before that write, and with an event and its number both or neither.
+   * Recovery must keep all earlier commits, and store an event and its sequence number atomically.
    */
   @Test
-  void opensAsOfTheLastWholeCommitHoweverTheNewestWriteWasTorn() throws Exception {
+  void recoversLastCompleteCommitAfterTornWrite() throws Exception {
     Path file = directory.resolve("a.mv.db");
     byte[] before;
     byte[] after;
@@ -39,7 +38,7 @@ class BufferStoreTest {
     int whole = 0;
     int old = 0;
     for (int cut = before.length; cut <= after.length; cut += 97) {
-      // What follows the first blocks is new: cut there, and with garbage for the rest.
+      // Tear the newly written bytes: truncate them, or overwrite the rest with garbage.
       for (boolean garbage : new boolean[] {false, true}) {
         byte[] torn = Arrays.copyOf(after, garbage ? after.length : cut);
         if (garbage) {
@@ -69,12 +68,12 @@ class BufferStoreTest {
   }
 
   @Test
-  void whatWasNotCommittedIsNotThere() throws Exception {
+  void uncommittedWritesAreNotPersisted() throws Exception {
     Path file = directory.resolve("a.mv.db");
     Path copy = directory.resolve("b.mv.db");
     try (BufferStore store = BufferStore.open(file, "client")) {
       append(store, 1);
-      // More than the store would keep in memory, were it let.
+      // Enough to trigger the store's automatic flush, if it were enabled.
       for (long number = 2; number < 200; number++) {
         store.enqueue(number, "x".repeat(100_000));
       }
@@ -87,7 +86,7 @@ class BufferStoreTest {
   }
 
   @Test
-  void keepsEachSourcesStatesApart() {
+  void statesAreIsolatedPerSource() {
     TreeMap<String, String> found = new TreeMap<>();
     try (BufferStore store = BufferStore.open(directory.resolve("a.mv.db"), "client")) {
       store.state(1, "a", "1a");
@@ -104,7 +103,7 @@ class BufferStoreTest {
   }
 
   @Test
-  void winsSpaceBack() throws Exception {
+  void fileSizeStaysBoundedUnderChurn() throws Exception {
     Path file = directory.resolve("a.mv.db");
     try (BufferStore store = BufferStore.open(file, "client")) {
       for (long number = 1; number <= 3_000; number++) {
@@ -121,7 +120,7 @@ class BufferStoreTest {
   }
 
   @Test
-  void saysWhichFileIsNoStore() throws Exception {
+  void invalidStoreFileIsNamedInError() throws Exception {
     Path file = directory.resolve("a.mv.db");
     Files.write(
         file, "this is a text of somebody's\n".repeat(500).getBytes(StandardCharsets.US_ASCII));

@@ -13,7 +13,7 @@ class ClientKeyFileTest {
   @TempDir Path directory;
 
   @Test
-  void keepsTheKeyItMade() {
+  void reloadsGeneratedKey() {
     Path file = directory.resolve("a.key");
     String made = ClientKeyFile.loadOrMake(file).clientId();
     assertThat(made).hasSize(43);
@@ -22,7 +22,7 @@ class ClientKeyFileTest {
   }
 
   @Test
-  void saysWhichFileIsDamagedAndLeavesIt() throws Exception {
+  void corruptKeyFileIsReportedAndNotOverwritten() throws Exception {
     Path file = directory.resolve("a.key");
     for (String text : new String[] {"", "one line\n", "two\nlines\n", "!\n!\n"}) {
       Files.writeString(file, text);

@@ -43,9 +43,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Test code: a gateway that answers as the real one is to, over one {@link FakeLog}, and can be
- * made to misbehave as networks do. The client must not depend on the real one; that is held
- * against this buffer elsewhere.
+ * A fake gateway over a {@link FakeLog}, with injectable network faults. The client module must not
+ * depend on the real gateway, so the two are tested together elsewhere.
  */
 final class FakeGateway implements AutoCloseable {
 
@@ -78,7 +77,7 @@ final class FakeGateway implements AutoCloseable {
   /** Runs before a token is issued. */
   volatile Runnable onToken = () -> {};
 
-  /** Nobody is let in. */
+  /** Rejects every client as revoked. */
   volatile boolean revoked;
 
   /** Events of this type break their schema. */
@@ -89,12 +88,12 @@ final class FakeGateway implements AutoCloseable {
   volatile long expiredUpToVersion;
   volatile int pageSize = 1_000;
 
-  /** So many pushes are looked at; what comes after them finds no cluster. */
+  /** Pushes beyond this count fail with {@code UNAVAILABLE}. */
   volatile int maxPushes = Integer.MAX_VALUE;
 
   final AtomicInteger overloads = new AtomicInteger();
 
-  /** How often, in percent, each thing goes wrong. */
+  /** The probability of each fault, in percent. */
   volatile Faults faults = new Faults(0, 0, 0, 0, 0);
 
   record Faults(int dropBefore, int dropAfter, int duplicate, int delay, int cut) {}
@@ -105,7 +104,7 @@ final class FakeGateway implements AutoCloseable {
   private final Map<String, String> issued = new ConcurrentHashMap<>();
   private final Set<String> challenges = ConcurrentHashMap.newKeySet();
   private final AtomicInteger streamGeneration = new AtomicInteger();
-  private volatile String farewell = "";
+  private volatile String finalMessage = "";
   private volatile boolean closed;
 
   FakeGateway(FakeLog log, long seed) {
@@ -139,14 +138,14 @@ final class FakeGateway implements AutoCloseable {
     log.wake();
   }
 
-  /** Tokens issued so far are no longer good. */
+  /** Invalidates all tokens issued so far. */
   void revokeTokens() {
     issued.clear();
   }
 
-  /** Every stream ends with a message, or is cut where there is none. */
+  /** Ends every stream with this message, or abruptly if it is empty. */
   void endStreams(String message) {
-    farewell = message;
+    finalMessage = message;
     streamGeneration.incrementAndGet();
     log.wake();
   }
@@ -365,15 +364,15 @@ final class FakeGateway implements AutoCloseable {
     List<FakeLog.Element> run = elements(push.get("events"));
     runs.add(run.size());
     String bufferId = push.get("bufferId").textValue();
-    FakeLog.Landing landing = log.push(clientId, bufferId, run);
-    if (!landing.code().isEmpty()) {
-      Refusal refusal = new Refusal(409, landing.code(), "refused");
-      refusal.problem.put("expectedSeq", landing.expectedSeq());
+    FakeLog.Landing result = log.push(clientId, bufferId, run);
+    if (!result.code().isEmpty()) {
+      Refusal refusal = new Refusal(409, result.code(), "refused");
+      refusal.problem.put("expectedSeq", result.expectedSeq());
       throw refusal;
     }
     if (happens(faults.duplicate())) {
       duplicated.incrementAndGet();
-      // The network's copy of the request, late: after what the client sends next, perhaps.
+      // A delayed duplicate, which may arrive after the client's next request.
       int late = below(50);
       threads.execute(
           () -> {
@@ -393,9 +392,9 @@ final class FakeGateway implements AutoCloseable {
         identified()
             .put("clientId", clientId)
             .put("bufferId", bufferId)
-            .put("landedThrough", landing.landedThrough())
+            .put("landedThrough", result.landedThrough())
             .put("head", log.head());
-    landing
+    result
         .positions()
         .forEach(
             (number, position) ->
@@ -472,7 +471,8 @@ final class FakeGateway implements AutoCloseable {
     requireReadable(source);
     long after = Long.parseLong(query.get("after").get(0));
     int limit = Math.min(pageSize, Integer.parseInt(query.get("limit").get(0)));
-    // One moment for all of it: an event that came between the list and the head would be passed.
+    // Use one snapshot, or an event appended between reading the list and the head would be
+    // skipped.
     List<Event> all = log.events();
     long head = all.size();
     ObjectNode answer = identified().put("head", head);
@@ -484,7 +484,7 @@ final class FakeGateway implements AutoCloseable {
     List<Event> page = more ? events.subList(0, limit) : events;
     answer.put("more", more);
     answer.put("next", more ? page.get(limit - 1).position() : Math.max(after, head));
-    // As text, so that payloads stand as they are.
+    // As text, to preserve payloads exactly.
     answerEvents(exchange, answer, page);
   }
 
@@ -543,8 +543,8 @@ final class FakeGateway implements AutoCloseable {
       while (!closed) {
         long changes = log.changes();
         if (generation != streamGeneration.get()) {
-          if (!farewell.isEmpty()) {
-            write(out, farewell);
+          if (!finalMessage.isEmpty()) {
+            write(out, finalMessage);
           }
           return;
         }

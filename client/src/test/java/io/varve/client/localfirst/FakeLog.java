@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Test code: one log in memory, with the real one's rules for origins. Several {@link FakeGateway}s
- * may serve it. Thread-safe.
+ * An in-memory log with the real log's rules for origins. Several {@link FakeGateway}s may serve
+ * it. Thread-safe.
  */
 final class FakeLog {
 
   /** An element of a push; without an event it is a void. */
   record Element(long clientSeq, @Nullable NewEvent event) {}
 
-  /** What became of a push. */
+  /** The result of a push. */
   record Landing(long landedThrough, Map<Long, Long> positions, String code, long expectedSeq) {}
 
   private record Taken(@Nullable NewEvent event, long position) {}
@@ -44,7 +44,7 @@ final class FakeLog {
     return List.copyOf(events);
   }
 
-  /** The log is restored from a backup of its first events, under a new identity. */
+  /** Simulates a restore up to a position, under a new log identity. */
   synchronized void restore(long toPosition) {
     identity = UUID.randomUUID();
     List<Event> kept = List.copyOf(events.subList(0, (int) toPosition));
@@ -57,13 +57,13 @@ final class FakeLog {
     notifyAll();
   }
 
-  /** The log forgets an origin's numbers from one on, as no log of ours ever would. */
+  /** Drops an origin's sequence numbers starting at {@code from}, which a real log never does. */
   synchronized void forget(String clientId, String bufferId, long from) {
     List<Taken> taken = origins.get(clientId + "|" + bufferId);
     taken.subList((int) from - 1, taken.size()).clear();
   }
 
-  /** Somebody else appends. */
+  /** Appends an event as another writer. */
   synchronized long append(NewEvent event) {
     return record(event, "", "", 0);
   }
@@ -99,26 +99,26 @@ final class FakeLog {
     return new Landing(taken.size(), positions, "", 0);
   }
 
-  private long record(NewEvent said, String clientId, String bufferId, long clientSeq) {
-    long version = versions.merge(said.source(), 1L, Long::sum);
+  private long record(NewEvent event, String clientId, String bufferId, long clientSeq) {
+    long version = versions.merge(event.source(), 1L, Long::sum);
     events.add(
         new Event(
             events.size() + 1,
-            said.source(),
+            event.source(),
             version,
-            said.type(),
-            said.sourceType(),
-            said.streamType(),
-            said.streamId(),
-            said.tags(),
-            said.key(),
-            said.tombstone(),
-            said.data(),
-            said.contentType(),
-            said.metadata(),
-            said.occurred(),
+            event.type(),
+            event.sourceType(),
+            event.streamType(),
+            event.streamId(),
+            event.tags(),
+            event.key(),
+            event.tombstone(),
+            event.data(),
+            event.contentType(),
+            event.metadata(),
+            event.occurred(),
             Instant.ofEpochSecond(events.size()),
-            said.id(),
+            event.id(),
             clientId,
             bufferId,
             clientSeq));
@@ -127,7 +127,7 @@ final class FakeLog {
     return events.size();
   }
 
-  /** Waits for a change since {@code seen}, or the time to be up. */
+  /** Waits for a change since {@code seen}, or until the timeout. */
   synchronized void await(long seen, long millis) throws InterruptedException {
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (changes == seen) {

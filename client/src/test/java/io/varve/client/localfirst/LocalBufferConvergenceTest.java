@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Buffers over a network that loses, repeats, delays and cuts: the log has each buffer's numbers
- * once and in order, and in the end all show the same. The seed fixes what the buffers and the
- * network do; how threads meet is different every time.
+ * Runs buffers over a network that drops, duplicates, delays and disconnects. Each buffer's events
+ * must commit once and in order, and all buffers must converge. The seed determines the workload
+ * and the faults, but not thread scheduling.
  */
 class LocalBufferConvergenceTest {
 
@@ -36,7 +36,7 @@ class LocalBufferConvergenceTest {
 
   @ParameterizedTest
   @ValueSource(longs = 1)
-  void allConverge(long seed) {
+  void buffersConvergeUnderNetworkFaults(long seed) {
     Random random = new Random(seed);
     FakeLog log = new FakeLog();
     FakeGateway one = new FakeGateway(log, seed);
@@ -70,7 +70,7 @@ class LocalBufferConvergenceTest {
           }
         }
       }
-      // With the network as bad as ever: only being offline ends.
+      // All devices go online; the network faults continue.
       for (Device device : devices) {
         device.buffer.simulateOffline(false);
         LocalBufferTest.get(device.buffer.landed());
@@ -116,8 +116,8 @@ class LocalBufferConvergenceTest {
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
   @Tag("integration")
-  void allConvergeOnRemainingSeeds(long seed) {
-    allConverge(seed);
+  void buffersConvergeOnRemainingSeeds(long seed) {
+    buffersConvergeUnderNetworkFaults(seed);
   }
 
   private static boolean everyFaultHappened(FakeGateway one, FakeGateway two) {
@@ -159,7 +159,7 @@ class LocalBufferConvergenceTest {
       return opened;
     }
 
-    /** Depends on the order: that of positions is the same for all. */
+    /** An order-sensitive fold, which converges only if all devices apply events in log order. */
     private LocalSource<Integer> counting() {
       return buffer.source("counted", 7, (n, event) -> 31 * n + event.data().hashCode());
     }

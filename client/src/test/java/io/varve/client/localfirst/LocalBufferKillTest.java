@@ -33,7 +33,7 @@ class LocalBufferKillTest {
   @TempDir Path directory;
 
   @Test
-  void losesNothingThatAppendReturnedForAndNeverReusesANumber() throws Exception {
+  void sigkillLosesNoAcknowledgedAppendAndReusesNoSequence() throws Exception {
     Random random = new Random(17);
     FakeLog log = new FakeLog();
     Map<Long, String> returned = new HashMap<>();
@@ -48,7 +48,7 @@ class LocalBufferKillTest {
           while ((line = out.readLine()) != null) {
             lines.add(line);
             if (lines.size() == enough) {
-              // By its handle: the process's own method would close what is read from here.
+              // Process.destroyForcibly() would close the stream being read, so use the handle.
               assertThat(child.toHandle().destroyForcibly()).isTrue();
             }
           }
@@ -56,7 +56,7 @@ class LocalBufferKillTest {
         assertThat(child.waitFor()).as("how run %s ended", kill).isEqualTo(SIGKILLED);
         assertThat(lines).hasSizeGreaterThanOrEqualTo(enough);
         for (String line : lines) {
-          // The last line may be cut; append had returned for all the others.
+          // The last line may be truncated. Every complete line is an acknowledged append.
           String[] parts = line.split(" ", -1);
           if (parts.length == 3 && parts[2].equals(".")) {
             String before = returned.put(Long.parseLong(parts[0]), parts[1]);
@@ -106,7 +106,7 @@ class LocalBufferKillTest {
         .open();
   }
 
-  /** The process: appends for as long as it lives, and prints what {@code append} returned for. */
+  /** The child process: appends until killed, and prints each acknowledged append. */
   static final class Appending {
     private Appending() {}
 

@@ -42,8 +42,8 @@ class LocalBufferTest {
   private static final RetryPolicy FAST =
       new RetryPolicy(Duration.ofMillis(5), Duration.ofMillis(50), 2.0, Integer.MAX_VALUE);
 
-  /** Nothing listens there: port 1 needs rights that no test has. */
-  private static final URI NOWHERE = URI.create("http://127.0.0.1:1");
+  /** A privileged port on which nothing listens. */
+  private static final URI UNREACHABLE = URI.create("http://127.0.0.1:1");
 
   @TempDir Path directory;
 
@@ -94,8 +94,8 @@ class LocalBufferTest {
   }
 
   @Test
-  void appendsWithoutAGatewayAndPushesOnceThereIsOne() {
-    try (LocalBuffer offline = builder("a").gateway(NOWHERE).open()) {
+  void appendsOfflineAndPushesWhenOnline() {
+    try (LocalBuffer offline = builder("a").gateway(UNREACHABLE).open()) {
       LocalSource<Map<String, LocalEvent>> canvas = offline.source("canvas");
       assertThat(canvas.append(paint("1", "red"))).isEqualTo(1);
       assertThat(canvas.append(paint("2", "blue"))).isEqualTo(2);
@@ -121,7 +121,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void showsEverythingAfterARestartOffline() {
+  void restoresPulledAndPendingStateAfterOfflineRestart() {
     log.append(paint("1", "red"));
     log.append(NewEvent.builder("ledger", "Added").data("5").build());
     try (LocalBuffer buffer = buffer("a")) {
@@ -131,7 +131,7 @@ class LocalBufferTest {
       buffer.append(NewEvent.builder("ledger", "Added").data("7").build());
     }
 
-    LocalBuffer offline = open(builder("a").gateway(NOWHERE));
+    LocalBuffer offline = open(builder("a").gateway(UNREACHABLE));
     assertThat(colours(offline.source("canvas"))).isEqualTo(Map.of("1", "\"red\""));
     LocalSource<Integer> ledger = offline.source("ledger", 0, LocalBufferTest::add);
     assertThat(ledger.view()).isEqualTo(new LocalView<>(12, 1, 2, false));
@@ -142,7 +142,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void followsWhatOthersAppendAndRemovesWhatTheyRemove() {
+  void appliesRemoteEventsAndTombstones() {
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
     List<LocalView<Map<String, LocalEvent>>> views = new CopyOnWriteArrayList<>();
@@ -160,7 +160,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void showsItsOwnEventUntilItsPositionHasBeenPulled() {
+  void ownEventStaysVisibleUntilPulled() {
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
     get(canvas.caughtUp());
@@ -177,14 +177,14 @@ class LocalBufferTest {
     assertThat(canvas.state().get("1").pending()).isTrue();
     assertThat(colours(canvas)).isEqualTo(Map.of("1", "\"mine\""));
 
-    Eventually.holds("told", () -> !seen.isEmpty()); // closing it ends that
+    Eventually.holds("told", () -> !seen.isEmpty()); // closing the source stops notifications
 
     log.append(paint("1", "theirs"));
     canvas.close();
     Eventually.holds("nothing is asked for", () -> buffer.status().lastError().isEmpty());
     LocalSource<Map<String, LocalEvent>> again = buffer.source("canvas");
     assertThat(colours(again)).isEqualTo(Map.of("1", "\"mine\""));
-    // Not before: a refusal that comes after the retry would hold for half a minute.
+    // Wait for the denial first: one that arrived after retry() would block reads for 30 s.
     Eventually.holds("cannot read", () -> buffer.status().lastError().isPresent());
     gateway.unreadableSources.clear();
     buffer.retry();
@@ -192,9 +192,9 @@ class LocalBufferTest {
     assertThat(seen).containsOnly("\"mine\"");
   }
 
-  /** Only the newest of a key comes back: what this buffer put there before must not stay on it. */
+  /** Only a key's newest event is pulled; older pending events must not hide it. */
   @Test
-  void showsItsNewestEventWhenThatComesBackBeforeItsPushWasAnswered() {
+  void newestOwnEventWinsWhenPulledBeforePushIsAcked() {
     gateway.faults = new FakeGateway.Faults(0, 100, 0, 0, 0);
     LocalBuffer buffer = buffer("a");
     buffer.simulateOffline(true);
@@ -221,14 +221,14 @@ class LocalBufferTest {
   }
 
   @Test
-  void aReaderNeverSeesAnOlderStateWhileEventsLand() throws Exception {
+  void readsAreMonotonicWhileEventsCommit() throws Exception {
     gateway.unreadableSources.add("canvas");
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
     canvas.append(count("z", 1));
     AtomicBoolean over = new AtomicBoolean();
     CompletableFuture<List<String>> reader =
-        CompletableFuture.supplyAsync(() -> wentBack(canvas, over));
+        CompletableFuture.supplyAsync(() -> findRegressions(canvas, over));
     for (int i = 2; i <= 300; i++) {
       canvas.append(count("z", i));
       get(buffer.landed());
@@ -237,9 +237,9 @@ class LocalBufferTest {
     assertThat(reader.get(60, TimeUnit.SECONDS)).isEmpty();
   }
 
-  /** A source that is far behind is read anew as a whole, and shown when it is whole. */
+  /** A source that is far behind is reloaded, and published only when complete. */
   @Test
-  void aReaderNeverSeesAPartOfAStateThatIsReadAnew() throws Exception {
+  void readerNeverSeesPartiallyReloadedState() throws Exception {
     log.append(count("z", 1));
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
@@ -251,7 +251,7 @@ class LocalBufferTest {
     log.append(count("z", 2));
     AtomicBoolean over = new AtomicBoolean();
     CompletableFuture<List<String>> reader =
-        CompletableFuture.supplyAsync(() -> wentBack(canvas, over));
+        CompletableFuture.supplyAsync(() -> findRegressions(canvas, over));
     buffer.simulateOffline(false);
     Eventually.holds("all", () -> canvas.view().position() == 10_002);
     over.set(true);
@@ -262,8 +262,8 @@ class LocalBufferTest {
     return NewEvent.builder("canvas", "Counted").key(key).data("" + number).build();
   }
 
-  /** Watches one key, whose events count up. */
-  private static List<String> wentBack(
+  /** Polls a key with increasing values, and returns every decrease. */
+  private static List<String> findRegressions(
       LocalSource<Map<String, LocalEvent>> source, AtomicBoolean over) {
     List<String> found = new ArrayList<>();
     int shown = 1;
@@ -279,7 +279,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void losesNothingWhenACopysEventsComeBackUnderItsNumbers() throws Exception {
+  void pendingEventSurvivesSequenceCollisionWithClonedBuffer() throws Exception {
     try (LocalBuffer buffer = buffer("a")) {
       buffer.append(paint("1", "one"));
       get(buffer.landed());
@@ -305,7 +305,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void holdsARejectedEventUntilItIsDiscardedAndSendsAVoid() {
+  void rejectedEventBlocksQueueUntilDiscardedAsVoid() {
     gateway.refusedSources.add("forbidden");
     LocalBuffer buffer = buffer("a");
     List<LocalStatus> statuses = new CopyOnWriteArrayList<>();
@@ -342,7 +342,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void keepsAnInvalidEventApartFromTheNumbersOfANewBuffer() {
+  void invalidEventSequenceIsNotReusedAfterBufferMove() {
     gateway.invalidType = "Smudged";
     LocalBuffer buffer = buffer("a");
     buffer.append(paint("1", "red"));
@@ -370,7 +370,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void holdsAnEventAsRejectedOnlyWhenThoseBeforeItHaveLanded() {
+  void eventIsMarkedRejectedOnlyAfterPredecessorsCommit() {
     gateway.refusedSources.add("forbidden");
     gateway.maxPushes = 1;
     LocalBuffer buffer = buffer("a");
@@ -443,7 +443,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void triesARejectedEventAgainWhenTold() {
+  void retryResendsRejectedEventAfterRestart() {
     gateway.refusedSources.add("canvas");
     try (LocalBuffer buffer = buffer("a")) {
       buffer.append(paint("1", "red"));
@@ -510,7 +510,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void halvesARunThatIsTooLargeAndRejectsOnlyTheEventThatIs() {
+  void splitsOversizedBatchAndRejectsOnlyOversizedEvent() {
     LocalBuffer buffer = buffer("a");
     buffer.simulateOffline(true);
     gateway.maxBodyBytes = 20_000;
@@ -531,7 +531,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void sendsRunsOfAtMost500EventsAndWaitsWhenTold() {
+  void pushesAtMost500EventsPerBatchAndRetriesOnOverload() {
     LocalBuffer buffer = buffer("a");
     buffer.simulateOffline(true);
     List<CompletableFuture<Long>> saved = new ArrayList<>();
@@ -549,7 +549,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void provesItsIdentityAndGetsANewTokenWhenItsOwnIsNoLongerGood() {
+  void authenticatesWithKeyAndRenewsRevokedToken() {
     gateway.keys = true;
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
@@ -570,7 +570,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void movesWhatHasNotLandedToANewBufferWhenTheLogIsAnother() {
+  void logIdentityChangeMovesPendingEventsToNewBuffer() {
     LocalBuffer buffer = buffer("a");
     List<BufferMove> moves = new CopyOnWriteArrayList<>();
     buffer.onMove(moves::add);
@@ -603,7 +603,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void goesOnUnderANewIdWhenACopyHasUsedItsNumbers() throws Exception {
+  void divergedCloneContinuesUnderNewBufferId() throws Exception {
     try (LocalBuffer buffer = buffer("a")) {
       buffer.append(paint("1", "one"));
       get(buffer.landed());
@@ -640,7 +640,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void goesOnUnderANewIdWhenTheLogMissesSomeOfItsNumbers() {
+  void sequenceGapContinuesUnderNewBufferId() {
     LocalBuffer buffer = buffer("a");
     List<BufferMove> moves = new CopyOnWriteArrayList<>();
     buffer.onMove(moves::add);
@@ -659,7 +659,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void readsAnewWhenTheLogIsShorterThanWhatWasPulled() {
+  void reloadsSourceAfterLogIsRestoredToEarlierPosition() {
     log.append(paint("1", "red"));
     log.append(paint("2", "red"));
     LocalBuffer buffer = buffer("a");
@@ -673,10 +673,10 @@ class LocalBufferTest {
   }
 
   @Test
-  void goesToAnotherGatewayWhenOneIsLostOrSendsItAway() {
+  void failsOverFromUnreachableOrStoppingGateway() {
     FakeGateway second = new FakeGateway(log, 2);
     toClose.add(second);
-    LocalBuffer buffer = open(builder("a").gateway(NOWHERE, gateway.uri(), second.uri()));
+    LocalBuffer buffer = open(builder("a").gateway(UNREACHABLE, gateway.uri(), second.uri()));
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
     canvas.append(paint("1", "red"));
     get(buffer.landed());
@@ -693,7 +693,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void readsManyKeysByPagesAndManyEventsByPages() {
+  void loadsKeysAndEventsInPages() {
     gateway.pageSize = 7;
     for (int i = 0; i < 40; i++) {
       log.append(paint("k" + i, "red"));
@@ -702,7 +702,7 @@ class LocalBufferTest {
     LocalSource<Map<String, LocalEvent>> latest = buffer.source("canvas");
     get(latest.caughtUp());
     assertThat(latest.state()).hasSize(40);
-    // More if opening it cut short a first attempt.
+    // More if opening the source aborted a first attempt.
     assertThat(gateway.latestReads.get()).isGreaterThanOrEqualTo(6);
     latest.close();
     LocalSource<Integer> count = buffer.source("canvas", 0, (n, event) -> n + 1);
@@ -711,7 +711,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void oneSourceThatMayNotBeReadKeepsNobodyFromTheOthers() {
+  void deniedSourceDoesNotBlockOtherSources() {
     gateway.unreadableSources.add("secret");
     LocalBuffer buffer = buffer("a");
     buffer.source("secret");
@@ -728,9 +728,9 @@ class LocalBufferTest {
                 .equals(Optional.of("PERMISSION_DENIED")));
   }
 
-  /** It asks again and again, and is offline for as long: its sources are none the worse. */
+  /** The client keeps retrying, and reports itself offline instead of failing its sources. */
   @Test
-  void aClientThatIsNotLetInIsOfflineUntilItIs() {
+  void revokedClientStaysOfflineUntilReinstated() {
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
     get(canvas.caughtUp());
@@ -754,7 +754,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void aReduceFunctionThatFailsIsToldByItsSourceOnly() {
+  void reducerExceptionFailsOnlyItsOwnSource() {
     log.append(NewEvent.builder("ledger", "Added").data("\"no number\"").build());
     LocalBuffer buffer = buffer("a");
     LocalSource<Integer> ledger = buffer.source("ledger", 0, LocalBufferTest::add);
@@ -768,7 +768,7 @@ class LocalBufferTest {
   }
 
   @Test
-  void aFileIsOpenOnceOnly() throws Exception {
+  void rejectsSecondOpenAndOpenWithAnotherKey() throws Exception {
     LocalBuffer buffer = buffer("a");
     assertThatThrownBy(() -> buffer("a"))
         .isInstanceOf(LocalBufferException.class)
@@ -778,7 +778,7 @@ class LocalBufferTest {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(256);
     assertThatThrownBy(
-            () -> open(builder("a").gateway(NOWHERE).keyPair(generator.generateKeyPair())))
+            () -> open(builder("a").gateway(UNREACHABLE).keyPair(generator.generateKeyPair())))
         .isInstanceOf(LocalBufferException.class)
         .hasMessageContaining("belongs to client " + buffer.clientId());
     buffer("a");
@@ -787,13 +787,13 @@ class LocalBufferTest {
   @Test
   void newDirectoryExcludesOtherUsers() throws Exception {
     Path created = directory.resolve("new");
-    open(builder("a").directory(created).gateway(NOWHERE));
+    open(builder("a").directory(created).gateway(UNREACHABLE));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(created)))
         .endsWith("---");
   }
 
   @Test
-  void onlyTheOwnerMayReadItsFiles() throws Exception {
+  void filesHaveOwnerOnlyPermissions() throws Exception {
     buffer("a");
     for (String file : List.of("a.key", "a.mv.db")) {
       assertThat(
@@ -803,8 +803,8 @@ class LocalBufferTest {
   }
 
   @Test
-  void refusesWhatIsWrongPrecisely() throws Exception {
-    LocalBuffer buffer = open(builder("a").gateway(NOWHERE).maxPending(2));
+  void invalidUsageFailsWithSpecificErrors() throws Exception {
+    LocalBuffer buffer = open(builder("a").gateway(UNREACHABLE).maxPending(2));
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
     assertThatThrownBy(() -> canvas.append(NewEvent.builder("other", "T").build()))
         .isInstanceOf(IllegalArgumentException.class)
@@ -834,7 +834,7 @@ class LocalBufferTest {
         .hasMessageContaining("gateway: at least one");
     KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
     rsa.initialize(1024);
-    assertThatThrownBy(() -> open(builder("b").gateway(NOWHERE).keyPair(rsa.generateKeyPair())))
+    assertThatThrownBy(() -> open(builder("b").gateway(UNREACHABLE).keyPair(rsa.generateKeyPair())))
         .hasMessageContaining("keyPair: must be an EC key pair on P-256");
   }
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The snippets of {@code docs/local-first-java.md}: they compile, they run, and the page shows
- * exactly them ({@link SnippetPage}).
+ * Runs the snippets of {@code docs/local-first-java.md} and compares them with the page ({@link
+ * SnippetPage}).
  */
 class LocalFirstDocTest {
 
@@ -50,7 +50,7 @@ class LocalFirstDocTest {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageMatchesSnippets() throws IOException {
     SnippetPage.assertShows(PAGE, SOURCE);
   }
 
@@ -77,7 +77,7 @@ class LocalFirstDocTest {
   }
 
   @Test
-  void reduces() {
+  void reducerAppliesLocalAppend() {
     try (LocalBuffer buffer = open()) {
       // snippet: reduce
       LocalSource<Integer> counter =
@@ -96,7 +96,7 @@ class LocalFirstDocTest {
   }
 
   @Test
-  void listens() {
+  void listenersReceiveChangesAndStatus() {
     try (LocalBuffer buffer = open()) {
       LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas/main");
       // snippet: listen
@@ -105,7 +105,7 @@ class LocalFirstDocTest {
               view -> print(view.state().size() + " cells, " + view.pending() + " to send"));
       buffer.onStatus(status -> print(status.state()));
       // end
-      // It may be online already, and nothing to tell.
+      // Force a status change, since the buffer may be online already.
       buffer.simulateOffline(true);
       buffer.simulateOffline(false);
       log.append(NewEvent.builder("canvas/main", "Painted").key("1:1").build());
@@ -143,7 +143,7 @@ class LocalFirstDocTest {
   }
 
   @Test
-  void decidesAboutRejectedEvents() {
+  void listsAndDiscardsRejectedEvents() {
     gateway.refusedSources.add("forbidden");
     try (LocalBuffer buffer = open()) {
       buffer.append(NewEvent.builder("forbidden", "Tried").build());
@@ -160,7 +160,7 @@ class LocalFirstDocTest {
   }
 
   @Test
-  void tellsOfMoves() {
+  void reportsBufferMoveAfterRestore() {
     try (LocalBuffer buffer = open()) {
       // snippet: moves
       buffer.onMove(
@@ -175,7 +175,7 @@ class LocalFirstDocTest {
   }
 
   @Test
-  void canBeTuned() {
+  void opensWithCustomSettings() {
     URI first = gateway.uri();
     URI second = gateway.uri();
     // snippet: tune

@@ -56,7 +56,7 @@ class LocalGrantsTest {
   }
 
   @Test
-  void releasedGatewaySyncsWithoutAnError() {
+  void gatewayWithoutGrantsSupportSyncsWithoutError() {
     try (LocalBuffer buffer = open()) {
       List<LocalProblem> errors = new CopyOnWriteArrayList<>();
       buffer.onStatus(status -> status.lastError().ifPresent(errors::add));
@@ -103,7 +103,7 @@ class LocalGrantsTest {
   }
 
   @Test
-  void withdrawalDeletesAClosedSourceExceptItsUnsentEvents() throws IOException {
+  void revokedShareDeletesClosedSourceExceptUnsentEvents() throws IOException {
     try (LocalBuffer buffer = open()) {
       pullProject(buffer).close();
       gateway.unreadableSources.add("inbox");

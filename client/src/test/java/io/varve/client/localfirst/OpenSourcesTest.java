@@ -17,7 +17,7 @@ class OpenSourcesTest {
   private final FakeLog log = new FakeLog();
 
   @Test
-  void whatFollowsASnapshotDoesNotReplaceTheNewerEventsOfItsLaterPages(@TempDir Path directory) {
+  void replayAfterSnapshotKeepsNewerEventsFromLaterPages(@TempDir Path directory) {
     log.append(NewEvent.builder("s", "First").key("k").build());
     log.append(NewEvent.builder("s", "Older").key("k").build());
     log.append(NewEvent.builder("s", "Removed").key("k").tombstone(true).build());
@@ -39,22 +39,22 @@ class OpenSourcesTest {
     }
   }
 
-  /** The push's answer is still to come, so only the log tells that they have landed. */
+  /** The push is unacknowledged, so only the pulled events show that it has committed. */
   @Test
-  void anOwnEventOnALaterPageLeavesThoseOnTopThatTheFirstPageIsOlderThan(@TempDir Path directory) {
+  void ownEventOnLaterPageKeepsPendingEventsNewerThanSnapshot(@TempDir Path directory) {
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
-      BufferState ledger = BufferState.open(store, "client", 3);
-      OpenSources sources = ledger.sources();
+      BufferState bufferState = BufferState.open(store, "client", 3);
+      OpenSources sources = bufferState.sources();
       LocalSourceState<Map<String, LocalEvent>> source = open(sources);
       for (NewEvent event :
           List.of(
               NewEvent.builder("s", "Old").key("a").build(),
               NewEvent.builder("s", "New").key("a").build(),
               NewEvent.builder("s", "Other").key("b").build())) {
-        ledger.outbox().append(event);
+        bufferState.outbox().append(event);
         log.push(
             "client",
-            ledger.identity().bufferId(),
+            bufferState.identity().bufferId(),
             List.of(new FakeLog.Element(log.head() + 1, event)));
       }
 
@@ -97,7 +97,7 @@ class OpenSourcesTest {
   }
 
   @Test
-  void aWishStaysUntilItsEventsComeInOrderAlthoughALaterPageHasOne(@TempDir Path directory) {
+  void intentStaysVisibleWhenLaterSnapshotPageHasOneOfItsEvents(@TempDir Path directory) {
     StoredIntent intent = IntentTracker.draft(NewEvent.builder("s", "Wished").key("a").build(), "");
     log.append(NewEvent.builder("s", "Old").key("a").build());
     log.append(NewEvent.builder("s", "Decided").key("a").tag(Intents.TAG + intent.id).build());
@@ -121,7 +121,7 @@ class OpenSourcesTest {
   }
 
   @Test
-  void aNoticeCoversEventsAndVerdictsUpToItsVersion(@TempDir Path directory) {
+  void erasureNoticeRemovesEventsAndVerdictsUpToItsVersion(@TempDir Path directory) {
     StoredIntent intent = IntentTracker.draft(NewEvent.builder("other", "Wished").build(), "");
     String verdicts = Intents.VERDICT_SOURCES + "client";
     log.append(NewEvent.builder("s", "T").key("erased").build());
@@ -163,7 +163,7 @@ class OpenSourcesTest {
   }
 
   @Test
-  void intentThatARestoreLostIsQueuedAlthoughTheBufferIsFull(@TempDir Path directory) {
+  void requeueBypassesPendingLimit(@TempDir Path directory) {
     NewEvent event = NewEvent.builder("s", "Wished").build();
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
       Outbox outbox = BufferState.open(store, "client", 1).outbox();

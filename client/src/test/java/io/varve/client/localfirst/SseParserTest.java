@@ -23,7 +23,7 @@ class SseParserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r", "\r\n"})
-  void readsTheSameHoweverItIsSplit(String end) {
+  void parsingIsIndependentOfChunkBoundaries(String end) {
     String stream =
         "\uFEFFretry: 1500||event: hello|data: {\"head\":3}||: heartbeat||id: 1|data: {\"x\":\"ä€😀\"}||"
             + "event:caught-up|id: 2|data:a|data: b|data||unknown: x|:|data: last||data: never ended|";
@@ -57,13 +57,13 @@ class SseParserTest {
   }
 
   @Test
-  void stripsOneBlankOnlyAndReadsOverWhatItDoesNotKnow() {
+  void stripsOneLeadingSpaceAndIgnoresInvalidFields() {
     assertThat(parse("data:  two\nretry: soon\nid: a\0b\nDATA: no\n\n"))
         .containsExactly(new SseMessage("message", " two", ""));
   }
 
   @Test
-  void aMessageIsBoundedAndHeartbeatsDoNotAddUp() {
+  void messageSizeLimitCountsDataButNotComments() {
     SseParser parser = new SseParser();
     String comment = ": " + "x".repeat(1 << 20) + "\n";
     for (int i = 0; i < 20; i++) {

@@ -8,17 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Judges what a projection did to a database against the log itself. */
+/** Checks the events that a projection applied against the log. */
 final class AppliedChecker {
 
   private AppliedChecker() {}
 
   /**
-   * What is wrong: an event left out, applied twice or before an earlier one of its source, or one
-   * that is not there.
+   * Reports missing, duplicate and unexpected events, and reordering within a source.
    *
-   * @param events what was to be applied
-   * @param rows what was, in the order of application
+   * @param events the expected events
+   * @param rows the applied events, in order of application
    */
   static List<String> check(Collection<Event> events, List<Row> rows) {
     List<String> wrong = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The checker convicts each thing that may be wrong. */
+/** Tests that the checker detects each kind of violation. */
 class AppliedCheckerTest {
 
   private static final List<Event> LOG =
@@ -43,13 +43,13 @@ class AppliedCheckerTest {
   }
 
   @Test
-  void whatIsRightPasses() {
+  void acceptsAnyInterleavingOfSources() {
     assertThat(AppliedChecker.check(LOG, List.of(FIRST, SECOND, THIRD))).isEmpty();
     assertThat(AppliedChecker.check(LOG, List.of(SECOND, FIRST, THIRD))).isEmpty();
   }
 
   @Test
-  void whatIsWrongIsFound() {
+  void detectsMissingDuplicateReorderedAndUnexpectedEvents() {
     assertThat(AppliedChecker.check(LOG, List.of(FIRST, THIRD)))
         .containsExactly("position 2 of b was left out");
     assertThat(AppliedChecker.check(LOG, List.of(FIRST, SECOND, THIRD, SECOND)))

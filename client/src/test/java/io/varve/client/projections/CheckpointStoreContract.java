@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** What every store must do. */
+/** Contract tests for every checkpoint store. */
 abstract class CheckpointStoreContract<T> {
 
   static final UUID LOG = UUID.fromString("00000000-0000-4000-8000-000000000001");
@@ -39,7 +39,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void nothingIsKnownAtFirst() {
+  void newStoreIsEmpty() {
     assertThat(store().checkpoints("p", 1)).isEmpty();
     assertThat(store().liveGeneration("p")).isEmpty();
     assertThat(store().request("p", 1, "s", ParkedAction.RESUME)).isFalse();
@@ -47,7 +47,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void theFirstGenerationIsLiveAndStandsAtZero() {
+  void firstGenerationIsLiveAtPositionZero() {
     CheckpointStore<T> store = opened();
     store.open("p", 1, 3, true, LOG);
     store.open("p", 2, 1, false, LOG);
@@ -60,7 +60,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void aGenerationStaysAsItWasMade() {
+  void reopeningWithOtherPartitioningOrLogIsRejected() {
     CheckpointStore<T> store = opened();
     assertThatThrownBy(() -> store.open("p", 1, 4, true, LOG)).hasMessageContaining("4 partitions");
     assertThatThrownBy(() -> store.open("p", 1, 3, false, LOG)).hasMessageContaining("unshared");
@@ -69,7 +69,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void aCommitMovesTheCheckpointAndRunsTheWork() throws Exception {
+  void commitAdvancesCheckpointAndRunsWork() throws Exception {
     CheckpointStore<T> store = opened();
     long token = store.claimNext(ONE).token();
     AtomicBoolean ran = new AtomicBoolean();
@@ -82,7 +82,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void anotherTokenOrPositionIsFencedBeforeTheWorkRuns() throws Exception {
+  void staleTokenOrPositionIsFencedBeforeWorkRuns() throws Exception {
     CheckpointStore<T> store = opened();
     long old = store.claimNext(ONE).token();
     store.commit(commit(old, 0, 7), transaction -> {});
@@ -100,7 +100,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void tokensFromLeasesOnlyRise() {
+  void claimWithLowerTokenIsFenced() {
     CheckpointStore<T> store = opened();
     assertThat(store.claim(ONE, 17).token()).isEqualTo(17);
     assertThat(store.claim(ONE, 17).token()).isEqualTo(17);
@@ -109,7 +109,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void workThatFailsStoresNothingAndItsExceptionComesBack() throws Exception {
+  void failedWorkRollsBackAndRethrows() throws Exception {
     CheckpointStore<T> store = opened();
     long token = store.claimNext(ONE).token();
     Exception thrown = new java.sql.SQLException("mine");
@@ -162,13 +162,13 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void whatIsAskedForWhileAnActionIsCarriedOutStays() throws Exception {
+  void actionRequestedDuringReplayIsPreserved() throws Exception {
     CheckpointStore<T> store = opened();
     long token = store.claimNext(ONE).token();
     store.commit(
         commit(token, 0, 7, new Park(parked("s", 7), ParkedAction.NONE)), transaction -> {});
     assertThat(store.request("p", 1, "s", ParkedAction.RESUME)).isTrue();
-    // Somebody replays it; meanwhile:
+    // A second request arrives while a runner replays the source.
     assertThat(store.request("p", 1, "s", ParkedAction.SKIP_ALL)).isTrue();
     ParkedSource again = new ParkedSource("s", 1, 7, 7, 1, "again", ParkedAction.NONE);
     store.commit(commit(token, 7, 7, new Park(again, ParkedAction.RESUME)), transaction -> {});
@@ -177,7 +177,7 @@ abstract class CheckpointStoreContract<T> {
   }
 
   @Test
-  void aSwitchWaitsForTheNewGenerationAndRetiresTheOld() throws Exception {
+  void switchOverWaitsForNewGenerationAndRetiresOld() throws Exception {
     CheckpointStore<T> store = opened();
     long token = store.claimNext(ONE).token();
     store.commit(commit(token, 0, 7), transaction -> {});

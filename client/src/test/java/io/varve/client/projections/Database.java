@@ -12,13 +12,13 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 
-/** A real database for one test, with a table that says which event was applied when. */
+/** A real database for one test, with a table that records events in order of application. */
 final class Database implements AutoCloseable {
 
   /**
    * One application of one event.
    *
-   * @param order in which order of all
+   * @param order its index among all applications
    */
   record Row(long order, String source, long version, long position) {}
 
@@ -54,7 +54,7 @@ final class Database implements AutoCloseable {
         .withApplied();
   }
 
-  /** A database that somebody else started, empty. */
+  /** Wraps an empty database on an external server. */
   static Database over(DataSource server) {
     return withoutApplied(server).withApplied();
   }
@@ -88,7 +88,7 @@ final class Database implements AutoCloseable {
     return JdbcCheckpointStore.of(dataSource);
   }
 
-  /** A handler that notes each event in the table. */
+  /** Returns a handler that records each event in the table. */
   static TransactionalHandler<Connection> noting(String projection) {
     return (event, connection) -> note(projection, event, connection);
   }

@@ -48,7 +48,7 @@ class EventSelectionTest {
   }
 
   @Test
-  void skippedTypeGetsNoHandlerUnderAnyName() {
+  void handlerForSkippedTypeIsRejectedEvenAfterRename() {
     deploy(FILTER, BOTH, Due.class);
 
     assertThatThrownBy(() -> deploy(FILTER, EventTypes.of(Settled.class), Settled.class))

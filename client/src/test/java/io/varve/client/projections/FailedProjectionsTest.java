@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class FailedProjectionsTest {
   @Test
-  void hangingStoreIsReadOnceAndTheLastAnswerStands() {
+  void hangingStoreIsQueriedOnceWhileCachedResultIsServed() {
     AtomicInteger reads = new AtomicInteger();
     CompletableFuture<OptionalInt> live = new CompletableFuture<>();
     var store =

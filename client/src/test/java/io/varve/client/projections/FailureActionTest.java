@@ -74,7 +74,7 @@ class FailureActionTest {
 
   @ParameterizedTest
   @CsvSource({
-    // why, attempts, at most, room to park, what follows
+    // cause, attempts, max attempts, can park, expected action
     "EVENT,         1, 3, true,  RETRY",
     "EVENT,         2, 3, true,  RETRY",
     "EVENT,         2, 3, false, RETRY",
@@ -97,8 +97,8 @@ class FailureActionTest {
     "NEWER,         3, 3, true,  STOP",
     "NEWER,         3, 3, false, STOP",
   })
-  void decidesAfterAHandlerHasFailed(
-      Why why, int attempts, int maxAttempts, boolean room, FailureAction expected) {
+  void handlerFailureActionDependsOnCauseAttemptsAndParkingLimit(
+      Why why, int attempts, int maxAttempts, boolean canPark, FailureAction expected) {
     Projection<NoTransaction> projection =
         Projection.builder("p", new MemoryCheckpointStore())
             .handler(event -> {})
@@ -109,9 +109,9 @@ class FailureActionTest {
     FailureAction.Attempts counted = new FailureAction.Attempts(projection);
     HandlerFailure failure = new HandlerFailure(0, cause(why));
     for (int i = 1; i < attempts; i++) {
-      counted.after(failure, room);
+      counted.after(failure, canPark);
     }
-    assertThat(counted.after(failure, room)).isEqualTo(expected);
+    assertThat(counted.after(failure, canPark)).isEqualTo(expected);
   }
 
   private static Stream<Arguments> failuresOfLogOrStore() {
@@ -132,7 +132,7 @@ class FailureActionTest {
 
   @ParameterizedTest
   @MethodSource("failuresOfLogOrStore")
-  void decidesAfterTheLogOrTheStoreHasFailed(RuntimeException failure, FailureAction expected) {
+  void transientLogOrStoreFailuresRetryAndOthersStop(RuntimeException failure, FailureAction expected) {
     assertThat(FailureAction.ofLogOrStore(failure)).isEqualTo(expected);
   }
 }

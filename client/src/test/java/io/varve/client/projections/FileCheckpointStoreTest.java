@@ -52,7 +52,7 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   }
 
   @Test
-  void whatWasCommittedIsThereAfterARestart() throws Exception {
+  void committedStateSurvivesRestart() throws Exception {
     fill();
     List<Checkpoint> before = store.checkpoints("p", 1);
     store.updateSelection("p", 1, text -> "a");
@@ -67,7 +67,7 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   }
 
   @Test
-  void aHalfWrittenSuccessorIsIgnored() throws Exception {
+  void partiallyWrittenTemporaryFileIsIgnored() throws Exception {
     fill();
     store.close();
     Files.writeString(directory.resolve("p.checkpoint.next"), "half");
@@ -76,7 +76,7 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   }
 
   @Test
-  void anyDamageIsNoticed() throws Exception {
+  void detectsCorruptionOrTruncationAtEveryByte() throws Exception {
     fill();
     store.close();
     Path file = directory.resolve("p.checkpoint");
@@ -85,15 +85,15 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
       byte[] damaged = whole.clone();
       damaged[at] ^= 1;
       Files.write(file, damaged);
-      assertDamaged(file);
+      assertCorrupt(file);
     }
     for (int length = 0; length < whole.length; length++) {
       Files.write(file, java.util.Arrays.copyOf(whole, length));
-      assertDamaged(file);
+      assertCorrupt(file);
     }
   }
 
-  private void assertDamaged(Path file) {
+  private void assertCorrupt(Path file) {
     try (FileCheckpointStore reopened = FileCheckpointStore.open(directory)) {
       assertThatThrownBy(() -> reopened.checkpoints("p", 1))
           .isInstanceOf(CheckpointStoreException.class)
@@ -103,14 +103,14 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   }
 
   @Test
-  void aDirectoryHasOneStore() {
+  void secondStoreInSameDirectoryIsRejected() {
     assertThatThrownBy(() -> FileCheckpointStore.open(directory))
         .isInstanceOf(CheckpointStoreException.class)
         .hasMessageContaining("another store uses " + directory);
   }
 
   @Test
-  void aClosedStoreCommitsNothing() throws Exception {
+  void commitFailsAfterClose() throws Exception {
     fill();
     store.close();
     assertThatThrownBy(
@@ -122,7 +122,7 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   }
 
   @Test
-  void whatCannotBeWrittenIsNotShown() throws Exception {
+  void failedWriteLeavesCheckpointUnchanged() throws Exception {
     fill();
     Path blocking = directory.resolve("p.checkpoint.next");
     Files.createDirectory(blocking);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/** Hands everything on; tests override what they change. */
+/** Delegates every call; tests override individual methods. */
 class ForwardingStore<T> implements CheckpointStore<T> {
 
   private final CheckpointStore<T> to;

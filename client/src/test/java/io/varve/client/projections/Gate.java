@@ -7,8 +7,8 @@ import java.sql.Connection;
 import javax.sql.DataSource;
 
 /**
- * Stops a runner like SIGSTOP stops a process: while it is closed, nothing that runner does reaches
- * the log or the database, and nothing of it ends.
+ * Pauses a runner as SIGSTOP pauses a process: while the gate is closed, the runner's calls to the
+ * log and the database block.
  */
 final class Gate {
 
@@ -24,7 +24,7 @@ final class Gate {
     notifyAll();
   }
 
-  /** How many threads are held up. */
+  /** Returns the number of blocked threads. */
   synchronized int waiting() {
     return waiting;
   }
@@ -51,7 +51,7 @@ final class Gate {
     return proxy(DataSource.class, dataSource, method -> method.equals("getConnection"));
   }
 
-  /** Also before what ends a transaction: a pause in its middle. */
+  /** Gates {@code commit()}, to pause in the middle of a transaction. */
   Connection before(Connection connection) {
     return proxy(Connection.class, connection, method -> method.equals("commit"));
   }

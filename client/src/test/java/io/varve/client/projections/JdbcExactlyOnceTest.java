@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each event is applied exactly once, whatever breaks between the database and a projection. */
+/** Each event is applied exactly once, despite connection, handler and runner failures. */
 @Tag("integration")
 class JdbcExactlyOnceTest extends ProjectionTestBase {
 
@@ -56,9 +56,9 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
     assertThat(checkpoint.position()).isGreaterThanOrEqualTo(last);
   }
 
-  /** One connection breaks, at each step there is in turn, before or after the step was done. */
+  /** Breaks one connection per run, before or after each JDBC call in turn. */
   @Test
-  void aConnectionThatBreaksAtAnyStepSkipsAndRepeatsNothing() throws Exception {
+  void appliesExactlyOnceWhenConnectionBreaksAtAnyStep() throws Exception {
     long last = fill();
     long steps = run(name + "-count", (step, name) -> Fault.NONE, last).steps();
     assertThat(steps).as("steps of a whole run").isGreaterThan(30);
@@ -81,9 +81,8 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
     assertThat(injected).as("faults that happened").isGreaterThan(60);
   }
 
-  /** Many break, at steps drawn from a seed. */
   @Test
-  void connectionsThatBreakAgainAndAgainSkipAndRepeatNothing() {
+  void appliesExactlyOnceUnderRandomConnectionFailures() {
     long last = fill();
     long injected = 0;
     for (int seed = 1; seed <= 10; seed++) {
@@ -126,29 +125,29 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
     return faulty;
   }
 
-  /** Breaks as the one, but opens and lists as the other. */
+  /** Uses the faulty store, except to open generations and list checkpoints. */
   private static final class OpenedStore extends ForwardingStore<Connection> {
-    private final JdbcCheckpointStore sound;
+    private final JdbcCheckpointStore healthy;
 
-    OpenedStore(CheckpointStore<Connection> breaking, JdbcCheckpointStore sound) {
+    OpenedStore(CheckpointStore<Connection> breaking, JdbcCheckpointStore healthy) {
       super(breaking);
-      this.sound = sound;
+      this.healthy = healthy;
     }
 
     @Override
     public void open(
         String projection, int generation, int partitions, boolean shared, java.util.UUID log) {
-      sound.open(projection, generation, partitions, shared, log);
+      healthy.open(projection, generation, partitions, shared, log);
     }
 
     @Override
     public List<Checkpoint> checkpoints(String projection, int generation) {
-      return sound.checkpoints(projection, generation);
+      return healthy.checkpoints(projection, generation);
     }
   }
 
   @Test
-  void aHandlerThatFailsHalfWayLeavesNothingBehind() {
+  void writesOfFailedHandlerAreRolledBack() {
     long last = fill();
     AtomicInteger calls = new AtomicInteger();
     ProjectionRunner<Connection> runner =
@@ -168,7 +167,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerCannotEndTheTransaction() {
+  void handlerCannotCommitRollBackOrCloseConnection() {
     append("a");
     List<String> refused = new ArrayList<>();
     ProjectionRunner<Connection> runner =
@@ -201,7 +200,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
   }
 
   @Test
-  void runnersThatAreStoppedAnywhereSkipAndRepeatNothing() {
+  void appliesExactlyOnceAcrossRandomRestarts() {
     Random random = new Random(7);
     long last = 0;
     for (int i = 0; i < 30; i++) {
@@ -220,7 +219,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
   }
 
   @Test
-  void aBatchOfWhichOneEventFailsIsAppliedWithoutIt() {
+  void batchIsAppliedExceptForFailingSource() {
     for (int i = 0; i < 20; i++) {
       append("s" + i % 5);
     }
@@ -251,7 +250,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
         "UPDATE varve_checkpoint SET log_position = 0, owner_token = 0",
         "DELETE FROM varve_checkpoint; DELETE FROM varve_generation; DELETE FROM varve_projection"
       })
-  void runnerContinuesFromWhatTheDatabaseHasKept(String loss) {
+  void runnerReappliesEventsAfterDatabaseLosesCommits(String loss) {
     ProjectionRunner<Connection> runner = start(projection(name, database.store()).build());
     runner.await(fill(), TIMEOUT);
     String failover = "BEGIN; " + loss + "; DELETE FROM applied; COMMIT";

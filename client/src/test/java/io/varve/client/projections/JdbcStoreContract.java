@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the JDBC stores must do on every supported database. */
+/** Contract tests for the JDBC stores, run on every supported database. */
 abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
   @RegisterExtension static final RealNodes NODES = new RealNodes();
 
@@ -52,7 +52,7 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
   }
 
   @Test
-  void tablesMayBeMadeAgain() {
+  void tableCreationIsIdempotent() {
     database.store().createTables();
     for (String statement : JdbcCheckpointStore.ddl()) {
       database.execute(statement);
@@ -60,7 +60,7 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
   }
 
   @Test
-  void whatTheWorkWritesIsCommittedWithTheCheckpointOrNotAtAll() throws Exception {
+  void workAndCheckpointCommitAtomically() throws Exception {
     database.execute("CREATE TABLE noted (n BIGINT)");
     JdbcCheckpointStore store = database.store();
     store.open("q", 1, 1, false, LOG);
@@ -80,7 +80,7 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
   }
 
   @Test
-  void aConnectionThatWasLentIsOfNoUseAfterwards() throws Exception {
+  void connectionIsUnusableAfterWorkReturns() throws Exception {
     JdbcCheckpointStore store = database.store();
     store.open("q", 1, 1, false, LOG);
     long token = store.claimNext(PARTITION).token();
@@ -92,7 +92,7 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
   }
 
   @Test
-  void connectionsAreGivenBackAsTheyWere() throws Exception {
+  void dataSourceStaysInAutoCommitModeAfterOpen() throws Exception {
     JdbcCheckpointStore store = database.store();
     store.open("q", 1, 1, false, LOG);
     try (Connection connection = database.dataSource().getConnection()) {
@@ -291,7 +291,7 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
   }
 
   @Test
-  void releasedTablesGainTheSelectionOnlyThroughCreateTables() throws Exception {
+  void legacyTablesGainSelectionColumnOnlyThroughCreateTables() throws Exception {
     Database released = Database.withoutApplied(empty());
     released.execute("ALTER TABLE varve_generation DROP COLUMN selection");
     JdbcCheckpointStore upgraded = released.store();

@@ -64,7 +64,7 @@ class LogsRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void idleLogsContinueFromWhatTheDatabaseHasKept() throws Exception {
+  void idleLogsAreReappliedAfterDatabaseLosesCommits() throws Exception {
     var runner = closeLater(tenants.start(1));
     List.of("a", "a", "b").forEach(tenants::append);
     runner.awaitAll(TIMEOUT);
@@ -123,7 +123,7 @@ class LogsRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void switchOverIsRefusedForParkedSourcesAndUnlikeNames() throws Exception {
+  void switchOverRejectsParkedSourcesAndInconsistentNames() throws Exception {
     List.of("a", "b").forEach(tenants::append);
     var live = closeLater(tenants.start(1));
     live.awaitAll(TIMEOUT);
@@ -163,7 +163,7 @@ class LogsRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void stuckHandlerFailsOnlyItsLogAndATransientErrorNone() throws Exception {
+  void stuckHandlerFailsOnlyItsLogAndTransientErrorIsRetried() throws Exception {
     Semaphore release = new Semaphore(0);
     AtomicBoolean first = new AtomicBoolean(true);
     var runner =
@@ -233,7 +233,7 @@ class LogsRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void logThatAnotherRunnerHasRecoveredIsNoLongerListed() throws Exception {
+  void failureClearsWhenAnotherRunnerRecoversLog() throws Exception {
     tenants.append("a");
     tenants.append("a");
     client.log(tenants.prefix + "a").rules().trim("order", 1);

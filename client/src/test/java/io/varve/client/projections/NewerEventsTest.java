@@ -19,18 +19,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rolling upgrade: a projection of the older program meets what the newer one has written. */
+/**
+ * Tests a rolling upgrade in which an older release's projection reads a newer release's events.
+ */
 @Tag("integration")
 class NewerEventsTest extends ProjectionTestBase {
 
   @EventType("SeatSold")
   record SeatSold(String who) {}
 
-  /** As the newer program has it. */
+  /** The newer release's generation of the event. */
   @EventType(value = "SeatSold", generation = 2)
   record SeatSoldAt(String who, int price) {}
 
-  /** Known to both, and of no interest to the projection. */
+  /** An event type for which the projection has no handler. */
   @EventType("SeatCleaned")
   record SeatCleaned() {}
 
@@ -91,7 +93,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void aProjectionEndsBeforeTheEventAndTheNewerProgramGoesOnFromThere() {
+  void oldReleaseStopsBeforeNewerEventAndNewReleaseResumes() {
     long first = sell(OLDER, "1", new SeatSold("Ada"));
     long second = sell(OLDER, "2", new SeatSold("Bob"));
     long newer = sell(NEWER, "1", new SeatSoldAt("Cem", 30));
@@ -111,7 +113,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void aFilterThatNamesTheTypesReadsEveryGeneration() {
+  void typeFilterDoesNotHideNewerGeneration() {
     long newer = sell(NEWER, "1", new SeatSoldAt("Ada", 30));
     TypedHandlers<Connection> handlers = older();
     ProjectionRunner<Connection> runner =
@@ -129,7 +131,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerOfTheCallersOwnEndsItToo() {
+  void wrappedNewerEventExceptionStopsRunner() {
     long newer = sell(NEWER, "1", new SeatSoldAt("Ada", 30));
     ProjectionRunner<Connection> runner =
         start(
@@ -145,7 +147,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void theNewerProgramTakesOverWhatTheOlderOneSharedWithIt() {
+  void newReleaseTakesOverSharedPartitions() {
     List<Long> sold = new ArrayList<>();
     Projection.Builder<Connection> shared =
         projection(older()).toBuilder().partitions(2).lease(Duration.ofSeconds(1));
@@ -163,7 +165,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void aRebuildByTheOlderProgramDoesNotBecomeLive() {
+  void rebuildByOldReleaseCannotSwitchOver() {
     long first = sell(OLDER, "1", new SeatSold("Ada"));
     long newer = sell(NEWER, "1", new SeatSoldAt("Bob", 30));
     Projection<Connection> live = projection(newer());
@@ -179,7 +181,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void aParkedSourceStaysParkedBeforeTheEvent() {
+  void parkedSourceStaysParkedAtNewerEventUntilUpgrade() {
     long bad =
         client
             .append(NewEvent.builder(name + "/1", "SeatSold").sourceType(name).data("{").build())
@@ -205,7 +207,7 @@ class NewerEventsTest extends ProjectionTestBase {
     assertThat(database.positions(name)).containsExactly(other, newer);
   }
 
-  // ---- if the program says so ----
+  // ---- explicit handling of newer events ----
 
   private List<String> seen(
       EventCodec codec, Optional<TransactionalHandler<NoTransaction>> otherwise) {
@@ -231,13 +233,13 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerForEverythingElseGetsItRaw() {
+  void otherwiseHandlerReceivesNewerEventRaw() {
     assertThat(seen(OLDER, Optional.of((event, none) -> {})))
         .containsExactly("raw {\"who\":\"Ada\",\"price\":30}", "Bob");
   }
 
   @Test
-  void theHandlerOfItsTypeGetsWhatTheProgramMakesOfIt() {
+  void typedHandlerReceivesEventConvertedByReadNewer() {
     EventCodec reading =
         EventCodec.json(
             EventTypes.builder()
@@ -247,7 +249,7 @@ class NewerEventsTest extends ProjectionTestBase {
   }
 
   @Test
-  void whatHasNoHandlerInAnyGenerationEndsNothing() {
+  void newerGenerationOfUnhandledTypeIsSkipped() {
     sell(EventCodec.json(EventTypes.none()), "1", new SeatCleanedBy("Eve"));
     long sold = sell(OLDER, "1", new SeatSold("Ada"));
     start(projection(older())).await(sold, TIMEOUT);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An event that cannot be applied stops its source, and nothing else. */
+/** An event that cannot be applied parks only its own source. */
 @Tag("integration")
 class ParkingTest extends ProjectionTestBase {
 
@@ -55,7 +55,7 @@ class ParkingTest extends ProjectionTestBase {
     return name + "/" + short_;
   }
 
-  private List<String> judge(String... withheld) {
+  private List<String> violations(String... withheld) {
     Set<String> sources = Set.of(withheld);
     return AppliedChecker.check(
         log().stream().filter(event -> !sources.contains(event.source())).toList(),
@@ -63,7 +63,7 @@ class ParkingTest extends ProjectionTestBase {
   }
 
   @Test
-  void onlyTheSourceIsParkedAndOthersGoOn() {
+  void failingSourceIsParkedWhileOthersContinue() {
     long failing = append("a");
     bad.add(failing);
     append("b", "a", "c", "a");
@@ -71,7 +71,7 @@ class ParkingTest extends ProjectionTestBase {
     Applied applied = runner.await(append("b"), TIMEOUT);
 
     assertThat(applied.parked()).containsExactly(source("a"));
-    assertThat(judge(source("a"))).isEmpty();
+    assertThat(violations(source("a"))).isEmpty();
     assertThat(attempts).as("attempts: one, and a retry policy's").hasValueBetween(3, 4);
     ParkedSource parked = runner.parked().get(0);
     assertThat(parked.source()).isEqualTo(source("a"));
@@ -85,7 +85,7 @@ class ParkingTest extends ProjectionTestBase {
   }
 
   @Test
-  void aResumedSourceIsReplayedInOrderFromTheLog() {
+  void resumedSourceIsReplayedInOrderAfterRestart() {
     bad.add(append("a"));
     append("a", "b");
     ProjectionRunner<Connection> first = start(projection().build());
@@ -93,7 +93,7 @@ class ParkingTest extends ProjectionTestBase {
     first.close();
     long later = append("a", "b");
 
-    // Another process, which knows of it only from the store.
+    // A new runner, which learns of the parked source only from the store.
     ProjectionRunner<Connection> runner = start(projection().build());
     assertThat(runner.await(later, TIMEOUT).parked()).containsExactly(source("a"));
     assertThat(runner.parked().get(0).events()).isEqualTo(4);
@@ -101,12 +101,12 @@ class ParkingTest extends ProjectionTestBase {
     assertThat(runner.resume(source("a"))).isTrue();
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     assertThat(runner.await(append("a"), TIMEOUT).parked()).isEmpty();
-    assertThat(judge()).isEmpty();
+    assertThat(violations()).isEmpty();
     assertThat(runner.resume(source("a"))).as("it is not parked any more").isFalse();
   }
 
   @Test
-  void aSourceIsReplayedAlsoWhenAnyEventMatches() {
+  void resumedSourceIsReplayedUnderAnyEventFilter() {
     long failing = append("a");
     bad.add(failing);
     long later = append("a");
@@ -120,7 +120,7 @@ class ParkingTest extends ProjectionTestBase {
   }
 
   @Test
-  void aSourceWithMoreThanOneSliceIsReplayedWhileOthersGoOn() {
+  void largeBacklogIsReplayedDuringConcurrentAppends() {
     bad.add(append("a"));
     String[] many = new String[250];
     java.util.Arrays.fill(many, "a");
@@ -135,11 +135,11 @@ class ParkingTest extends ProjectionTestBase {
     }
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     runner.await(last, TIMEOUT);
-    assertThat(judge()).isEmpty();
+    assertThat(violations()).isEmpty();
   }
 
   @Test
-  void whatFailsAgainStaysParkedFromThereOn() {
+  void failedReplayParksSourceAtFailingEvent() {
     bad.add(append("a"));
     long second = append("a");
     ProjectionRunner<Connection> runner = start(projection().build());
@@ -158,25 +158,25 @@ class ParkingTest extends ProjectionTestBase {
     bad.clear();
     runner.resume(source("a"));
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
-    assertThat(judge()).isEmpty();
+    assertThat(violations()).isEmpty();
   }
 
   @Test
-  void theFailedEventCanBeSkipped() {
+  void skipEventSkipsOnlyFailedEvent() {
     long failing = append("a");
     bad.add(failing);
     ProjectionRunner<Connection> runner = start(projection().build());
     long last = append("a", "a");
     runner.await(last, TIMEOUT);
     assertThat(runner.skipEvent(source("a"))).isTrue();
-    // The store knows that nothing is parked a moment before those who await a position are told.
+    // The store shows the source as released slightly before await() does.
     Eventually.holds("nothing to be parked", () -> runner.await(last, TIMEOUT).parked().isEmpty());
     assertThat(database.positions(name)).containsExactly(last - 1, last);
     assertThat(runner.metrics().skipped()).isEqualTo(1);
   }
 
   @Test
-  void everythingParkedCanBeSkipped() {
+  void skipAllDiscardsEveryParkedEvent() {
     bad.add(append("a"));
     ProjectionRunner<Connection> runner = start(projection().build());
     runner.await(append("a", "a"), TIMEOUT);
@@ -210,7 +210,7 @@ class ParkingTest extends ProjectionTestBase {
 
   @ParameterizedTest
   @CsvSource({"SKIP_EVENT, false", "SKIP_ALL, false", "SKIP_ALL, true"})
-  void noSkipDiscardsANotice(ParkedAction skip, boolean parkedBefore) {
+  void skipNeverDiscardsErasureNotice(ParkedAction skip, boolean parkedBefore) {
     AtomicBoolean broken = new AtomicBoolean(true);
     long first = append("a");
     if (parkedBefore) {
@@ -246,7 +246,7 @@ class ParkingTest extends ProjectionTestBase {
   }
 
   @Test
-  void nothingIsParkedBeyondTheBoundAndNothingIsLost() {
+  void maxParkedSourcesBlocksPartitionWithoutLosingEvents() {
     bad.add(append("a"));
     bad.add(append("b"));
     ProjectionRunner<Connection> runner = start(projection().maxParkedSources(1).build());
@@ -260,11 +260,11 @@ class ParkingTest extends ProjectionTestBase {
     runner.await(last, TIMEOUT);
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     assertThat(runner.metrics().blocked()).isZero();
-    assertThat(judge()).isEmpty();
+    assertThat(violations()).isEmpty();
   }
 
   @Test
-  void noMoreEventsOfASourceAreParkedThanMayBe() {
+  void maxParkedEventsBlocksPartitionWithoutLosingEvents() {
     bad.add(append("a"));
     ProjectionRunner<Connection> runner = start(projection().maxParkedEvents(2).build());
     append("a");
@@ -275,19 +275,19 @@ class ParkingTest extends ProjectionTestBase {
     runner.resume(source("a"));
     runner.await(third, TIMEOUT);
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
-    assertThat(judge()).isEmpty();
+    assertThat(violations()).isEmpty();
   }
 
   @Test
-  void aDatabaseThatIsAwayParksNothing() {
-    AtomicBoolean away = new AtomicBoolean(true);
+  void databaseOutageIsRetriedWithoutParking() {
+    AtomicBoolean unavailable = new AtomicBoolean(true);
     ProjectionRunner<Connection> runner =
         start(
             projection()
                 .handler(
                     (event, connection) -> {
                       Database.note(name, event, connection);
-                      if (away.get()) {
+                      if (unavailable.get()) {
                         attempts.incrementAndGet();
                         throw new SQLException("the server is shutting down", "57P01");
                       }
@@ -296,13 +296,13 @@ class ParkingTest extends ProjectionTestBase {
     long last = append("a", "b");
     Eventually.holds("more attempts than count for an event", () -> attempts.get() > 8);
     assertThat(runner.parked()).isEmpty();
-    away.set(false);
+    unavailable.set(false);
     assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
-    assertThat(judge()).isEmpty();
+    assertThat(violations()).isEmpty();
   }
 
   @Test
-  void anErrorOfTheHandlersParksLikeAnException() {
+  void errorThrownByHandlerParksSource() {
     Projection<Connection> projection =
         projection()
             .handler(
@@ -320,7 +320,7 @@ class ParkingTest extends ProjectionTestBase {
   }
 
   @Test
-  void parkingIsDurableWithoutATransactionToo() {
+  void nonTransactionalStoreKeepsParkedSourceAcrossRunners() {
     Set<Event> seen = ConcurrentHashMap.newKeySet();
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     Projection<NoTransaction> projection =
@@ -352,7 +352,7 @@ class ParkingTest extends ProjectionTestBase {
   }
 
   @Test
-  void rolledBackRunnerLeavesTheEventsThatItDoesNotSelectParked() {
+  void parkedEventsOutsideFilterStayParkedAfterRollback() {
     long position = append("newer");
     bad.add(position);
     try (ProjectionRunner<Connection> newer = start(projection().build())) {
@@ -396,7 +396,7 @@ class ParkingTest extends ProjectionTestBase {
     Applied applied = start(projection().build()).await(broken, TIMEOUT);
 
     assertThat(applied.parked()).containsExactly(source("broken"));
-    assertThat(judge(source("broken"))).isEmpty();
+    assertThat(violations(source("broken"))).isEmpty();
     assertThat(attempts).hasValue(1);
   }
 }

@@ -24,16 +24,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A projection on PostgreSQL, under seeded failures of handler, thread and commit, ends equal to
- * the log but for the sources that it names as parked, and equal to all of it once those are
- * resumed.
+ * Under seeded handler, thread and commit failures, a PostgreSQL projection matches the log except
+ * for its parked sources, and matches it fully once they are resumed.
  */
 @Tag("system")
 class PostgresFailuresTest extends ProjectionTestBase {
 
   @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
 
-  /** What a handler does after it has noted its event. */
+  /** A fault that the handler injects after recording its event. */
   private enum Misdeed {
     THROW(
         (event, connection) -> {
@@ -96,23 +95,23 @@ class PostgresFailuresTest extends ProjectionTestBase {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void itEndsEqualToTheLogOrSaysWhatIsMissing(long seed) throws SQLException {
+  void everyEventIsAppliedOnceOrParkedUnderFaults(long seed) throws SQLException {
     Database database = closeLater(Database.over(POSTGRES.database()));
     database.execute(
         "CREATE TABLE parent (id text PRIMARY KEY); CREATE TABLE child (id text REFERENCES parent DEFERRABLE INITIALLY DEFERRED)");
     Random random = new Random(seed);
     long last = append(random.ints(40, 0, 12).mapToObj(i -> "s" + i).toArray(String[]::new));
-    // Each misdeed meets one event for good, and another one once.
+    // Each fault hits one event on every attempt, and another event once.
     List<Event> events = new ArrayList<>(log());
     Collections.shuffle(events, random);
     Map<Long, Misdeed> always = new ConcurrentHashMap<>();
     Map<Long, Misdeed> once = new ConcurrentHashMap<>();
     Map<String, Long> missingFrom = new HashMap<>();
-    for (Misdeed misdeed : Misdeed.values()) {
+    for (Misdeed fault : Misdeed.values()) {
       Event event = events.remove(0);
-      always.put(event.position(), misdeed);
+      always.put(event.position(), fault);
       missingFrom.merge(event.source(), event.position(), Math::min);
-      once.put(events.remove(0).position(), misdeed);
+      once.put(events.remove(0).position(), fault);
     }
     FaultyDataSource faulty =
         new FaultyDataSource(
@@ -136,10 +135,10 @@ class PostgresFailuresTest extends ProjectionTestBase {
                 .handler(
                     (event, connection) -> {
                       Database.note(name, event, connection);
-                      Misdeed misdeed =
+                      Misdeed fault =
                           always.getOrDefault(event.position(), once.remove(event.position()));
-                      if (misdeed != null) {
-                        misdeed.act.handle(event, connection);
+                      if (fault != null) {
+                        fault.act.handle(event, connection);
                       }
                     })
                 .build());

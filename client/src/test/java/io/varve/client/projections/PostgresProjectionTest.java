@@ -38,7 +38,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void connectionsThatBreakSkipAndRepeatNothing() {
+  void appliesExactlyOnceUnderRandomConnectionFailures() {
     Random random = new Random(5);
     FaultyDataSource faulty =
         new FaultyDataSource(
@@ -64,7 +64,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void anErrorInTheMiddleOfATransactionLeavesNothingBehind() {
+  void sqlErrorRollsBackTransactionAndIsRetried() {
     AtomicInteger calls = new AtomicInteger();
     ProjectionRunner<Connection> runner =
         start(
@@ -90,7 +90,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void aPausedHolderIsFenced() {
+  void pausedLeaseHolderIsFenced() {
     Gate gate = new Gate();
     Projection<Connection> gated =
         projection(JdbcCheckpointStore.of(gate.before(database.dataSource())))
@@ -112,7 +112,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void aRebuildIsSwitchedOverWhileEventsKeepComing() throws Exception {
+  void rebuildSwitchesOverDuringConcurrentAppends() throws Exception {
     ProjectionRunner<Connection> live = start(projection(database.store()).build());
     live.await(append("a"), TIMEOUT);
     ProjectionRunner<Connection> rebuilt =

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a projection is run, without regard to its database. */
+/** Tests runner behavior that does not depend on a database. */
 class ProjectionRunnerTest extends ProjectionTestBase {
 
   private final ConcurrentLinkedQueue<Long> seen = new ConcurrentLinkedQueue<>();
@@ -44,7 +44,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void resumesWhereItsCheckpointSays(@TempDir Path directory) {
+  void resumesFromCheckpoint(@TempDir Path directory) {
     try (FileCheckpointStore store = FileCheckpointStore.open(directory);
         ProjectionRunner<NoTransaction> runner =
             ProjectionRunner.start(client, projection(store).build())) {
@@ -60,7 +60,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void withoutAFilterItTakesTheWholeLogButWhatBelongsToProjections() {
+  void unfilteredProjectionSkipsLeaseEvents() {
     long first = append("a");
     client.append(NewEvent.builder("$projection/x/1/lease/0", "LeaseTaken").build()).orThrow();
     long last = appendOther();
@@ -86,15 +86,15 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void anAwaitedPositionIsNotReachedBeforeItsEventIsApplied() throws Exception {
-    CountDownLatch may = new CountDownLatch(1);
+  void awaitCompletesOnlyAfterEventIsApplied() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     ProjectionRunner<NoTransaction> runner =
         start(
             projection(new MemoryCheckpointStore())
                 .handler(
                     (EventHandler)
                         event -> {
-                          may.await();
+                          release.await();
                           seen.add(event.position());
                         })
                 .build());
@@ -105,13 +105,13 @@ class ProjectionRunnerTest extends ProjectionTestBase {
         .hasMessageContaining(name)
         .hasMessageContaining("position " + position);
     assertThat(future).isNotDone();
-    may.countDown();
+    release.countDown();
     assertThat(future.get(60, TimeUnit.SECONDS).position()).isEqualTo(position);
     assertThat(seen).containsExactly(position);
   }
 
   @Test
-  void whatIsAwaitedWhenTheRunnerEndsFails() {
+  void closeFailsPendingAndLaterAwaits() {
     ProjectionRunner<NoTransaction> runner = start(projection(new MemoryCheckpointStore()).build());
     CompletableFuture<Applied> future = runner.await(Long.MAX_VALUE);
     runner.close();
@@ -124,13 +124,13 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void theRunnerThatStartedLastHasAnUnsharedProjection() {
+  void newRunnerOfUnsharedProjectionFencesOldRunner() {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     ProjectionRunner<NoTransaction> first = start(projection(store).build());
     first.await(append("a"), TIMEOUT);
     ProjectionRunner<NoTransaction> second = start(projection(store).build());
     second.await(append("b"), TIMEOUT);
-    // The first may have applied that one before the second took over; the next it cannot.
+    // The first runner may have applied "b" before the takeover, but cannot apply "c".
     second.await(append("c"), TIMEOUT);
     Eventually.holds("the first to end", () -> first.done().isCompletedExceptionally());
     assertThatThrownBy(() -> first.await(1, TIMEOUT)).isInstanceOf(FencedException.class);
@@ -152,7 +152,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void aCheckpointOfAnotherLogIsRefused() {
+  void checkpointOfAnotherLogIsRejected() {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     store.open(name, 1, 1, false, UUID.randomUUID());
     assertThatThrownBy(() -> start(projection(store).build()))
@@ -163,7 +163,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void otherPartitionsThanBeforeAreRefused() {
+  void changedPartitioningIsRejected() {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     start(projection(store).build()).close();
     assertThatThrownBy(() -> start(projection(store).partitions(8).build()))
@@ -173,7 +173,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void badSettingsAreRefusedByName() {
+  void invalidSettingsFailWithSpecificMessages() {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     assertThatThrownBy(() -> Projection.builder("a b", store)).hasMessageContaining("'a b'");
     assertThatThrownBy(() -> Projection.builder("", store)).hasMessageContaining("1 to 100");
@@ -192,7 +192,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void metricsTellHowItStands() {
+  void metricsReportProgressAndAreRemovedOnClose() {
     MetricRegistry registry = new MetricRegistry();
     ProjectionRunner<NoTransaction> runner =
         start(projection(new MemoryCheckpointStore()).metrics(registry).build());
@@ -211,24 +211,24 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   }
 
   @Test
-  void lagIsWhatLiesBetweenTheHeadAndWhatIsApplied() throws Exception {
-    CountDownLatch may = new CountDownLatch(1);
+  void lagGrowsWhileHandlerBlocksThenReturnsToZero() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     ProjectionRunner<NoTransaction> runner =
         start(
             projection(new MemoryCheckpointStore())
-                .handler((EventHandler) event -> may.await())
+                .handler((EventHandler) event -> release.await())
                 .build());
     append("a");
     long head = append("b", "c", "d");
     Eventually.holds(
         "the lag to show", () -> runner.metrics().head() >= head && runner.metrics().lag() >= 4);
-    may.countDown();
+    release.countDown();
     runner.await(head, TIMEOUT);
     Eventually.holds("no lag", () -> runner.metrics().lag() == 0);
   }
 
   @Test
-  void anEventIsHandedOutInBatchesThatAreStoredOnce() {
+  void batchedEventsAreAppliedOnceInOrder() {
     String[] sources = new String[50];
     java.util.Arrays.setAll(sources, i -> "s" + i);
     append(sources);

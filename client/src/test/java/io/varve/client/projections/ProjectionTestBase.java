@@ -19,12 +19,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What tests of projections against a real node share. Each test has a source type of its own. */
+/** Base class for projection tests against a real node. Each test has its own source type. */
 abstract class ProjectionTestBase {
 
   static final Duration TIMEOUT = Eventually.TIMEOUT;
 
-  /** Quick, for tests in which events fail. */
+  /** A short backoff, for tests in which handlers fail. */
   static final RetryPolicy QUICK =
       new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(10), 2.0, 3);
 
@@ -39,7 +39,7 @@ abstract class ProjectionTestBase {
   String name = "";
 
   @BeforeEach
-  void takeAName() {
+  void assignUniqueName() {
     name = RealNode.unique("p");
   }
 
@@ -67,7 +67,7 @@ abstract class ProjectionTestBase {
     return NewEvent.builder(name + "/" + source, "Happened").sourceType(name).build();
   }
 
-  /** Appends one event to each of these sources of the test, and answers the last position. */
+  /** Appends one event to each of these sources, and returns the last position. */
   long append(String... sources) {
     AppendRequest.Builder request = AppendRequest.builder();
     for (String source : sources) {
@@ -84,7 +84,7 @@ abstract class ProjectionTestBase {
         .lastPosition();
   }
 
-  /** What the log holds of this test. */
+  /** Returns this test's events. */
   List<Event> log() {
     try (EventStream events = client.read(ReadOptions.matching(filter()))) {
       return events.stream().toList();

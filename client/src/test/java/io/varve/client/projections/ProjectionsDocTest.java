@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The snippets of {@code docs/projections.md}: they compile, they run, the page shows them. */
+/** Runs the snippets of {@code docs/projections.md} and compares them with the page. */
 class ProjectionsDocTest extends ProjectionTestBase {
 
   private static final Path PAGE = Path.of("..", "docs", "projections.md");
@@ -131,7 +131,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageMatchesSnippets() throws IOException {
     SnippetPage.assertShows(
         PAGE, Path.of("src/test/java/io/varve/client/projections/ProjectionsDocTest.java"));
   }
@@ -198,7 +198,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   }
 
   @Test
-  void usesAFile(@TempDir Path directory) {
+  void runsWithFileCheckpointStore(@TempDir Path directory) {
     // snippet: file
     FileCheckpointStore store = FileCheckpointStore.open(directory);
 
@@ -236,7 +236,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   }
 
   @Test
-  void dealsWithParkedSources() {
+  void listsAndSkipsParkedSources() {
     Projection<Connection> failing =
         balances().toBuilder()
             .retry(QUICK)
@@ -260,7 +260,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   }
 
   @Test
-  void shares() {
+  void sharedProjectionOwnsAllPartitionsAndRegistersMetrics() {
     MetricRegistry registry = new MetricRegistry();
     Projection<Connection> balances = balances();
     // snippet: shared
@@ -323,7 +323,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   }
 
   @Test
-  void rebuilds() throws Exception {
+  void rebuildSwitchesViewToNewTable() throws Exception {
     database.execute("CREATE VIEW balance AS SELECT id, balance FROM account");
     Projection<Connection> balances = balances();
     String other = RealNode.unique("account/");

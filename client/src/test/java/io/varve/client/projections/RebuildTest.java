@@ -52,7 +52,7 @@ class RebuildTest extends ProjectionTestBase {
   }
 
   @Test
-  void aRebuildTakesThePlaceOfWhatIsLiveWithoutGoingBackInTime() throws Exception {
+  void switchOverRetiresOldGenerationWithoutLosingEvents() throws Exception {
     show(1);
     append("a", "b", "a");
     ProjectionRunner<Connection> live = start(generation(1));
@@ -87,7 +87,7 @@ class RebuildTest extends ProjectionTestBase {
   }
 
   @Test
-  void aRebuildTakesOverWhileEventsKeepComing() throws Exception {
+  void rebuildSwitchesOverDuringConcurrentAppends() throws Exception {
     show(1);
     ProjectionRunner<Connection> live = start(generation(1));
     AtomicBoolean over = new AtomicBoolean();
@@ -105,7 +105,7 @@ class RebuildTest extends ProjectionTestBase {
       rebuilt.switchOver(
           TIMEOUT,
           connection -> {
-            // Within the transaction: whoever reads what is shown from here on sees all of that.
+            // Checked inside the transaction, so readers never see the view go back in time.
             assertThat(database.positions(name + "-2"))
                 .containsAll(database.positions(name + "-1"));
             showGeneration(connection, 2);
@@ -115,15 +115,15 @@ class RebuildTest extends ProjectionTestBase {
       writer.join();
     }
     assertThat(shown()).isEqualTo(2);
-    // It finds out when it has something to apply; the writer may have been done before the switch.
+    // The old runner detects the switch at its next event, and the writer may have stopped earlier.
     append("a");
     Eventually.holds("the old one to end", () -> live.done().isCompletedExceptionally());
     assertThat(database.positions(name + "-2")).containsAll(database.positions(name + "-1"));
   }
 
   @Test
-  void aRebuildThatIsTooSlowChangesNothing() throws Exception {
-    CountDownLatch may = new CountDownLatch(1);
+  void switchOverTimeoutKeepsOldGenerationLive() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     ProjectionRunner<Connection> live = start(generation(1));
     live.await(append("a"), TIMEOUT);
     ProjectionRunner<Connection> rebuilt =
@@ -131,7 +131,7 @@ class RebuildTest extends ProjectionTestBase {
             generation(2).toBuilder()
                 .handler(
                     (event, connection) -> {
-                      may.await();
+                      release.await();
                       Database.note(name + "-2", event, connection);
                     })
                 .build());
@@ -140,14 +140,14 @@ class RebuildTest extends ProjectionTestBase {
         .hasMessageContaining("nothing was changed");
     assertThat(live.isLive()).isTrue();
     live.await(append("a"), TIMEOUT);
-    may.countDown();
+    release.countDown();
     rebuilt.await(client.head().position(), TIMEOUT);
     rebuilt.switchOver(TIMEOUT, connection -> {});
     assertThat(rebuilt.isLive()).isTrue();
   }
 
   @Test
-  void workThatFailsChangesNothing() {
+  void failedSwitchOverWorkKeepsOldGenerationLive() {
     ProjectionRunner<Connection> live = start(generation(1));
     long last = append("a");
     live.await(last, TIMEOUT);
@@ -167,7 +167,7 @@ class RebuildTest extends ProjectionTestBase {
   }
 
   @Test
-  void aStoreWithoutATransactionSwitchesToo() throws Exception {
+  void nonTransactionalStoreSupportsSwitchOver() throws Exception {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     Projection<NoTransaction> first =
         Projection.builder(name, store)

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several runners share one projection, whatever becomes of them: they are stopped, started, and
- * paused past their lease. {@code -Dvarve.projections.seed=N} makes other choices.
+ * Several runners share one projection while they are stopped, started, and paused past their
+ * lease. {@code -Dvarve.projections.seed=N} changes the schedule.
  */
 @StartsFirst
 @Tag("integration")
@@ -34,7 +34,7 @@ class SharedProjectionTest extends ProjectionTestBase {
 
   private Database database;
 
-  /** A seeded bug: it commits for whoever owns the checkpoint, wherever that stands. */
+  /** A store with a seeded bug: commits skip the token and position checks. */
   private static final class Unfenced extends ForwardingStore<Connection> {
     private final JdbcCheckpointStore store;
 
@@ -60,7 +60,7 @@ class SharedProjectionTest extends ProjectionTestBase {
     }
   }
 
-  /** One process's worth: a runner, and the gate that stops all of it. */
+  /** A simulated process: a runner, and the gate that pauses it. */
   private final class Instance implements AutoCloseable {
     final Gate gate = new Gate();
     final ProjectionRunner<Connection> runner;
@@ -110,7 +110,7 @@ class SharedProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void partitionsAreSpreadEvenlyAndMoveWhenRunnersComeAndGo() {
+  void partitionsRebalanceEvenlyAsRunnersJoinAndLeave() {
     Random random = new Random(1);
     Instance first = process();
     Eventually.holds("one to have all", () -> first.partitions() == PARTITIONS);
@@ -163,7 +163,7 @@ class SharedProjectionTest extends ProjectionTestBase {
           pauses++;
           chosen.gate.close();
           Eventually.holds("it to be held up", () -> chosen.gate.waiting() > 0);
-          // Everything up to here is applied without it: the others have waited its lease out.
+          // The other runners reach the head once the paused runner's lease has expired.
           long head = client.head().position();
           Instance other = running.get((running.indexOf(chosen) + 1) % running.size());
           other.runner.await(head, TIMEOUT);
@@ -195,18 +195,17 @@ class SharedProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHolderThatWakesUpAfterItsLeaseAppliesNothing() {
-    Instance paused = pauseOneWithEventsInHand(true);
+  void runnerPausedPastItsLeaseIsFenced() {
+    Instance paused = pauseBeforeCommit(true);
     paused.gate.open();
     Eventually.holds("it to be refused", () -> paused.runner.metrics().fenced() > 0);
     paused.runner.await(client.head().position(), TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
 
-  /** The same with a bug: nobody asks who owns the checkpoint. It must be found. */
   @Test
-  void withoutFencingTheCheckerFindsEventsThatWereAppliedTwice() {
-    Instance paused = pauseOneWithEventsInHand(false);
+  void checkerDetectsDuplicatesWithoutFencing() {
+    Instance paused = pauseBeforeCommit(false);
     paused.gate.open();
     Eventually.holds(
         "the bug to be found",
@@ -215,8 +214,8 @@ class SharedProjectionTest extends ProjectionTestBase {
                 .anyMatch(wrong -> wrong.contains("was applied 2 times")));
   }
 
-  /** Paused just before it commits, and all it was to commit applied by another meanwhile. */
-  private Instance pauseOneWithEventsInHand(boolean fencing) {
+  /** Pauses a runner just before it commits, and lets another runner apply the same events. */
+  private Instance pauseBeforeCommit(boolean fencing) {
     Instance paused = closeLater(new Instance(fencing));
     Eventually.holds("one to have all", () -> paused.partitions() == PARTITIONS);
     Random random = new Random(3);
@@ -236,7 +235,7 @@ class SharedProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void whatWasPausedAtItsCommitIsAppliedOnceWhoeverFinishes() {
+  void batchPausedAtCommitIsAppliedExactlyOnce() {
     Gate commits = new Gate();
     JdbcCheckpointStore store =
         JdbcCheckpointStore.of(
@@ -274,7 +273,7 @@ class SharedProjectionTest extends ProjectionTestBase {
   }
 
   @Test
-  void leasesPassAClosedLogButOtherEventsOfTheirSourcesDoNot() {
+  void closedSchemaModeAcceptsOnlyWellFormedLeaseEvents() {
     client.logs().create(name);
     VarveClient log = client.log(name);
     log.schemas().add("Happened", "true");

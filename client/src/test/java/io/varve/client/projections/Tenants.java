@@ -8,7 +8,7 @@ import io.varve.client.VarveClient;
 import java.sql.Connection;
 import java.util.Map;
 
-/** Logs with a common prefix, and a projection that notes each of their events in a table. */
+/** Logs with a common prefix, and a projection that records each of their events in a table. */
 final class Tenants {
   final String prefix = RealNode.unique("tenant") + "-";
 

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever a handler, a thread or the store does, a projection goes on, parks, or ends with a
- * cause.
+ * After any handler, thread or store failure, a projection continues, parks the source, or fails
+ * with a cause.
  */
 @Tag("integration")
 class ThreeStatesTest extends ProjectionTestBase {
@@ -43,7 +43,7 @@ class ThreeStatesTest extends ProjectionTestBase {
     database = closeLater(Database.h2());
   }
 
-  /** Notes every event, and then does something if it is of the source "bad". */
+  /** Records every event, then runs {@code forBad} for events of the source "bad". */
   private Projection.Builder<Connection> projection(TransactionalHandler<Connection> forBad) {
     return Projection.builder(name, database.store())
         .filter(filter())
@@ -76,7 +76,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerThatInterruptsItsThreadAndThrowsParksItsSource() {
+  void interruptedExceptionFromHandlerParksSource() {
     assertParksOnlyTheBadSource(
         projection(
             (event, connection) -> {
@@ -87,7 +87,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void anInterruptThatIsLeftBehindOrComesLaterStopsNothing() {
+  void strayWorkerInterruptDoesNotStopRunner() {
     AtomicReference<Thread> worker = new AtomicReference<>();
     ProjectionRunner<Connection> runner =
         start(
@@ -104,14 +104,14 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void anEventThatAsksForTooMuchMemoryParksItsSource() {
+  void outOfMemoryErrorInHandlerParksSource() {
     assertParksOnlyTheBadSource(
         projection((event, connection) -> Arrays.fill(new long[Integer.MAX_VALUE], 1)),
         "OutOfMemoryError");
   }
 
   @Test
-  void anEventWhoseHandlerAlwaysLosesAConnectionParksItsSource() {
+  void persistentConnectionErrorInHandlerParksSource() {
     assertParksOnlyTheBadSource(
         projection(
             (event, connection) -> {
@@ -121,14 +121,14 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void whatAHandlerHasRolledBackIsNotApplied() {
+  void rollbackByHandlerParksSource() {
     assertParksOnlyTheBadSource(
         projection((event, connection) -> connection.createStatement().execute("ROLLBACK")),
         "was rolled back");
   }
 
   @Test
-  void aHandlerThatHangsIsInterruptedAndItsSourceParked() {
+  void handlerTimeoutParksSource() {
     assertParksOnlyTheBadSource(
         projection((event, connection) -> new CountDownLatch(1).await())
             .retry(QUICK.withMaxAttempts(1))
@@ -137,7 +137,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerThatIgnoresTheInterruptEndsTheRunner() {
+  void handlerIgnoringInterruptFailsRunner() {
     Semaphore released = new Semaphore(0);
     ProjectionRunner<Connection> runner =
         start(
@@ -151,7 +151,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerThatCommitsAndThenFailsEndsTheRunnerBeforeTheEvent() {
+  void handlerThatCommitsThenThrowsFailsRunnerBeforeEvent() {
     long last = append("bad", "a");
     assertEnds(
         start(
@@ -166,7 +166,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aStoreThatKeepsRefusingEndsTheRunnerAndANewStartClearsThat() {
+  void persistentStoreErrorFailsRunnerUntilRestart() {
     ProjectionRunner<Connection> runner = start(projection((event, connection) -> {}).build());
     runner.await(append("a"), TIMEOUT);
     database.execute("ALTER TABLE varve_checkpoint RENAME TO gone");
@@ -179,13 +179,13 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aDatabaseThatIsAwayIsWaitedFor() {
-    AtomicBoolean away = new AtomicBoolean();
+  void databaseOutageIsRetriedBeyondStoreAttempts() {
+    AtomicBoolean unavailable = new AtomicBoolean();
     FaultyDataSource faulty =
         new FaultyDataSource(
             database.dataSource(),
             (step, which) ->
-                away.get() ? FaultyDataSource.Fault.BEFORE : FaultyDataSource.Fault.NONE);
+                unavailable.get() ? FaultyDataSource.Fault.BEFORE : FaultyDataSource.Fault.NONE);
     ProjectionRunner<Connection> runner =
         start(
             Projection.builder(name, JdbcCheckpointStore.of(faulty.dataSource()))
@@ -193,16 +193,16 @@ class ThreeStatesTest extends ProjectionTestBase {
                 .storeAttempts(2)
                 .handler(Database.noting(name))
                 .build());
-    away.set(true);
+    unavailable.set(true);
     long last = append("a");
     Eventually.holds(
         "more failures than storeAttempts", () -> runner.metrics().storeFailures() > 3);
-    away.set(false);
+    unavailable.set(false);
     assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
   }
 
   @Test
-  void aRunnerThatCanParkNoMoreEnds() {
+  void exceedingDefaultParkingLimitFailsRunner() {
     append(IntStream.range(0, 600).mapToObj(i -> "a" + i).toArray(String[]::new));
     append(IntStream.range(0, 401).mapToObj(i -> "b" + i).toArray(String[]::new));
     assertEnds(
@@ -219,7 +219,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void anInterruptOfTheRunnersOwnThreadIsNoNormalEnd() {
+  void interruptOfRunnerThreadIsReportedAsFailure() {
     ProjectionRunner<Connection> runner = start(projection((event, connection) -> {}).build());
     Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().equals("varve-projection-" + runner.projection()))
@@ -228,7 +228,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aHandlerCanCloseItsRunner() {
+  void handlerCanCloseItsRunner() {
     CompletableFuture<ProjectionRunner<Connection>> own = new CompletableFuture<>();
     AtomicBoolean interrupted = new AtomicBoolean();
     own.complete(
@@ -245,7 +245,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aSharedProjectionEndsWithItsClientAlsoIfItHasNoPartition() {
+  void closingClientFailsStandbyRunner() {
     Projection<Connection> shared = projection((event, connection) -> {}).partitions(1).build();
     start(shared).await(append("a"), TIMEOUT);
     VarveClient own = VarveClient.builder().target(node.address()).build();
@@ -258,7 +258,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aNewerGenerationThatADeviceClaimsParksOnlyItsSource() {
+  void newerGenerationFromDeviceOrUserParksOnlyItsSource() {
     NewEvent.Builder claimed =
         NewEvent.builder(name + "/device", "Happened")
             .sourceType(name)
@@ -293,7 +293,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   }
 
   @Test
-  void aRebuildWithParkedSourcesGoesLiveOnlyWhenAskedTo() throws Exception {
+  void rebuildWithParkedSourcesRequiresForcedSwitchOver() throws Exception {
     long last = append("a", "bad");
     ProjectionRunner<Connection> old = start(projection((event, connection) -> {}).build());
     old.await(last, TIMEOUT);

@@ -40,7 +40,7 @@ class TypedHandlersTest extends ProjectionTestBase {
   }
 
   @Test
-  void eachEventGoesToTheHandlerOfItsClassInItsNewestGeneration() {
+  void eventsAreUpcastAndDispatchedByClass() {
     TypedHandlers<NoTransaction> handlers =
         TypedHandlers.<NoTransaction>builder(CODEC)
             .on(Paid.class, (paid, recorded) -> seen.add(paid + " v" + recorded.version()))
@@ -63,7 +63,7 @@ class TypedHandlersTest extends ProjectionTestBase {
   }
 
   @Test
-  void whatHasNoHandlerIsLeftOut() {
+  void eventsWithoutHandlerAreSkipped() {
     ProjectionRunner<NoTransaction> runner =
         start(
             Projection.builder(name, new MemoryCheckpointStore())
@@ -80,7 +80,7 @@ class TypedHandlersTest extends ProjectionTestBase {
   }
 
   @Test
-  void whatCannotBeReadParksItsSource() {
+  void undecodableEventParksSource() {
     ProjectionRunner<NoTransaction> runner =
         start(
             Projection.builder(name, new MemoryCheckpointStore())
@@ -103,7 +103,7 @@ class TypedHandlersTest extends ProjectionTestBase {
   }
 
   @Test
-  void theFilterNamesTheTypesThatHaveAHandler() {
+  void filterListsHandledTypes() {
     TypedHandlers.Builder<NoTransaction> builder = TypedHandlers.builder(CODEC);
     assertThatThrownBy(() -> builder.build().filter()).isInstanceOf(IllegalStateException.class);
     builder.on(Refunded.class, (event, recorded) -> {}).on(Paid.class, (event, recorded) -> {});

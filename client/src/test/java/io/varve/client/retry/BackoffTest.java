@@ -15,18 +15,18 @@ class BackoffTest {
 
   @ParameterizedTest
   @CsvSource({"0, 50", "1, 100", "5, 1600", "6, 2000", "7, 2000", "2147483647, 2000"})
-  void growsUpToTheLongest(int earlier, long millis) {
+  void growsExponentiallyUpToMaximum(int earlier, long millis) {
     assertThat(Backoff.longestNanos(POLICY, earlier)).isEqualTo(millis * 1_000_000);
   }
 
   @Test
-  void isNeverNothing() {
+  void delayIsAtLeastOneMillisecond() {
     RetryPolicy none = new RetryPolicy(Duration.ofNanos(1), Duration.ofNanos(1), 1.0, 1);
     assertThat(Backoff.spacedMillis(none, 0)).isEqualTo(1);
   }
 
   @Test
-  void leavesHalfToChance() {
+  void jitterStaysBetweenHalfAndFullDelay() {
     for (int i = 0; i < 1_000; i++) {
       assertThat(Backoff.spacedMillis(POLICY, 1)).isBetween(50L, 100L);
     }

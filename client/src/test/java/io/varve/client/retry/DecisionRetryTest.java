@@ -14,7 +14,7 @@ class DecisionRetryTest {
 
   @ParameterizedTest
   @CsvSource({
-    // attempts, allowed by the policy, whether another may follow
+    // attempts so far, max attempts, retry allowed
     "1,    1,          false",
     "1,    2,          true",
     "2,    2,          false",
@@ -23,13 +23,13 @@ class DecisionRetryTest {
     "1000, 2147483647, false",
     "1000, 2000,       false",
   })
-  void allowsAsManyAttemptsAsThePolicyAndAThousandAtMost(int attempts, int allowed, boolean may) {
+  void attemptsAreLimitedByPolicyAndCappedAt1000(int attempts, int allowed, boolean may) {
     DecisionRetry retries = new DecisionRetry(RetryPolicy.defaults().withMaxAttempts(allowed));
     assertThat(retries.mayFollow(attempts)).isEqualTo(may);
   }
 
   @Test
-  void anInterruptEndsTheWait() {
+  void interruptAbortsBackoff() {
     DecisionRetry retries =
         new DecisionRetry(new RetryPolicy(Duration.ofDays(1), Duration.ofDays(1), 1, 2));
     Thread.currentThread().interrupt();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Objects through a real log. */
+/** Round-trips event objects through a real log. */
 @Tag("integration")
 class EventCodecLogTest {
 
@@ -32,7 +32,7 @@ class EventCodecLogTest {
   record Opened(Instant when) {}
 
   @Test
-  void whatTwoGenerationsOfAProgramWroteIsReadByTheNewerOneAndNothingIsLost() {
+  void mixedGenerationsAreUpcastOrReturnedRaw() {
     VarveClient client = NODE.client();
     String account = RealNode.unique("account");
     EventCodec older = EventCodec.json(EventTypes.of(Opened.class, DepositedV1.class));

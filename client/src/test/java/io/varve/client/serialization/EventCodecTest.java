@@ -52,7 +52,7 @@ class EventCodecTest {
   }
 
   @Test
-  void anEventComesBackAsItsObject() {
+  void eventRoundTrips() {
     NewEvent event = codec.encode("person-1", new Named("Ada")).build();
     assertThat(event.source()).isEqualTo("person-1");
     assertThat(event.type()).isEqualTo("Named");
@@ -66,7 +66,7 @@ class EventCodecTest {
   }
 
   @Test
-  void theFirstGenerationLeavesNoTraceAndAnyOtherIsInTheMetadata() {
+  void generationIsStoredInMetadataOnlyAboveOne() {
     assertThat(codec.encode("s", new MovedV1("x")).build().metadata().isEmpty()).isTrue();
     NewEvent second = codec.encode("s", new Moved("x", "y")).build();
     assertThat(second.type()).isEqualTo("Moved");
@@ -74,7 +74,7 @@ class EventCodecTest {
   }
 
   @Test
-  void anApplicationsMetadataStandsBesideTheGeneration() {
+  void applicationMetadataIsMergedWithGeneration() {
     NewEvent event = codec.encode("s", new Moved("x", "y"), Map.of("correlation", "c\"1")).build();
     assertThat(event.metadata().toUtf8())
         .isEqualTo("{\"eventGeneration\":2,\"correlation\":\"c\\\"1\"}");
@@ -84,13 +84,13 @@ class EventCodecTest {
   }
 
   @Test
-  void anOlderGenerationIsReadAsTheNewest() {
+  void olderGenerationIsUpcast() {
     DecodedEvent decoded = decode(codec.encode("s", new MovedV1("Markt 1")));
     assertThat(decoded.as(Moved.class)).contains(new Moved("Markt 1", "Bonn"));
   }
 
   @Test
-  void metadataOfOtherWritersMeansTheFirstGeneration() {
+  void metadataWithoutGenerationMeansGenerationOne() {
     for (String metadata :
         new String[] {"", "plain", "[1]", "{\"a\":{\"eventGeneration\":9}}", "{"}) {
       assertThat(decode(foreign("Moved", "{\"to\":\"x\"}").metadata(metadata)).as(Moved.class))
@@ -100,7 +100,7 @@ class EventCodecTest {
   }
 
   @Test
-  void aGenerationThatIsNoneIsAnError() {
+  void invalidGenerationFailsDecoding() {
     for (String generation : new String[] {"0", "-1", "\"2\"", "1.5", "null", "99999999999"}) {
       assertThatThrownBy(
               () ->
@@ -114,7 +114,7 @@ class EventCodecTest {
   }
 
   @Test
-  void anUnknownEventTypeIsDeliveredRaw() {
+  void unknownEventTypeIsDeliveredRaw() {
     NewEvent event = foreign("Other", "not even JSON").build();
     DecodedEvent decoded = codec.decode(Events.recorded(event));
     assertThat(reason(decoded)).isEqualTo(DecodedEvent.Reason.TYPE_NOT_REGISTERED);
@@ -122,7 +122,7 @@ class EventCodecTest {
   }
 
   @Test
-  void aGenerationNewerThanThisProgramIsDeliveredRaw() {
+  void newerGenerationIsDeliveredRaw() {
     assertThat(
             reason(decode(foreign("Moved", "{\"lat\":50.7}").metadata("{\"eventGeneration\":3}"))))
         .isEqualTo(DecodedEvent.Reason.GENERATION_NOT_REGISTERED);
@@ -133,7 +133,7 @@ class EventCodecTest {
   }
 
   @Test
-  void whoeverNeedsItIsToldOfAGenerationNewerThanThisProgram() {
+  void decodeOrThrowFailsOnNewerGeneration() {
     for (NewEvent.Builder event :
         List.of(ofThirdGeneration(), ofThirdGeneration().contentType("application/cbor"))) {
       assertThatThrownBy(() -> codec.decodeOrThrow(Events.recorded(event.build())))
@@ -150,7 +150,7 @@ class EventCodecTest {
   }
 
   @Test
-  void whoeverNeedsItGetsEverythingElseAsDecodeGivesIt() {
+  void decodeOrThrowMatchesDecodeForKnownUnknownAndTombstone() {
     EventCodec second = EventCodec.json(EventTypes.of(Moved.class, Named.class));
     for (NewEvent event :
         List.of(
@@ -174,7 +174,7 @@ class EventCodecTest {
 
   @ParameterizedTest
   @MethodSource("ofKnownTypeAndUnreadable")
-  void anEventOfAKnownTypeIsNotLeftOutUnlessTheProgramSaysSo(NewEvent.Builder written, String why) {
+  void unreadableKnownTypeFailsUnlessLenientOrHandledByReadOthers(NewEvent.Builder written, String why) {
     Event event = Events.recorded(written.build());
     EventCodec second = EventCodec.json(EventTypes.of(Moved.class));
     assertThatThrownBy(() -> second.value(event))
@@ -184,15 +184,15 @@ class EventCodecTest {
       assertThatThrownBy(() -> second.decodeOrThrow(event)).hasMessageContaining(why);
     }
     assertThat(second.lenient().value(event)).isEmpty();
-    for (Optional<Moved> said :
+    for (Optional<Moved> converted :
         List.of(Optional.of(new Moved("a", "b")), Optional.<Moved>empty())) {
-      EventTypes types = EventTypes.builder().readOthers(Moved.class, raw -> said).build();
-      assertThat(EventCodec.json(types).value(event)).isEqualTo(said);
+      EventTypes types = EventTypes.builder().readOthers(Moved.class, raw -> converted).build();
+      assertThat(EventCodec.json(types).value(event)).isEqualTo(converted);
     }
   }
 
   @Test
-  void askingForAClassThatIsNotRegisteredIsAnErrorAndNotNothing() {
+  void conversionToUnregisteredClassThrows() {
     DecodedEvent raw =
         EventCodec.json(EventTypes.none()).decode(Events.recorded(foreign("Named", "{}").build()));
     assertThatThrownBy(() -> raw.as(Named.class))
@@ -201,7 +201,7 @@ class EventCodecTest {
   }
 
   @Test
-  void aGenerationThatTheProgramCouldNotReadIsNotWritten() {
+  void encodingUnregisteredGenerationIsRejected() {
     assertThatThrownBy(
             () -> EventCodec.json(EventTypes.of(Moved.class)).encode("s", new MovedV1("x")))
         .hasMessageContaining("generation 1 is not registered");
@@ -216,7 +216,7 @@ class EventCodecTest {
   }
 
   @Test
-  void aNewerGenerationIsReadAsTheProgramSays() {
+  void readNewerConvertsNewerGeneration() {
     Event event = Events.recorded(ofThirdGeneration().contentType("application/cbor").build());
     EventCodec reading =
         reading(newer -> Optional.of(new Moved(newer.data().toUtf8(), "position 7")));
@@ -228,15 +228,15 @@ class EventCodecTest {
   }
 
   @Test
-  void aNewerGenerationIsLeftRawIfTheProgramSaysSo() {
+  void newerGenerationStaysRawIfReadNewerReturnsEmpty() {
     Event event = Events.recorded(ofThirdGeneration().build());
     assertThat(reading(newer -> Optional.empty()).decodeOrThrow(event))
         .isEqualTo(new DecodedEvent.Unknown(event, DecodedEvent.Reason.GENERATION_NOT_REGISTERED));
   }
 
   @Test
-  @SuppressWarnings("NullOptional") // what a careless caller gives
-  void aReaderOfNewerEventsThatFailsIsAnErrorThatNamesTheEvent() {
+  @SuppressWarnings("NullOptional") // simulates a faulty reader
+  void readNewerFailureIdentifiesEvent() {
     Event event = Events.recorded(ofThirdGeneration().build());
     assertThatThrownBy(() -> reading(newer -> null).decode(event))
         .isInstanceOf(EventSerializationException.class)
@@ -256,7 +256,7 @@ class EventCodecTest {
   }
 
   @Test
-  void anotherContentTypeIsDeliveredRaw() {
+  void nonJsonContentTypeIsDeliveredRaw() {
     assertThat(reason(decode(foreign("Named", "x").contentType("application/cbor"))))
         .isEqualTo(DecodedEvent.Reason.CONTENT_TYPE_NOT_READ);
     for (String same :
@@ -274,13 +274,13 @@ class EventCodecTest {
   }
 
   @Test
-  void aTombstoneWithoutAPayloadIsDeliveredRaw() {
+  void tombstoneWithoutAPayloadIsDeliveredRaw() {
     assertThat(reason(decode(NewEvent.builder("s", "Named").key("k").tombstone(true))))
         .isEqualTo(DecodedEvent.Reason.TOMBSTONE);
   }
 
   @Test
-  void aPayloadThatCannotBeReadIsAnErrorThatNamesTheEvent() {
+  void malformedPayloadErrorIdentifiesEvent() {
     for (String data : new String[] {"{\"name\":[]}", "{", "", "null"}) {
       assertThatThrownBy(() -> decode(foreign("Named", data)))
           .as(data)
@@ -291,7 +291,7 @@ class EventCodecTest {
   }
 
   @Test
-  void aClassThatIsNoEventTypeIsRefused() {
+  void encodingUnannotatedClassIsRejected() {
     assertThatThrownBy(() -> codec.encode("s", new NoEvent()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(NoEvent.class.getName());
@@ -299,7 +299,7 @@ class EventCodecTest {
 
   // ---- another serializer ----
 
-  /** The name, and nothing else. */
+  /** Serializes only the name, as plain text. */
   private static final class PlainText implements EventSerializer {
     @Override
     public String contentType() {
@@ -318,7 +318,7 @@ class EventCodecTest {
   }
 
   @Test
-  void theSerializerIsReplaceableAndTheOldOneStillReads() {
+  void customSerializerWritesAndFallbackReadsOlderEvents() {
     EventCodec plain = EventCodec.of(TYPES, new PlainText(), JsonEventSerializer.standard());
     NewEvent written = plain.encode("s", new Named("Ada")).build();
     assertThat(written.contentType()).isEqualTo("text/plain");
@@ -329,7 +329,7 @@ class EventCodecTest {
   }
 
   @Test
-  void whatASerializerThrowsIsTheCause() {
+  void serializerExceptionIsWrappedAsCause() {
     EventCodec plain = EventCodec.of(TYPES, new PlainText());
     assertThatThrownBy(() -> plain.encode("s", new Moved("a", "b")))
         .isInstanceOf(EventSerializationException.class)

@@ -51,24 +51,24 @@ class EventTypesTest {
   }
 
   @Test
-  void aSealedTypeStandsForItsPermittedClasses() {
+  void sealedTypeRegistersItsPermittedClasses() {
     assertThat(EventTypes.of(AccountEvent.class).names()).containsExactly("Deposited", "Withdrawn");
   }
 
   @Test
-  void aClassMayBeRegisteredUnderAnotherName() {
+  void classMayBeRegisteredUnderAnotherName() {
     EventTypes types = EventTypes.builder().add(Unnamed.class, "given", 4).build();
     assertThat(types.idOf(Unnamed.class)).isEqualTo(new EventTypeId("given", 4));
   }
 
   @Test
-  void aClassThatIsNotRegisteredIsKnownByItsAnnotationForWriting() {
+  void unregisteredClassGetsItsIdFromAnnotation() {
     assertThat(EventTypes.none().idOf(AccountOpened.class)).isEqualTo(new EventTypeId("Opened", 1));
     assertThat(EventTypes.none().knows("Opened")).isFalse();
   }
 
   @Test
-  void twoClassesOfOneNameAreRefusedNamingBoth() {
+  void duplicateNameErrorListsBothClasses() {
     assertThatThrownBy(() -> EventTypes.of(AccountOpened.class, OpenedToo.class))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("event type 'Opened' generation 1")
@@ -78,7 +78,7 @@ class EventTypesTest {
   }
 
   @Test
-  void aClassThatTakesARegisteredNameIsRefusedWhenItIsFirstWritten() {
+  void unregisteredClassWithRegisteredNameIsRejected() {
     EventTypes types = EventTypes.of(AccountOpened.class);
     assertThatThrownBy(() -> types.idOf(OpenedToo.class))
         .hasMessageContaining(AccountOpened.class.getName())
@@ -100,7 +100,7 @@ class EventTypesTest {
   }
 
   @Test
-  void aClassWithoutANameIsRefusedNamingTheFix() {
+  void unannotatedClassIsRejectedWithRemedy() {
     assertThatThrownBy(() -> EventTypes.of(Unnamed.class))
         .hasMessageContaining(Unnamed.class.getName())
         .hasMessageContaining("@EventType");
@@ -109,20 +109,20 @@ class EventTypesTest {
   }
 
   @Test
-  void anAbstractTypeIsRefused() {
+  void abstractTypeIsRefused() {
     assertThatThrownBy(() -> EventTypes.builder().add(Runnable.class, "Run", 1))
         .hasMessageContaining("java.lang.Runnable is abstract");
   }
 
   @Test
-  void aGenerationBelowOneIsRefused() {
+  void generationBelowOneIsRefused() {
     assertThatThrownBy(() -> EventTypes.of(Odd.class))
         .hasMessageContaining(Odd.class.getName())
         .hasMessageContaining("at least 1");
   }
 
   @Test
-  void anOlderGenerationNeedsAnUpcaster() {
+  void olderGenerationNeedsAnUpcaster() {
     assertThatThrownBy(() -> EventTypes.of(MovedV1.class, MovedV2.class))
         .hasMessageContaining("'Moved' generation 1")
         .hasMessageContaining(MovedV1.class.getName())
@@ -130,7 +130,7 @@ class EventTypesTest {
   }
 
   @Test
-  void anUpcasterLeadsFromOneGenerationToTheNextOnly() {
+  void upcasterMustTargetNextGenerationOfSameType() {
     EventTypes.Builder builder = EventTypes.builder();
     assertThatThrownBy(
             () -> builder.upcast(MovedV1.class, Moved.class, old -> new Moved(old.to(), "", "")))
@@ -173,7 +173,7 @@ class EventTypesTest {
 
   @Test
   @SuppressWarnings("NullAway")
-  void anUpcasterThatFailsIsNamed() {
+  void upcasterFailureIdentifiesTypeAndGeneration() {
     EventTypes types =
         EventTypes.builder()
             .upcast(
@@ -190,7 +190,7 @@ class EventTypesTest {
   }
 
   @Test
-  void newerEventsAreReadAsTheNewestClassAndInOneWay() {
+  void readNewerMustBeUniqueAndTargetNewestGeneration() {
     EventTypes.Builder types =
         EventTypes.builder().readNewer(MovedV1.class, event -> Optional.empty());
     assertThat(types.build().names()).containsExactly("Moved");

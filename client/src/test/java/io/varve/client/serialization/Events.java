@@ -4,12 +4,12 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import java.time.Instant;
 
-/** Events as if they had been read. */
+/** Builds recorded events without a log. */
 final class Events {
 
   private Events() {}
 
-  /** What reading gives once this was appended. */
+  /** Returns the event as recorded at position 7, version 3. */
   static Event recorded(NewEvent event) {
     return event.recordedAt(7, 3, Instant.EPOCH);
   }

@@ -24,7 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What other writers wrote is read as they meant it, or refused by name. */
+/**
+ * Other writers' JSON is either deserialized without loss, or rejected with the property's name.
+ */
 class ExactReadingTest {
 
   enum Colour {
@@ -116,7 +118,7 @@ class ExactReadingTest {
       map    | {'a': 2.5}
       shape  | {'side': 2.5, '@type': 'square'}
       """)
-  void aValueThatWouldChangeIsRefusedWithItsProperty(String property, String value) {
+  void lossyCoercionIsRejectedWithPropertyName(String property, String value) {
     assertThatThrownBy(() -> read("{'" + property + "': " + value + "}", Any.class))
         .hasMessageContaining(property);
   }
@@ -130,13 +132,13 @@ class ExactReadingTest {
         "{'bytes':[200]}",
         "{'flags':[2]}"
       })
-  void soIsAnElementOfAnArray(String json) {
+  void lossyCoercionOfArrayElementIsRejected(String json) {
     assertThatThrownBy(() -> read(json, Primitives.class))
         .isInstanceOf(MismatchedInputException.class);
   }
 
   @Test
-  void anotherWayToWriteTheSameValueIsRead() throws Exception {
+  void losslessCoercionIsAccepted() throws Exception {
     Any any =
         read(
             "{'whole':1.2e1,'huge':'7','real':1152921504606847000,'single':0.1,'flag':1,'list':['9007199254740993']}",
@@ -147,14 +149,14 @@ class ExactReadingTest {
   }
 
   @Test
-  void aPropertyThatStandsTwiceIsRefused() {
+  void duplicatePropertyIsRejected() {
     assertThatThrownBy(() -> read("{'amount':1,'amount':100}", Invoiced.class))
         .hasMessageContaining("Duplicate field 'amount'");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"CustomerId", "customer_id", "customer-id", "CUSTOMER_ID", "customerID"})
-  void anotherSpellingIsRefusedWithTheFix(String spelling) {
+  void otherNamingConventionIsRejectedWithRemedy(String spelling) {
     String json = "{'amount':5,'" + spelling + "':'ann'}";
     for (ThrowingCallable reading :
         List.<ThrowingCallable>of(
@@ -168,13 +170,13 @@ class ExactReadingTest {
   }
 
   @Test
-  void aPayloadOfAnotherShapeIsNoRecordOfNulls() {
+  void payloadWithOnlyUnknownPropertiesIsRejected() {
     assertThatThrownBy(() -> read("{'data':{'customerId':'ann','amount':5}}", Invoiced.class))
         .hasMessageContaining("unknown property 'data'");
   }
 
   @Test
-  void propertiesThatWereAddedOrRemovedAreNoError() throws Exception {
+  void addedRemovedAndAliasedPropertiesAreAccepted() throws Exception {
     assertThat(read("{'later':1,'amount':5}", Invoiced.class))
         .isEqualTo(new Invoiced(null, new BigDecimal(5)));
     assertThat(read("{'earlier':1}", OnlyOptional.class))
@@ -183,7 +185,7 @@ class ExactReadingTest {
   }
 
   @Test
-  void theLenientSerializerReadsAsJacksonDoes() throws Exception {
+  void lenientSerializerAllowsLossyCoercion() throws Exception {
     Any any =
         JsonEventSerializer.lenient()
             .deserialize(Bytes.utf8("{\"whole\":12.99,\"Amount\":1}"), Any.class);

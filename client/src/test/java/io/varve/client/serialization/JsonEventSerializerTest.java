@@ -41,7 +41,7 @@ class JsonEventSerializerTest {
     return json.deserialize(Bytes.utf8(text), type);
   }
 
-  private <T> void comesBack(T value, Class<T> type) throws Exception {
+  private <T> void assertRoundTrips(T value, Class<T> type) throws Exception {
     assertThat(read(write(value), type)).isEqualTo(value);
   }
 
@@ -60,13 +60,13 @@ class JsonEventSerializerTest {
   }
 
   @Test
-  void aRecordIsItsComponentsAndNothingElse() throws Exception {
+  void recordSerializesOnlyItsComponents() throws Exception {
     Plain plain = new Plain("grün", 3, true, List.of("a", "b"), Map.of("k", Long.MAX_VALUE));
     assertThat(write(plain))
         .isEqualTo(
             "{\"text\":\"grün\",\"count\":3,\"on\":true,\"list\":[\"a\",\"b\"],"
                 + "\"map\":{\"k\":9223372036854775807}}");
-    comesBack(plain, Plain.class);
+    assertRoundTrips(plain, Plain.class);
     assertThat(plain.isLarge()).isFalse();
     assertThat(plain.getSummary()).isEqualTo("grün3");
   }
@@ -81,24 +81,24 @@ class JsonEventSerializerTest {
   }
 
   @Test
-  void aRecordWithoutComponentsIsAnEmptyObject() throws Exception {
+  void recordWithoutComponentsIsAnEmptyObject() throws Exception {
     assertThat(write(new Empty())).isEqualTo("{}");
-    comesBack(new Empty(), Empty.class);
+    assertRoundTrips(new Empty(), Empty.class);
   }
 
   @Test
-  void propertiesTheRecordDoesNotHaveAreIgnored() throws Exception {
+  void unknownPropertiesAreIgnored() throws Exception {
     assertThat(read("{\"gone\":{\"a\":[1]}}", Empty.class)).isEqualTo(new Empty());
   }
 
   @Test
-  void aMissingPrimitiveIsAnErrorAndNotZero() {
+  void missingPrimitiveIsRejected() {
     assertThatThrownBy(() -> read("{\"text\":\"a\",\"on\":true}", Plain.class))
         .hasMessageContaining("count");
   }
 
   @Test
-  void somethingBehindThePayloadIsAnError() {
+  void trailingTokenIsRejected() {
     assertThatThrownBy(() -> read("{} {}", Empty.class)).hasMessageContaining("Trailing token");
   }
 
@@ -115,7 +115,7 @@ class JsonEventSerializerTest {
       Year year) {}
 
   @Test
-  void javaTimeIsIsoTextAndComesBackExactly() throws Exception {
+  void javaTimeRoundTripsAsIsoText() throws Exception {
     Times times =
         new Times(
             Instant.parse("2026-11-24T10:15:30.123456789Z"),
@@ -134,24 +134,24 @@ class JsonEventSerializerTest {
             "\"zoned\":\"2026-10-25T02:30:00+02:00[Europe/Berlin]\"",
             "\"duration\":\"PT1M30.5S\"",
             "\"month\":\"2026-11\"");
-    comesBack(times, Times.class);
+    assertRoundTrips(times, Times.class);
   }
 
   record Maybe(Optional<String> text, Optional<Instant> when, OptionalLong number) {}
 
   @Test
-  void anEmptyOptionalIsLeftOutAndAMissingOneIsEmpty() throws Exception {
+  void emptyOptionalIsOmittedAndRoundTrips() throws Exception {
     Maybe empty = new Maybe(Optional.empty(), Optional.empty(), OptionalLong.empty());
     assertThat(write(empty)).isEqualTo("{}");
-    comesBack(empty, Maybe.class);
-    comesBack(
+    assertRoundTrips(empty, Maybe.class);
+    assertRoundTrips(
         new Maybe(Optional.of(""), Optional.of(Instant.EPOCH), OptionalLong.of(0)), Maybe.class);
   }
 
   record Exact(BigDecimal amount, BigInteger whole) {}
 
   @Test
-  void decimalsComeBackExactlyWithTheirScale() throws Exception {
+  void decimalsRoundTripWithScale() throws Exception {
     for (String amount :
         List.of(
             "1.10",
@@ -162,7 +162,7 @@ class JsonEventSerializerTest {
             "123456789012345678901234567890.123456789",
             "0.1000000000000000055511151231257827",
             "1e-30")) {
-      comesBack(new Exact(new BigDecimal(amount), new BigInteger("9".repeat(60))), Exact.class);
+      assertRoundTrips(new Exact(new BigDecimal(amount), new BigInteger("9".repeat(60))), Exact.class);
     }
     assertThat(write(new Exact(new BigDecimal("1.10"), BigInteger.ONE)))
         .isEqualTo("{\"amount\":1.10,\"whole\":1}");
@@ -192,7 +192,7 @@ class JsonEventSerializerTest {
   record Paid(Payment payment, List<Payment> more, Optional<Payment> last) {}
 
   @Test
-  void sealedTypesAreToldApartByStableNames() throws Exception {
+  void sealedTypesUseStableTypeDiscriminators() throws Exception {
     Invoice invoice = new Invoice(new BigDecimal("1.10"), UUID.randomUUID());
     Paid paid =
         new Paid(
@@ -207,11 +207,11 @@ class JsonEventSerializerTest {
             "\"@type\":\"Barter\"",
             "\"last\":{\"@type\":\"card\"")
         .doesNotContain("JsonEventSerializerTest", "Card");
-    comesBack(paid, Paid.class);
+    assertRoundTrips(paid, Paid.class);
   }
 
   @Test
-  void decimalsStayExactAlsoWhenTheTypeIsNamedLast() throws Exception {
+  void decimalsStayExactWhenDiscriminatorComesLast() throws Exception {
     Paid paid =
         read(
             "{\"payment\":{\"amount\":0.10000000000000000555,\"@type\":\"InvoicePaid\"},\"more\":[]}",
@@ -221,13 +221,13 @@ class JsonEventSerializerTest {
   }
 
   @Test
-  void aConcreteClassOfASealedTypeNeedsNoTypeWhereItIsDeclaredItself() throws Exception {
+  void concreteDeclaredTypeNeedsNoDiscriminator() throws Exception {
     assertThat(write(new Card("4711"))).isEqualTo("{\"number\":\"4711\"}");
-    comesBack(new Card("4711"), Card.class);
+    assertRoundTrips(new Card("4711"), Card.class);
   }
 
   @Test
-  void aTypeThatIsNotPermittedIsRefused() {
+  void unknownDiscriminatorIsRejected() {
     assertThatThrownBy(
             () -> read("{\"payment\":{\"@type\":\"java.lang.Runtime\"},\"more\":[]}", Paid.class))
         .hasMessageContaining("java.lang.Runtime")
@@ -244,7 +244,7 @@ class JsonEventSerializerTest {
   record HoldsNameless(Nameless one) {}
 
   @Test
-  void aPermittedClassWithoutAStableNameIsAnErrorThatNamesTheFix() {
+  void permittedClassWithoutTypeNameIsRejectedWithRemedy() {
     assertThatThrownBy(() -> json.serialize(new HoldsNameless(new Named())))
         .hasMessageContaining(Unnamed.class.getName())
         .hasMessageContaining("@TypeName");
@@ -261,7 +261,7 @@ class JsonEventSerializerTest {
   record HoldsTwins(Twins one) {}
 
   @Test
-  void twoPermittedClassesOfOneNameAreAnErrorThatNamesBoth() {
+  void duplicateTypeNameErrorListsBothClasses() {
     assertThatThrownBy(() -> json.serialize(new HoldsTwins(new One())))
         .hasMessageContaining(One.class.getName())
         .hasMessageContaining(Two.class.getName());
@@ -307,10 +307,10 @@ class JsonEventSerializerTest {
     assertThat(back.map()).isEqualTo(ids.map());
   }
 
-  // ---- replacing some of it ----
+  // ---- customization ----
 
   @Test
-  void anApplicationsOwnMapperDecidesEverything() throws Exception {
+  void customMapperAppliesWithoutAffectingStandardSerializer() throws Exception {
     ObjectMapper mapper = JsonEventSerializer.standardMapper();
     mapper.setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
     JsonEventSerializer own = JsonEventSerializer.using(mapper);

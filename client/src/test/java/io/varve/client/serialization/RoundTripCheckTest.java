@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever an event class can hold survives writing and reading, or is refused before it lands. */
+/** Every value in an event either survives a round trip, or is rejected before it is appended. */
 @Tag("integration")
 class RoundTripCheckTest {
 
@@ -90,7 +90,7 @@ class RoundTripCheckTest {
   private static final EventCodec CODEC = EventCodec.json(EventTypes.of(Everything.class));
 
   @Test
-  void randomValuesComeBackAsTheyWere() {
+  void randomValuesRoundTrip() {
     for (int seed = 0; seed < 3_000; seed++) {
       Everything written = everything(new Random(seed));
       Everything read =
@@ -191,7 +191,7 @@ class RoundTripCheckTest {
                 : Optional.of(Size.values()[random.nextInt(2)]));
   }
 
-  // ---- classes that cannot come back ----
+  // ---- classes that do not round-trip ----
 
   @EventType
   static final class NoConstructor {
@@ -258,7 +258,7 @@ class RoundTripCheckTest {
 
   @ParameterizedTest
   @MethodSource("unreadable")
-  void whatWouldNotComeBackIsRefusedUnlessTheCodecIsLenient(Object event, String why) {
+  void lossyEventIsRejectedUnlessCodecIsLenient(Object event, String why) {
     assertThatThrownBy(() -> CODEC.encode("s", event))
         .isInstanceOf(EventSerializationException.class)
         .hasMessageContaining(event.getClass().getName())
@@ -267,7 +267,7 @@ class RoundTripCheckTest {
   }
 
   @Test
-  void whatComesBackAsTheSameJsonOrIsLeftOutOnPurposeIsTaken() {
+  void jsonEquivalentValuesAndIgnoredFieldsAreAccepted() {
     assertThat(
             CODEC
                 .encode("s", new Generic<>(Map.of("a", List.of(5L, 1.5, "x", true))))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A frame is the message it stands for, byte for byte in meaning. */
+/** A directly encoded frame must parse as the equivalent protobuf request. */
 class AppendFrameTest {
 
   private static final ByteString ID = ByteString.copyFromUtf8("0123456789abcdef");
@@ -65,7 +65,7 @@ class AppendFrameTest {
 
   @ParameterizedTest
   @MethodSource("requests")
-  void parsesAsTheMessageItStandsFor(AppendStreamRequest request) throws IOException {
+  void frameParsesAsEquivalentRequest(AppendStreamRequest request) throws IOException {
     Append append = request.getAppend();
     AppendFrame frame =
         new AppendFrame(

@@ -26,17 +26,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whether an append is sent again, and what its caller is told if not. */
+/** Tests when an append is retried, and which error its caller gets otherwise. */
 class AppendRetryTest {
 
   private static final int MAX = 3;
 
   private static final Failure BUSY = Failure.local("busy");
-  private static final Failure INVALID = forGood(new InvalidArgumentException("bad", "events"));
-  private static final Failure TOO_OLD = forGood(new FateUnknownException("too old"));
-  private static final Failure GAP = forGood(new SequenceGapException("gap", 7));
+  private static final Failure INVALID = nonRetriable(new InvalidArgumentException("bad", "events"));
+  private static final Failure TOO_OLD = nonRetriable(new FateUnknownException("too old"));
+  private static final Failure GAP = nonRetriable(new SequenceGapException("gap", 7));
 
-  private static Failure forGood(VarveException exception) {
+  private static Failure nonRetriable(VarveException exception) {
     return new Failure(exception, false, true, Duration.ZERO);
   }
 
@@ -57,17 +57,17 @@ class AppendRetryTest {
 
   @ParameterizedTest
   @EnumSource
-  void onlyWhatHasANameIsSentAgain(AppendOp.Naming naming) {
+  void sentAppendIsRetriedOnlyWithIdOrOrigin(AppendOp.Naming naming) {
     Next expected = naming == AppendOp.Naming.NONE ? Next.GIVE_UP : Next.SEND_AGAIN;
     assertThat(AppendRetry.refused(sent(naming), BUSY, false, MAX)).isEqualTo(expected);
     assertThat(AppendRetry.unanswered(sent(naming), MAX)).isEqualTo(expected);
-    // It reached nobody: this attempt cannot have landed.
+    // An unsent attempt cannot have committed.
     assertThat(AppendRetry.notSent(sent(naming), BUSY, MAX)).isEqualTo(Next.SEND_AGAIN);
   }
 
   @ParameterizedTest
   @EnumSource
-  void whatIsRefusedForGoodIsNotSentAgain(AppendOp.Naming naming) {
+  void nonRetriableFailureIsNotRetried(AppendOp.Naming naming) {
     assertThat(AppendRetry.refused(sent(naming), INVALID, false, MAX)).isEqualTo(Next.GIVE_UP);
     assertThat(AppendRetry.notSent(sent(naming), INVALID, MAX)).isEqualTo(Next.GIVE_UP);
   }
@@ -83,7 +83,7 @@ class AppendRetryTest {
   }
 
   @Test
-  void whatItsCallerHasGivenUpIsNotSentAgain() {
+  void closedOrCancelledAppendIsNotRetried() {
     AppendOp op = sent(AppendOp.Naming.AUTOMATIC);
     op.open = false;
     assertThat(AppendRetry.refused(op, BUSY, false, MAX)).isEqualTo(Next.GIVE_UP);
@@ -97,11 +97,11 @@ class AppendRetryTest {
   @CsvSource({
     "AUTOMATIC, 1, false, SEND_AGAIN_RENAMED",
     "AUTOMATIC, 2, false, SEND_AGAIN_RENAMED",
-    // An earlier attempt may have landed under the name.
+    // An earlier attempt may have committed under this id.
     "AUTOMATIC, 2, true, GIVE_UP",
     "EXPLICIT, 1, false, GIVE_UP",
   })
-  void onlyAnUnusedNameOfItsOwnIsReplaced(
+  void staleIdIsRenewedOnlyIfAutomaticAndUncommitted(
       AppendOp.Naming naming, int sends, boolean maybeLanded, Next expected) {
     AppendOp op = sent(naming);
     op.sends = sends;
@@ -111,7 +111,7 @@ class AppendRetryTest {
   }
 
   @Test
-  void aGapIsWaitedOutWhenTheRunBeforeComesAgain() {
+  void sequenceGapIsRetriedOnlyIfPredecessorIsRetried() {
     AppendOp op = sent(AppendOp.Naming.ORIGIN);
 
     assertThat(AppendRetry.refused(op, GAP, true, MAX)).isEqualTo(Next.SEND_AGAIN);
@@ -119,7 +119,7 @@ class AppendRetryTest {
   }
 
   @Test
-  void onceItMayHaveLandedOnlyACertainAnswerSaysThatItDidNot() {
+  void possiblyCommittedAppendIsUnknownUnlessErrorIsDefinitive() {
     AppendOp op = sent(AppendOp.Naming.EXPLICIT);
     VarveException busy = BUSY.exception();
     assertThat(AppendRetry.givenUp(op, busy)).isSameAs(busy);
@@ -151,7 +151,7 @@ class AppendRetryTest {
   }
 
   @Test
-  void anExpiredAppendSaysWhatHeldItUp() {
+  void expiredAppendReportsLastFailure() {
     AppendOp op = sent(AppendOp.Naming.AUTOMATIC);
     assertThat(AppendRetry.expired(op, null))
         .isInstanceOf(DeadlineExceededException.class)
@@ -161,7 +161,7 @@ class AppendRetryTest {
         .hasMessage("not appended within the deadline: busy");
 
     VarveException overloaded = new OverloadedException("full", Duration.ofSeconds(1));
-    op.lastFailure = forGood(overloaded);
+    op.lastFailure = nonRetriable(overloaded);
     assertThat(AppendRetry.expired(op, BUSY)).isSameAs(overloaded);
 
     op.maybeLanded = true;
@@ -171,7 +171,7 @@ class AppendRetryTest {
   }
 
   @Test
-  void anUnknownOutcomeNeverSaysThatNothingWasAppended() {
+  void unknownOutcomeMessageNeverClaimsNothingWasAppended() {
     AppendOp op = sent(AppendOp.Naming.AUTOMATIC);
     op.maybeLanded = true;
     Failure refused = Failure.local("no leader is known; nothing was appended");

@@ -19,24 +19,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/**
- * One run of clients that append to a cluster in which things break, all of it decided by a seed;
- * and the judgement of it.
- */
+/** A seeded, deterministic simulation of clients appending under faults, with its checker. */
 final class AppendSchedule {
 
   private static final List<String> NODES = List.of("n1:1", "n2:1", "n3:1");
   private static final List<String> CLIENTS = List.of("c1", "c2");
 
-  /** The log of each writer. The named ones are quiet, and share a call of the second client. */
+  /**
+   * Each writer's log. The named logs have little traffic and share a call of the second client.
+   */
   private static final List<String> LOGS = List.of("", "", "a", "b", "c");
 
   /** How much later than its deadline an append may be answered. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  private static final long LAST_MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(260);
+  private static final long NEAR_DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(260);
 
-  /** An append that was handed in. */
+  /** A submitted append. */
   private static final class Handed {
     final String name;
     final AppendOp op;
@@ -53,14 +52,14 @@ final class AppendSchedule {
   private final ModelRaft raft;
   private final List<SimulatedNode> nodes;
   private final List<SimulatedClient> clients;
-  private final List<List<Handed>> handed = new ArrayList<>();
+  private final List<List<Handed>> submitted = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
-  private boolean calm;
+  private boolean quiescing;
 
   /**
-   * A run that waits to be played.
+   * Sets up a run.
    *
-   * @param between what stands between each node's pipeline and Raft, to seed a bug there
+   * @param between wraps each node's replicator, to seed a bug
    */
   AppendSchedule(long seed, UnaryOperator<Replicator> between) {
     time = new VirtualTime(seed);
@@ -72,7 +71,7 @@ final class AppendSchedule {
             .toList();
     clients =
         CLIENTS.stream().map(name -> new SimulatedClient(name, NODES, time, network)).toList();
-    LOGS.forEach(log -> handed.add(new ArrayList<>()));
+    LOGS.forEach(log -> submitted.add(new ArrayList<>()));
   }
 
   /** Everything that happened, one line each. */
@@ -80,25 +79,25 @@ final class AppendSchedule {
     return trace;
   }
 
-  /** Plays it to the end; returns what was wrong, empty = nothing. */
+  /** Runs the simulation and returns the violations found. */
   List<String> play() {
     nodes.forEach(SimulatedNode::start);
     for (int writer = 0; writer < LOGS.size(); writer++) {
       appendNow(writer);
     }
-    breakSomething();
+    injectFault();
     time.pass(Duration.ofSeconds(4));
-    calm = true;
+    quiescing = true;
     network.heal();
     nodes.stream().filter(node -> !node.isRunning()).forEach(SimulatedNode::start);
     time.pass(Duration.ofSeconds(3));
     List<Handed> last = new ArrayList<>();
     for (int writer = 0; writer < LOGS.size(); writer++) {
-      last.add(hand(writer, Duration.ofSeconds(20), AppendRequest.Automatic.INSTANCE));
+      last.add(submit(writer, Duration.ofSeconds(20), AppendRequest.Automatic.INSTANCE));
     }
     boolean over =
         time.runUntil(
-            () -> handed.stream().flatMap(List::stream).allMatch(append -> append.op.isDone()),
+            () -> submitted.stream().flatMap(List::stream).allMatch(append -> append.op.isDone()),
             Duration.ofMinutes(1));
     List<String> findings = new ArrayList<>();
     if (!over) {
@@ -109,25 +108,25 @@ final class AppendSchedule {
         findings.add("useless: " + append.name + " in a whole cluster: " + outcome(append.op));
       }
     }
-    handed.forEach(appends -> judge(appends, findings));
+    submitted.forEach(appends -> checkInvariants(appends, findings));
     return findings;
   }
 
-  // ---- what happens ----
+  // ---- workload and faults ----
 
   private void appendNow(int writer) {
-    if (calm) {
+    if (quiescing) {
       return;
     }
     if (!LOGS.get(writer).isEmpty() && time.random().nextInt(50) > 0) {
-      hand(writer, Duration.ofSeconds(10), AppendRequest.Automatic.INSTANCE);
-      // At common instants, so that logs meet in a frame.
+      submit(writer, Duration.ofSeconds(10), AppendRequest.Automatic.INSTANCE);
+      // Aligned in time, so that appends to several logs share a frame.
       long step = TimeUnit.MILLISECONDS.toNanos(100);
       time.in(step * time.random().nextInt(3), () -> appendNow(writer));
       return;
     }
     boolean named = time.random().nextInt(10) > 0;
-    hand(
+    submit(
         writer,
         Duration.ofMillis(50 + time.random().nextInt(time.random().nextBoolean() ? 500 : 10_000)),
         named ? AppendRequest.Automatic.INSTANCE : AppendRequest.None.INSTANCE);
@@ -136,8 +135,8 @@ final class AppendSchedule {
     time.in(pause, () -> appendNow(writer));
   }
 
-  private Handed hand(int writer, Duration deadline, AppendRequest.Identity identity) {
-    List<Handed> appends = handed.get(writer);
+  private Handed submit(int writer, Duration deadline, AppendRequest.Identity identity) {
+    List<Handed> appends = submitted.get(writer);
     String name = "w" + writer + "-" + appends.size();
     NewEvent event = NewEvent.builder("s/" + writer, "T").data(name).build();
     AppendOp op =
@@ -157,8 +156,8 @@ final class AppendSchedule {
     return append;
   }
 
-  private void breakSomething() {
-    if (calm) {
+  private void injectFault() {
+    if (quiescing) {
       return;
     }
     SimulatedNode node = nodes.get(time.random().nextInt(nodes.size()));
@@ -168,7 +167,7 @@ final class AppendSchedule {
       case 0 -> {
         if (node.isRunning()) {
           node.kill();
-          time.in(millis(3_000), () -> startAgain(node));
+          time.in(millis(3_000), () -> restart(node));
         }
       }
       case 1, 2 -> {
@@ -184,10 +183,10 @@ final class AppendSchedule {
       case 5 -> raft.stepDown();
       default -> {}
     }
-    time.in(millis(1_500), this::breakSomething);
+    time.in(millis(1_500), this::injectFault);
   }
 
-  private static void startAgain(SimulatedNode node) {
+  private static void restart(SimulatedNode node) {
     if (!node.isRunning()) {
       node.start();
     }
@@ -197,9 +196,9 @@ final class AppendSchedule {
     return TimeUnit.MILLISECONDS.toNanos(1 + time.random().nextInt(bound));
   }
 
-  // ---- what may never happen ----
+  // ---- invariants ----
 
-  private void judge(List<Handed> appends, List<String> findings) {
+  private void checkInvariants(List<Handed> appends, List<String> findings) {
     List<String> log = raft.log().events();
     Map<String, Long> copiesOf =
         log.stream().collect(Collectors.groupingBy(name -> name, Collectors.counting()));
@@ -224,7 +223,7 @@ final class AppendSchedule {
         if (position < newest) {
           findings.add("overtaken: " + newestName + " by " + append.name);
         }
-        if (!triedAtTheLastMoment(append) && position > newest) {
+        if (!completedNearDeadline(append) && position > newest) {
           newest = position;
           newestName = append.name + " (" + append.op.lastFailure + ")";
         }
@@ -238,11 +237,11 @@ final class AppendSchedule {
   }
 
   /**
-   * A node gives an append up a little before its deadline; the client then tries it once more,
-   * behind those that came after it.
+   * A node times an append out shortly before its deadline. The client's final retry may then
+   * commit after later appends.
    */
-  private static boolean triedAtTheLastMoment(Handed append) {
-    return append.op.deadlineNanos - append.answeredNanos < LAST_MOMENT_NANOS;
+  private static boolean completedNearDeadline(Handed append) {
+    return append.op.deadlineNanos - append.answeredNanos < NEAR_DEADLINE_NANOS;
   }
 
   private static Object outcome(AppendOp op) {

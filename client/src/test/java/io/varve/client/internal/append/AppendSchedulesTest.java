@@ -27,13 +27,13 @@ class AppendSchedulesTest {
   private static final Seeds SEEDS = Seeds.random(150);
 
   @Test
-  void everyAppendIsAnsweredTrulyWhateverBreaks() {
+  void appendOutcomesAreCorrectUnderFaults() {
     check(SEEDS.quick());
   }
 
   @Test
   @Tag("integration")
-  void everyAppendIsAnsweredCorrectlyOnRemainingSeeds() {
+  void appendOutcomesAreCorrectOnRemainingSeeds() {
     check(SEEDS.remaining());
   }
 
@@ -42,7 +42,7 @@ class AppendSchedulesTest {
   }
 
   @Test
-  void aSeedRepeatsARunExactly() {
+  void sameSeedProducesSameTrace() {
     AppendSchedule one = new AppendSchedule(7, raft -> raft);
     AppendSchedule other = new AppendSchedule(7, raft -> raft);
     one.play();
@@ -51,7 +51,7 @@ class AppendSchedulesTest {
   }
 
   @Test
-  void aNodeThatCallsUnknownOutcomesNotAppendedIsConvicted() {
+  void detectsUnknownOutcomeReportedAsNotAppended() {
     assertThat(
             findingsWith(raft -> new Replaced(raft, UnaryOperator.identity(), true))
                 .filter(finding -> finding.startsWith("denied: "))
@@ -60,7 +60,7 @@ class AppendSchedulesTest {
   }
 
   @Test
-  void aNodeThatForgetsAppendIdsIsConvicted() {
+  void detectsDuplicatesWhenNodeDropsAppendIds() {
     UnaryOperator<Command> withoutIds =
         command -> {
           Command.Builder changed = command.toBuilder();
@@ -83,7 +83,7 @@ class AppendSchedulesTest {
         .flatMap(seed -> new AppendSchedule(seed, bug).play().stream());
   }
 
-  /** A way to Raft with a mistake in it. */
+  /** A replicator with a seeded bug. */
   private record Replaced(
       Replicator raft, UnaryOperator<Command> command, boolean unknownIsNotAppended)
       implements Replicator {

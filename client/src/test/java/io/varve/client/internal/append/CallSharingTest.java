@@ -28,7 +28,7 @@ class CallSharingTest {
   }
 
   @Test
-  void aBusyLogKeepsItsOwnCallUntilItIsIdle() {
+  void busyLogStopsSharingCallUntilReset() {
     assertThat(sharing.allows(waiting(16, op(100, DEADLINE)), 0)).isTrue();
     assertThat(sharing.allows(waiting(17, op(100, DEADLINE)), 0)).isFalse();
     assertThat(sharing.allows(waiting(1, op(100, DEADLINE)), 0)).isFalse();
@@ -37,7 +37,7 @@ class CallSharingTest {
   }
 
   @Test
-  void largeUrgentAndUnretriableAppendsDoNotShare() {
+  void largeUrgentOrNonRetriableAppendsUseDedicatedCall() {
     for (AppendOp op :
         List.of(
             op(1 << 20, DEADLINE),
@@ -50,7 +50,7 @@ class CallSharingTest {
   }
 
   @Test
-  void aFrameNamesOnlyTheLogsThatDifferFromItsFirst() throws IOException {
+  void frameDoesNotRepeatLogNameOfFirstAppend() throws IOException {
     byte[] none = {};
     ByteString identity = ByteString.copyFromUtf8("0123456789abcdef");
     AppendFrame frame =

@@ -34,20 +34,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scopes that a log does not take as they are, against one that decides everything. */
+/** Tests scopes that exceed a node's limits against a model without limits. */
 @Tag("integration")
 class CheckedAppendTest {
 
   private static final NewEvent EVENT = NewEvent.builder("new", "New").tags("a", "b").build();
 
   private final PlainLog log = new PlainLog();
-  private final ScopeScanCache before = new ScopeScanCache();
+  private final ScopeScanCache scanCache = new ScopeScanCache();
 
   private static Filter tags(String... tags) {
     return Filter.tags(tags);
   }
 
-  /** As many alternatives as wanted, of which the log has none. */
+  /** Returns a filter with this many items, none of which matches an event. */
   private static Filter wide(int items) {
     return new Filter(
         IntStream.range(0, items)
@@ -64,7 +64,7 @@ class CheckedAppendTest {
       Function<AppendOp, AppendOp> append,
       Function<ReadOptions, CompletableFuture<EventsPage>> read) {
     return new CheckedAppend(
-        request, System.nanoTime() + TimeUnit.MINUTES.toNanos(1), append, read, before);
+        request, System.nanoTime() + TimeUnit.MINUTES.toNanos(1), append, read, scanCache);
   }
 
   private CompletableFuture<EventsPage> read(ReadOptions options) {
@@ -78,22 +78,22 @@ class CheckedAppendTest {
         (part, head) -> CompletableFuture.completedFuture(log.readNarrow(part, head)));
   }
 
-  // ---- against a log that decides everything ----
+  // ---- comparison with the model ----
 
   /**
-   * Whatever lands between the steps, the answer is what a log without limits gives to the
-   * conditions asked for at the moment of the last one.
+   * Despite concurrent commits, the result must equal the model's for the original conditions at
+   * the time of the last attempt.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void decidesExactlyWhatWasAskedFor(long seed) {
+  void resultMatchesUnlimitedModelUnderConcurrentWrites(long seed) {
     int conflicts = 0;
-    int looked = 0;
+    int scanned = 0;
     for (int run = 0; run < 500; run++) {
       Random random = new Random(seed * 1_000 + run);
       PlainLog plain = new PlainLog();
-      plain.mostSteps = 100L + random.nextInt(100);
-      land(plain, random, random.nextInt(200));
+      plain.maxSteps = 100L + random.nextInt(100);
+      addRandomEvents(plain, random, random.nextInt(200));
       ScopeScanCache remembered = new ScopeScanCache();
       List<Condition> conditions = conditions(plain, random);
       for (int append = 0; append < 3; append++) {
@@ -107,12 +107,12 @@ class CheckedAppendTest {
                     .build(),
                 System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
                 op -> {
-                  land(plain, random, random.nextInt(4) / 3);
+                  addRandomEvents(plain, random, random.nextInt(4) / 3);
                   wanted.add(plain.decide(conditions));
                   return plain.append(op);
                 },
                 options -> {
-                  land(plain, random, random.nextInt(4) / 3);
+                  addRandomEvents(plain, random, random.nextInt(4) / 3);
                   reads[0]++;
                   return read(plain, options);
                 },
@@ -127,15 +127,15 @@ class CheckedAppendTest {
           assertThat(result).as("run %s", run).isInstanceOf(AppendResult.Appended.class);
           assertThat(((AppendResult.Appended) result).lastPosition()).isEqualTo(plain.head());
         }
-        looked += reads[0] > 0 ? 1 : 0;
-        land(plain, random, random.nextInt(100));
+        scanned += reads[0] > 0 ? 1 : 0;
+        addRandomEvents(plain, random, random.nextInt(100));
       }
     }
     assertThat(conflicts).isBetween(300, 1_200);
-    assertThat(looked).isBetween(300, 1_200);
+    assertThat(scanned).isBetween(300, 1_200);
   }
 
-  private static void land(PlainLog log, Random random, int events) {
+  private static void addRandomEvents(PlainLog log, Random random, int events) {
     for (int i = 0; i < events; i++) {
       List<String> tags = new ArrayList<>();
       for (String tag : List.of("a", "b")) {
@@ -170,24 +170,24 @@ class CheckedAppendTest {
             .toList());
   }
 
-  // ---- one by one ----
+  // ---- individual cases ----
 
-  /** A position is all that tells the log which index of this name the caller has read. */
+  /** Only the position identifies which index of this name the caller has read. */
   @Test
   void scopeWithFieldsIsAdvancedOnlyFromTheStartAndNotCached() {
     Filter filter = Filter.anyOf(FilterItem.builder().types("none").field("coupon", "a").build());
-    log.mostSteps = 10;
-    land(log, new Random(1), 50);
+    log.maxSteps = 10;
+    addRandomEvents(log, new Random(1), 50);
 
     assertThat(append(AppendRequest.builder().event(EVENT).scope(filter, 0).build()).join())
         .isInstanceOf(AppendResult.Appended.class);
-    assertThat(before.after(ConcurrencyScope.never(filter))).isZero();
+    assertThat(scanCache.after(ConcurrencyScope.never(filter))).isZero();
     assertThatThrownBy(append(AppendRequest.builder().event(EVENT).scope(filter, 1).build())::join)
         .hasCauseInstanceOf(ScopeTooWideException.class);
   }
 
   @Test
-  void olderNodesRefusalOfFieldsIsExplained() {
+  void fieldScopeOnOlderNodeFailsAsUnimplemented() {
     String path = "append.conditions[0].concurrency_scope.filter.any_of";
     Function<AppendOp, AppendOp> older =
         op -> {
@@ -203,7 +203,7 @@ class CheckedAppendTest {
   }
 
   @Test
-  void aFilterOfManyItemsIsSeveralConditions() {
+  void wideScopeCommitsInSingleRequest() {
     List<Integer> sent = new ArrayList<>();
     AppendRequest request = AppendRequest.builder().event(EVENT).scope(wide(1_024), 0).build();
 
@@ -222,7 +222,7 @@ class CheckedAppendTest {
   }
 
   @Test
-  void whatDoesNotFitIsRefusedWithTheLimitAndTheNumber() {
+  void tooManyConditionsAreRejectedWithCountAndLimit() {
     assertThatThrownBy(
             append(
                     AppendRequest.builder()
@@ -240,14 +240,14 @@ class CheckedAppendTest {
   }
 
   @Test
-  void theLimitsOfTheLogDecideAndNotThoseOfTheClient() {
-    log.mostConditions = 200;
+  void conditionLimitIsLeftToServer() {
+    log.maxConditions = 200;
     assertThat(append(AppendRequest.builder().event(EVENT).scope(wide(3_000), 0).build()).join())
         .isInstanceOf(AppendResult.Appended.class);
   }
 
   @Test
-  void errorsNameTheFieldsThatWereAskedFor() {
+  void errorPathsReferToOriginalConditions() {
     SentConditions sent =
         SentConditions.inParts(
             List.of(
@@ -271,10 +271,10 @@ class CheckedAppendTest {
         .hasFieldOrPropertyWithValue("field", "append.conditions[2].concurrency_scope");
   }
 
-  /** Two processes try the same append by the same id, as after a restart. */
+  /** Two processes send the same append with the same id, as after a restart. */
   @Test
-  void aMatchThatIsTheAppendItselfIsNoConflict() {
-    log.mostSteps = 10;
+  void duplicateAppendDoesNotConflictWithItself() {
+    log.maxSteps = 10;
     for (int i = 0; i < 30; i++) {
       log.add("s", "T", List.of(i % 2 == 0 ? "a" : "b"));
     }
@@ -308,10 +308,10 @@ class CheckedAppendTest {
     assertThat(log.head()).isEqualTo(31);
   }
 
-  /** A guard that is asked for again and again costs one look, not one each time. */
+  /** Repeated appends with the same scope need only one scan. */
   @Test
-  void whatWasLookedThroughIsNotLookedThroughAgain() {
-    log.mostSteps = 20;
+  void scannedRangeIsCachedUntilLogIsRolledBack() {
+    log.maxSteps = 20;
     for (int i = 0; i < 30; i++) {
       log.add("s", "T", List.of(i % 2 == 0 ? "a" : "b"));
     }
@@ -336,7 +336,7 @@ class CheckedAppendTest {
     }
     assertThat(calls).containsExactly(11, 1);
 
-    log.clear(); // put back to an earlier state, which it has no new identity for
+    log.clear(); // a rollback that keeps the log identity
     assertThat(append(AppendRequest.builder().event(EVENT).scope(tags("a", "b"), 0).build()).join())
         .isInstanceOf(AppendResult.Appended.class);
     assertThat(append(AppendRequest.builder().event(EVENT).scope(tags("a", "b"), 0).build()).join())
@@ -344,8 +344,8 @@ class CheckedAppendTest {
   }
 
   @Test
-  void givesUpWhenLookingDoesNotHelp() {
-    log.mostSteps = -1;
+  void failsAsScopeTooWideAfterThreeScans() {
+    log.maxSteps = -1;
     int[] reads = new int[1];
     CheckedAppend answer =
         append(
@@ -361,8 +361,8 @@ class CheckedAppendTest {
   }
 
   @Test
-  void saysWhyItCouldNotLook() {
-    log.mostSteps = -1;
+  void scanFailureIsIncludedInScopeTooWideError() {
+    log.maxSteps = -1;
     CheckedAppend answer =
         append(
             AppendRequest.builder().event(EVENT).scope(tags("a"), 0).build(),
@@ -381,9 +381,9 @@ class CheckedAppendTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aPageOfAWideFilterIsThatOfAPlainLog(long seed) {
+  void mergedPagesOfWideFilterMatchModel(long seed) {
     Random random = new Random(seed);
-    land(log, random, 300);
+    addRandomEvents(log, random, 300);
     for (int run = 0; run < 200; run++) {
       ReadOptions.Builder options =
           ReadOptions.builder()

@@ -31,19 +31,19 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A log as plain as can be: a list, searched from its end. It refuses what a node refuses: filters
- * of more than 16 items, too many conditions, scopes that take too many steps.
+ * A model log: a list that is scanned backward. Like a node, it rejects filters of more than 16
+ * items, too many conditions, and scopes that take too many steps.
  */
 final class PlainLog {
 
   final List<Event> events = new ArrayList<>();
 
-  int mostConditions = 64;
+  int maxConditions = 64;
 
-  /** How many events may be looked at to decide one append. */
-  long mostSteps = Long.MAX_VALUE;
+  /** The maximum number of events scanned for one append. */
+  long maxSteps = Long.MAX_VALUE;
 
-  private final Map<UUID, Landed> landed = new HashMap<>();
+  private final Map<UUID, Landed> committed = new HashMap<>();
   private final Map<String, Long> versions = new HashMap<>();
 
   private record Landed(List<io.varve.proto.v1.NewEvent> events, AppendResult.Appended answer) {}
@@ -101,7 +101,7 @@ final class PlainLog {
 
   // ---- reading ----
 
-  /** What a read gives, at a head. */
+  /** Reads a page as of {@code head}. */
   EventsPage read(ReadOptions options, long head) {
     List<Event> found = new ArrayList<>(events.subList(0, (int) head));
     if (options.backward()) {
@@ -115,7 +115,7 @@ final class PlainLog {
     return CollectedRead.page(options, found.stream().limit(options.limit()).toList(), head);
   }
 
-  /** The same from a node, which takes no wide filter. */
+  /** Like {@link #read}, but rejects wide filters as a node does. */
   EventsPage readNarrow(ReadOptions options, long head) {
     requireNarrow(options.filter().orElseThrow(), "filter");
     return read(options, head);
@@ -129,7 +129,7 @@ final class PlainLog {
 
   // ---- appending ----
 
-  /** What becomes of these conditions now, whatever it takes. */
+  /** Evaluates the conditions without any limit. */
   AppendResult decide(List<Condition> conditions) {
     List<FailedCondition> failed = new ArrayList<>();
     for (int i = 0; i < conditions.size(); i++) {
@@ -180,7 +180,7 @@ final class PlainLog {
   AppendOp append(AppendOp op) {
     try {
       Append append = Append.parseFrom(op.body);
-      Optional<Landed> before = Optional.ofNullable(op.appendId).map(id -> landed.get(id.id()));
+      Optional<Landed> before = Optional.ofNullable(op.appendId).map(id -> committed.get(id.id()));
       if (before.isPresent()) {
         if (!before.get().events().equals(append.getEventsList())) {
           throw new AppendIdReusedException("other events");
@@ -200,12 +200,12 @@ final class PlainLog {
   private AppendResult decideNarrow(Append append, AppendOp op) {
     List<Condition> conditions = new ArrayList<>();
     append.getConditionsList().forEach(condition -> conditions.add(Convert.condition(condition)));
-    if (conditions.size() > mostConditions) {
+    if (conditions.size() > maxConditions) {
       throw new InvalidArgumentException(
           "append.conditions: "
               + conditions.size()
               + " conditions, at most "
-              + mostConditions
+              + maxConditions
               + " are allowed",
           "append.conditions");
     }
@@ -218,7 +218,7 @@ final class PlainLog {
           throw new OutOfRangeException("another history", path + ".after");
         }
         steps += steps(scope);
-        if (steps > mostSteps) {
+        if (steps > maxSteps) {
           throw new ScopeTooWideException("too many steps", path);
         }
       }
@@ -234,7 +234,7 @@ final class PlainLog {
     AppendResult.Appended appended =
         new AppendResult.Appended(first, head(), Map.of(), Instant.EPOCH, false);
     if (op.appendId != null) {
-      landed.put(
+      committed.put(
           op.appendId.id(),
           new Landed(
               append.getEventsList(),

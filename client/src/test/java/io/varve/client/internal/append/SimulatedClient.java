@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 
-/** A client's way for appends, in virtual time. */
+/** The client's append path, in virtual time. */
 public final class SimulatedClient implements Network, TaskThread {
 
   private final String name;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class UuidSourceTest {
   @Test
-  void drawsRandomUuids() {
+  void generatesDistinctVersion4Uuids() {
     UuidSource source = new UuidSource();
     Set<UUID> drawn = new HashSet<>();
     for (int i = 0; i < 10_000; i++) {

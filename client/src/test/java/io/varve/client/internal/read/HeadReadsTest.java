@@ -16,9 +16,9 @@ class HeadReadsTest {
   private final List<CompletableFuture<Head>> waiting = new ArrayList<>();
   private final HeadReads reads = reads(1);
 
-  private HeadReads reads(int atATime) {
+  private HeadReads reads(int maxInFlight) {
     return new HeadReads(
-        atATime,
+        maxInFlight,
         () -> {
           calls.add(new CompletableFuture<>());
           return calls.get(calls.size() - 1);
@@ -31,7 +31,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void whoAsksWhileOneIsUnderWayIsAnsweredByTheNextOne() {
+  void readsArrivingDuringCallShareNextCall() {
     CompletableFuture<Head> first = reads.read();
     CompletableFuture<Head> second = reads.read();
     CompletableFuture<Head> third = reads.read();
@@ -56,7 +56,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void asManyAreUnderWayAsMayBe() {
+  void concurrentCallsAreLimited() {
     HeadReads two = reads(2);
     CompletableFuture<Head> first = two.read();
     CompletableFuture<Head> second = two.read();
@@ -77,7 +77,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void whoJoinsTakesTheNewestReadThatIsUnderWay() {
+  void joinSharesNewestInFlightCall() {
     CompletableFuture<Head> first = reads.join();
     CompletableFuture<Head> joined = reads.join();
     CompletableFuture<Head> unused = reads.read();
@@ -97,7 +97,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void whoJoinedAReadThatFailsGetsOneOfItsOwn() {
+  void joinRetriesIfSharedCallFails() {
     CompletableFuture<Head> first = reads.read();
     CompletableFuture<Head> joined = reads.join();
     calls.get(0).completeExceptionally(new IllegalStateException("too late"));
@@ -108,7 +108,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void aFailureIsThatOfThoseWhoWaitedForIt() {
+  void failedCallDoesNotFailQueuedReads() {
     CompletableFuture<Head> first = reads.read();
     CompletableFuture<Head> second = reads.read();
     calls.get(0).completeExceptionally(new IllegalStateException("lost"));
@@ -118,7 +118,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void oneWhoCancelsDoesNotDisturbTheOthers() {
+  void cancellationDoesNotAffectOtherReads() {
     CompletableFuture<Head> unused = reads.read();
     CompletableFuture<Head> second = reads.read();
     CompletableFuture<Head> third = reads.read();
@@ -129,7 +129,7 @@ class HeadReadsTest {
   }
 
   @Test
-  void whoWaitsForTheNextOneHasADeadlineToo() {
+  void queuedReadFailsAtItsDeadline() {
     CompletableFuture<Head> unused = reads.read();
     CompletableFuture<Head> second = reads.read();
     assertThat(waiting).hasSize(1);

@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The generated parser and {@link Convert} are the measure. */
+/** Compares the custom parser with the generated parser and {@link Convert}. */
 class SubscribeMessageTest {
   private static final UnknownFieldSet UNKNOWN =
       UnknownFieldSet.newBuilder()
@@ -28,7 +28,7 @@ class SubscribeMessageTest {
 
   private final Random random = new Random(31);
 
-  /** Sets any fields, from so few values that neighbours often share one. */
+  /** Sets random fields, from so few values that adjacent events often share one. */
   private RecordedEvent event() {
     RecordedEvent.Builder event = RecordedEvent.newBuilder();
     for (FieldDescriptor field : RecordedEvent.getDescriptor().getFields()) {
@@ -57,7 +57,7 @@ class SubscribeMessageTest {
   }
 
   @Test
-  void hasTheEventsThatTheParserFinds() throws IOException {
+  void parsesSameEventsAsGeneratedParser() throws IOException {
     for (int i = 0; i < 500; i++) {
       List<RecordedEvent> events = Stream.generate(this::event).limit(i % 8).toList();
       SubscribeResponse envelope =
@@ -77,7 +77,7 @@ class SubscribeMessageTest {
   }
 
   @Test
-  void hasANoticeAsItCame() throws IOException {
+  void preservesCaughtUpMessage() throws IOException {
     SubscribeResponse.Builder notice = SubscribeResponse.newBuilder();
     notice.getCaughtUpBuilder().setPosition(7);
 
@@ -86,7 +86,7 @@ class SubscribeMessageTest {
   }
 
   @Test
-  void refusesAMessageThatIsCutAnywhere() {
+  void rejectsMessageTruncatedAtAnyByte() {
     RecordedEvent event = event();
     SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
     response.getBatchBuilder().addEvents(event).addEvents(event);

@@ -11,11 +11,11 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import org.junit.jupiter.api.Test;
 
-/** What errors and statuses mean. */
+/** Tests the mapping of errors and gRPC statuses to exceptions. */
 class FailureTest {
 
   @Test
-  void whoMayNotIsNotAskedTwice() {
+  void authenticationAndPermissionErrorsAreNotRetriable() {
     Failure denied =
         Failure.of(Status.PERMISSION_DENIED.withDescription("no"), new Metadata(), "node:1");
     assertThat(denied.exception()).isInstanceOf(PermissionDeniedException.class);
@@ -26,7 +26,7 @@ class FailureTest {
   }
 
   @Test
-  void whatANodeSaysOfWhoMayNotIsKept() {
+  void permissionDeniedKeepsMessageAndField() {
     Failure denied =
         Failure.of(
             Error.newBuilder()
@@ -42,7 +42,7 @@ class FailureTest {
   }
 
   @Test
-  void aPreciseCodeOfANewerNodeIsPassedOver() {
+  void unknownPreciseCodeFallsBackToGeneralCode() {
     Failure overloaded =
         Failure.of(
             Error.newBuilder()

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LibrariesTest {
 
   @Test
-  void theVersionsAreThoseOfTheGeneratorAndOfThePage() throws IOException {
+  void minimumVersionsMatchPomAndDocs() throws IOException {
     assertThat(Path.of("..", "pom.xml"))
         .content()
         .contains("<protoc.version>" + Libraries.PROTOBUF + "</protoc.version>");
@@ -34,7 +34,7 @@ class LibrariesTest {
     "protobuf-java, 'Protocol Buffers %s or newer (com.google.protobuf:protobuf-java)', none",
     "grpc-protobuf, 'gRPC %s or newer (io.grpc:grpc-bom)', grpc-api"
   })
-  void saysWhichLibraryIsMissingOrTooOld(String library, String needed, String found)
+  void missingLibraryErrorNamesRequiredVersion(String library, String needed, String found)
       throws Exception {
     String version = library.equals("protobuf-java") ? Libraries.PROTOBUF : Libraries.GRPC;
     List<URL> others = new ArrayList<>();

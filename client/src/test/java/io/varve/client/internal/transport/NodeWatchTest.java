@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a client probes and leaves its nodes, under a simulated clock. */
+/** Tests node probes and failover under a simulated clock. */
 class NodeWatchTest {
 
   private static final Metadata.Key<String> LAGGING =
@@ -125,7 +125,7 @@ class NodeWatchTest {
   }
 
   @Test
-  void callsStayWhileAllNodesLag() {
+  void callsDoNotFailOverWhileAllNodesLag() {
     List.of(first, second, third).forEach(node -> node.lagging = true);
     AtomicInteger moves = new AtomicInteger();
     nodes.watch().add(moves::incrementAndGet, first.address);

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which nodes a client knows of, as answers tell it. */
+/** Tests how a client learns the cluster's members from response headers. */
 class NodesTest {
 
   private final Transport transport =
@@ -31,13 +31,13 @@ class NodesTest {
   }
 
   @Test
-  void theNewestMembershipCountsBesideTheTargets() {
+  void knownNodesAreTargetsPlusNewestMembership() {
     Nodes nodes = new Nodes(List.of(at(1)), transport, true);
 
     assertThat(nodes.learn(members("2 127.0.0.1:2,127.0.0.1:3"))).isEmpty();
     assertThat(nodes.all()).containsExactlyInAnyOrder(at(1), at(2), at(3));
 
-    // A node that was cut off knows an older one.
+    // A partitioned node reports a stale membership.
     nodes.learn(members("1 127.0.0.1:1,127.0.0.1:2"));
     assertThat(nodes.all()).containsExactlyInAnyOrder(at(1), at(2), at(3));
 
@@ -49,7 +49,7 @@ class NodesTest {
   }
 
   @Test
-  void whatIsNoMembershipIsPassedOver() {
+  void malformedMembersHeaderIsIgnored() {
     Nodes nodes = new Nodes(List.of(at(1)), transport, true);
 
     for (String text : List.of("", " ", "7", "7 ", "x 127.0.0.1:2", "127.0.0.1:2", "8 nowhere")) {
@@ -59,7 +59,7 @@ class NodesTest {
   }
 
   @Test
-  void aClientThatMustNotLearnKeepsToItsTargets() {
+  void membersHeaderIsIgnoredWhenAddressLearningIsOff() {
     Nodes nodes = new Nodes(List.of(at(1)), transport, false);
 
     nodes.learn(members("2 127.0.0.1:2"));

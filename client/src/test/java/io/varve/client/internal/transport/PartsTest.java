@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The small parts. */
+/** Tests address parsing, backoff and the cached log state. */
 class PartsTest {
 
   @ParameterizedTest
@@ -27,7 +27,7 @@ class PartsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "host", ":1", "host:", "host:0", "host:65536", "host:x", "::1:80"})
-  void refusesWhatIsNoAddress(String text) {
+  void rejectsInvalidAddress(String text) {
     assertThatThrownBy(() -> Address.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 

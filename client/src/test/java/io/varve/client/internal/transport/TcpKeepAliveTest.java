@@ -26,13 +26,13 @@ class TcpKeepAliveTest {
   }
 
   @Test
-  void theTimesAreSetWhereTheSystemLetsThem() throws Exception {
+  void keepAliveOptionsAreSupportedOnLinux() throws Exception {
     assertThat(run())
         .matches(OS.LINUX.isCurrentOs() ? "supported: true\n" : "supported: (true|false)\n");
   }
 
   @Test
-  void aRuntimeImageWithoutTheModuleJdkNetDoesWithoutThem() throws Exception {
+  void keepAliveOptionsAreSkippedWithoutJdkNetModule() throws Exception {
     assertThat(run("--limit-modules", "java.se,jdk.unsupported")).isEqualTo("supported: false\n");
   }
 
